@@ -2,7 +2,7 @@ import type { InodeId } from '@rfs/base/ids';
 import type { StampRange } from '../namespace/index.js';
 import { HOT, type StoragePolicy } from '../namespace/index.js';
 import type { BlockManagerConfig } from './config.js';
-import type { Storage } from './datanodes/datanode.js';
+import type { Datanode, Storage } from './datanodes/datanode.js';
 import { StorageTable } from './datanodes/storage-table.js';
 import { Topology } from './datanodes/topology.js';
 import { Digests } from './digests/digests.js';
@@ -23,6 +23,9 @@ import { Pulls } from './redundancy/pulls.js';
 import { SuspectReplicas } from './redundancy/suspect-replicas.js';
 import { FutureReplicas } from './reports/future-replicas.js';
 import type { RandomSource } from './types.js';
+
+/** After this many heartbeat intervals of silence, a datanode no longer counts as running. */
+const MISSED_HEARTBEATS = 2;
 
 /**
  * Returns the storage policy of a file. It is called when replicas are added or deleted, so no policy is cached here.
@@ -111,6 +114,12 @@ export class BlockContext {
   /** False for a generation stamp of another nameservice. It says nothing about the log of this one. */
   isOwnStamp(stamp: number): boolean {
     return this.federation === undefined || this.federation.issues(stamp);
+  }
+
+  /** True when the datanode is alive, has not announced its stop, and has not missed its last heartbeats. */
+  isRunning(datanode: Datanode): boolean {
+    const silenceMs = MISSED_HEARTBEATS * this.config.heartbeatIntervalMs;
+    return datanode.alive && !datanode.isShuttingDown && !datanode.isStale(this.nowMs, silenceMs);
   }
 
   /** True if the applied log has not issued this stamp: it has not reached the stamp yet, or a restore has skipped it. */

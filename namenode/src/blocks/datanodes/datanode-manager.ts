@@ -10,7 +10,7 @@ import type {
   HeartbeatReport,
   StorageDescription,
 } from '../types.js';
-import { Datanode, Storage } from './datanode.js';
+import { Datanode, DEFAULT_RACK, type Rack, Storage } from './datanode.js';
 import type { ReaderLocation } from './topology.js';
 
 /**
@@ -38,6 +38,8 @@ export class DatanodeManager {
   private readonly losses: LossListener;
   private readonly byUuid = new Map<string, Datanode>();
   private readonly byAddress = new Map<string, Datanode>();
+  /** The datanode that has registered last under each host name and port. */
+  private readonly byHostName = new Map<string, Datanode>();
   private readonly byIp = new Map<string, Datanode[]>();
   private readonly freeIndexes: number[] = [];
   private nextIndex = 0;
@@ -97,16 +99,15 @@ export class DatanodeManager {
   }
 
   /**
-   * Registers a datanode, new or known. It replaces any other datanode at the same address. A known uuid at another
-   * address means that the datanode has moved. If the datanode was still alive, its replicas stay
+   * Registers a datanode, new or known. It replaces any other datanode at the same address, and a silent one with the same
+   * host name and port. A known uuid at another address means that the datanode has moved. If the datanode was still alive, its replicas stay
    * (DatanodeManager.registerDatanode).
    */
   register(registration: DatanodeRegistration, nowMs: number): Datanode {
     const key = addressKey(registration.ipAddr, registration.xferPort);
     const neighbour = this.byAddress.get(key);
     if (neighbour !== undefined && neighbour.uuid !== registration.uuid) this.wipe(neighbour);
-    const path = this.context.topology.resolve(registration.ipAddr, registration.hostName, registration.peerHostName);
-    const rack = this.context.topology.rack(path);
+    const rack = this.rackOf(registration);
     let datanode = this.byUuid.get(registration.uuid);
     if (datanode === undefined) {
       datanode = new Datanode(this.freeIndexes.pop() ?? this.nextIndex++, registration, rack, nowMs);
@@ -118,6 +119,7 @@ export class DatanodeManager {
       if (datanode.rack !== rack) this.context.topology.rackChanges++;
       datanode.rack = rack;
       datanode.lastUpdateMs = nowMs;
+      datanode.registeredMs = nowMs;
       datanode.heartbeatSinceRegistration = false;
       // It may have restarted with an empty cache. If not, it reports its cache again.
       datanode.cache.report([]);
@@ -127,6 +129,9 @@ export class DatanodeManager {
       datanode.alive = true;
       this.refreshStorages(datanode);
     }
+    const predecessor = this.byHostName.get(datanode.hostAndPort);
+    this.byHostName.set(datanode.hostAndPort, datanode);
+    if (predecessor !== undefined && this.isReplaced(predecessor)) this.expel(predecessor);
     this.byAddress.set(key, datanode);
     const host = this.byIp.get(registration.ipAddr);
     if (host === undefined) this.byIp.set(registration.ipAddr, [datanode]);
@@ -145,6 +150,7 @@ export class DatanodeManager {
 
   /** Records a heartbeat of a registered datanode (DatanodeDescriptor.updateHeartbeatState). */
   heartbeat(datanode: Datanode, report: HeartbeatReport, nowMs: number): void {
+    if (datanode.rack.path === DEFAULT_RACK) this.moveToRack(datanode, this.rackOf(datanode.registration));
     const hasLost = report.failedVolumes > 0 || !datanode.heartbeatSinceRegistration;
     let capacity = 0;
     let used = 0;
@@ -215,17 +221,21 @@ export class DatanodeManager {
   }
 
   /**
-   * Removes the replicas of datanodes that have sent no heartbeat for longer than the limit. Returns the number of datanodes that
-   * were now declared dead.
+   * Removes the replicas of datanodes that have sent no heartbeat for longer than the limit, or were replaced. A replaced one
+   * is listed as dead until that limit, and then forgotten. Returns the number of datanodes that were now declared dead.
    */
   checkLiveness(nowMs: number): number {
     const expiry = heartbeatExpiryMs(this.config);
     const { listeningSinceMs } = this.context;
     let died = 0;
     for (const datanode of this.byUuid.values()) {
-      if (!datanode.alive || nowMs - Math.max(datanode.lastUpdateMs, listeningSinceMs) < expiry) continue;
-      this.markDead(datanode);
-      died++;
+      const { alive } = datanode;
+      const isExpired = nowMs - Math.max(datanode.lastUpdateMs, listeningSinceMs) >= expiry;
+      if (this.isReplaced(datanode)) {
+        if (isExpired) this.wipe(datanode);
+        else this.expel(datanode);
+      } else if (alive && isExpired) this.markDead(datanode);
+      if (alive && !datanode.alive) died++;
     }
     this.expiredHeartbeats += died;
     return died;
@@ -311,6 +321,27 @@ export class DatanodeManager {
     for (const storage of datanode.storages) this.context.table.refresh(storage);
   }
 
+  /** True when another datanode has registered under the host name and port of this one, after this one fell silent. */
+  private isReplaced(datanode: Datanode): boolean {
+    if (this.context.isRunning(datanode)) return false;
+    const successor = this.byHostName.get(datanode.hostAndPort) ?? datanode;
+    return successor !== datanode && successor.registeredMs >= datanode.lastUpdateMs;
+  }
+
+  private rackOf({ ipAddr, hostName, peerHostName }: DatanodeRegistration): Rack {
+    const { topology } = this.context;
+    return topology.rack(topology.resolve(ipAddr, hostName, peerHostName));
+  }
+
+  private moveToRack(datanode: Datanode, rack: Rack): void {
+    if (rack === datanode.rack) return;
+    const { topology } = this.context;
+    topology.remove(datanode);
+    datanode.rack = rack;
+    topology.add(datanode);
+    topology.rackChanges++;
+  }
+
   /**
    * Removes the storages that are missing in a heartbeat. If the datanode has lost no volume, a storage stays until it is
    * empty, because Apache's datanodes leave out a volume whose usage they cannot read at the moment.
@@ -361,6 +392,7 @@ export class DatanodeManager {
     const { ipAddr, xferPort } = datanode.registration;
     if (this.byAddress.get(addressKey(ipAddr, xferPort)) === datanode)
       this.byAddress.delete(addressKey(ipAddr, xferPort));
+    if (this.byHostName.get(datanode.hostAndPort) === datanode) this.byHostName.delete(datanode.hostAndPort);
     const host = this.byIp.get(ipAddr);
     if (host === undefined) return;
     const at = host.indexOf(datanode);

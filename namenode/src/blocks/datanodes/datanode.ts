@@ -1,3 +1,4 @@
+import { parseAuthority } from '@rfs/base/address';
 import type { BlockId, InodeId } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type {
@@ -64,6 +65,8 @@ export class Datanode {
   readonly storages: Storage[] = [];
   /** Monotonic ms of the last heartbeat or registration. */
   lastUpdateMs: number;
+  /** Monotonic ms of the last registration. */
+  registeredMs: number;
   /** When the last full report was processed, in monotonic ms; 0 if there was none. */
   lastReportMs = 0;
   heartbeatSinceRegistration = false;
@@ -108,6 +111,7 @@ export class Datanode {
     this.registration = registration;
     this.rack = rack;
     this.lastUpdateMs = nowMs;
+    this.registeredMs = nowMs;
   }
 
   get uuid(): string {
@@ -117,6 +121,18 @@ export class Datanode {
   /** The address of its data port. Operators and logs use it as the name. */
   get name(): string {
     return `${this.registration.ipAddr}:${this.registration.xferPort}`;
+  }
+
+  /** Its host name and data port. Unlike its IP address, they stay the same when a container is replaced. */
+  get hostAndPort(): string {
+    return `${this.registration.hostName}:${this.registration.xferPort}`;
+  }
+
+  /** Whether an operator's word means this datanode: its host name or IP address, with or without the data port. */
+  isNamed(word: string): boolean {
+    const { hostName, ipAddr, xferPort } = this.registration;
+    const { host, port = xferPort } = parseAuthority(word) ?? { host: word };
+    return port === xferPort && (host === hostName || host === ipAddr);
   }
 
   /** True when the datanode is alive, and is neither decommissioning nor in maintenance. */

@@ -7,8 +7,6 @@ import type { DatanodeManager } from './datanode-manager.js';
 /** The most datanodes, live or dead. There cannot be more storages than this either. */
 const MAX_DATANODES = 65_535;
 const MAX_STORAGES_PER_DATANODE = 1024;
-/** A datanode keeps its ids against others until it has sent no heartbeat for this many heartbeat intervals. */
-const CLAIM_HEARTBEATS = 2;
 
 /**
  * Refuses (REFUSED) a registration whose datanode uuid belongs to a running datanode at another address. Otherwise the two
@@ -25,7 +23,7 @@ export function checkRegistration(
     const fits = datanodes.size < MAX_DATANODES || datanodes.atAddress(ipAddr, xferPort) !== undefined;
     return fits ? undefined : refused(`The namenode knows ${MAX_DATANODES} datanodes, which is its limit.`);
   }
-  if (datanodes.isRegistered(uuid, ipAddr, xferPort) || !isRunning(context, known)) return undefined;
+  if (datanodes.isRegistered(uuid, ipAddr, xferPort) || !context.isRunning(known)) return undefined;
   return refused(
     `The datanode at ${known.name} has the same datanode uuid ${uuid}. If this datanode has just moved from there, it ` +
       'will be accepted in a few seconds. If its data directories are copies, empty them and start it again.',
@@ -51,7 +49,7 @@ export function checkStorages(
     seen.add(id);
     const known = table.withId(id);
     const isOwn = known?.datanode === datanode;
-    if (known !== undefined && !isOwn && isRunning(context, known.datanode)) {
+    if (known !== undefined && !isOwn && context.isRunning(known.datanode)) {
       return refused(
         `The datanode at ${known.datanode.name} has the same storage id ${id}. If both use one disk, remove it from ` +
           'dfs.datanode.data.dir of one of them. If the directory is a copy, empty it.',
@@ -67,14 +65,6 @@ export function checkStorages(
   }
   if (added + renumbered <= table.available) return undefined;
   return refused('The cluster has 65535 storages, which is its limit. Remove datanodes or data directories.');
-}
-
-function isRunning({ nowMs, config }: BlockContext, datanode: Datanode): boolean {
-  return (
-    datanode.alive &&
-    !datanode.isShuttingDown &&
-    !datanode.isStale(nowMs, CLAIM_HEARTBEATS * config.heartbeatIntervalMs)
-  );
 }
 
 function refused(message: string): Failure {

@@ -25,7 +25,7 @@ export class Topology {
   rackCount = 0;
   /** HDFS only checks the distribution over racks if there was ever a second rack (hasClusterEverBeenMultiRack). */
   everMultiRack = false;
-  /** How often a known datanode has registered in another rack. */
+  /** How often a known datanode has moved to another rack. */
   rackChanges = 0;
   /** How often a datanode was added to a rack that had too few to take any share of a block group. */
   arrivals = 0;
@@ -50,7 +50,7 @@ export class Topology {
     if (isMember) this.countLoad(datanode, 1);
   }
 
-  /** Replaces the table. Datanodes move to their new rack at their next registration. */
+  /** Replaces the table. Datanodes move to their new rack at their next registration, or from the default rack at their next heartbeat. */
   setTable(table: ReadonlyMap<string, string>): void {
     this.table = table;
   }

@@ -41,8 +41,23 @@ test('hosts that arrive during a question are collected for the next ones, and e
   answer('/r4');
   assert.deepEqual(done, ['a /r1', 'b /r2', 'b /r2', 'c /r3', 'd /r4']);
   resolve('c');
-  assert.equal(done.at(-1), 'c /r3', 'known ones at once');
-  assert.equal(asked.length, 0);
+  answer('/r5');
+  assert.equal(done.at(-1), 'c /r5', 'an address may belong to another host at its next registration');
+});
+
+test('a host in the default rack is asked about again, less and less often, until it has a rack', () => {
+  const { target, asked, racks, resolve, answer } = setUp();
+  resolve('a');
+  answer('/default-rack');
+  const retries: number[] = [];
+  for (let heartbeat = 1; heartbeat <= 600; heartbeat++) {
+    racks.retryIfUnknown('a');
+    if (asked.length === 0) continue;
+    retries.push(heartbeat);
+    answer(heartbeat < 300 ? '/default-rack' : '/r1');
+  }
+  assert.deepEqual(retries, [1, 2, 4, 8, 16, 32, 64, 128, 256, 384]);
+  assert.equal(target.table.get('a'), '/r1');
 });
 
 test('a host without an answer gets no rack, and is asked about again when it comes back', () => {

@@ -1,3 +1,5 @@
+import { DEFAULT_RACK } from '../../blocks/index.js';
+
 /** Receives the racks of hosts by name or address (Topology in `blocks`). */
 export interface RackTable {
   setTable(table: ReadonlyMap<string, string>): void;
@@ -11,11 +13,14 @@ export type RackLookup = (addresses: readonly string[], done: (racks: readonly s
  * again.
  */
 const MAX_KNOWN = 100_000;
+/** The script is asked again about a host without a rack after 1, 2, 4, ... heartbeats, and at least this often. */
+const MAX_RETRY_HEARTBEATS = 128;
 
 /**
  * The racks of hosts. They are known before blocks are placed or datanodes are sorted. Either all racks come from a
- * table, or the script is asked once for each address (CachedDNSToSwitchMapping). Addresses that arrive together share
- * one lookup. A host without an answer is in the default rack, and is asked about again when it comes back.
+ * table, or the script is asked whenever a datanode registers, because a container platform reuses addresses. Addresses
+ * that arrive together share one lookup. The default rack, or no answer, may only mean "not known yet", so the script is
+ * asked again.
  */
 export class Racks {
   private readonly target: RackTable;
@@ -23,6 +28,8 @@ export class Racks {
   private readonly maxAddresses: number;
   private known = new Map<string, string>();
   private readonly waiting = new Map<string, (() => void)[]>();
+  /** For hosts without a rack: their heartbeats since they registered. */
+  private readonly unknown = new Map<string, number>();
   private asking = false;
 
   /** @param maxAddresses the maximum number of addresses in one lookup (net.topology.script.number.args) */
@@ -33,15 +40,29 @@ export class Racks {
     target.setTable(this.known);
   }
 
-  /** Replaces all known racks. If there is a script, an empty table means that it is asked again for every host. */
+  /** Replaces all known racks. */
   replace(table: ReadonlyMap<string, string>): void {
     this.known = new Map(table);
     this.target.setTable(this.known);
   }
 
-  /** Calls `done` once the target knows the rack of a host. For most hosts this is at once. */
+  /** A datanode registers. Calls `done` once the target has the present rack of its host. */
   resolve(address: string, done: () => void): void {
-    if (this.lookup === undefined || this.known.has(address)) {
+    this.unknown.delete(address);
+    this.enqueue(address, done);
+  }
+
+  /** A datanode has sent a heartbeat. If its host has no rack, the script may be asked again. */
+  retryIfUnknown(address: string): void {
+    const count = this.unknown.get(address);
+    if (count === undefined) return;
+    this.unknown.set(address, count + 1);
+    const isDue = (count & (count + 1)) === 0 || (count + 1) % MAX_RETRY_HEARTBEATS === 0;
+    if (isDue) this.enqueue(address, () => undefined);
+  }
+
+  private enqueue(address: string, done: () => void): void {
+    if (this.lookup === undefined) {
       done();
       return;
     }
@@ -72,9 +93,12 @@ export class Racks {
 
   private answered(addresses: readonly string[], racks: readonly string[] | undefined): void {
     if (this.known.size + addresses.length > MAX_KNOWN) this.known.clear();
+    if (this.unknown.size + addresses.length > MAX_KNOWN) this.unknown.clear();
     for (const [i, address] of addresses.entries()) {
       const rack = racks?.[i];
       if (rack !== undefined) this.known.set(address, rack);
+      if (rack !== undefined && rack !== DEFAULT_RACK) this.unknown.delete(address);
+      else if (!this.unknown.has(address)) this.unknown.set(address, 0);
       const callers = this.waiting.get(address) ?? [];
       this.waiting.delete(address);
       for (const caller of callers) caller();

@@ -54,13 +54,12 @@ test('a table gives racks by address and by name, and is read again on refresh',
   assert.equal(warnings.at(-1), 'the topology table cannot be read');
 });
 
-test('a script is asked about several hosts at once, and never twice about the same host', async (t) => {
+test('a script is asked about several hosts at once, and again after a refresh', async (t) => {
   const { directory, warnings, target, write, open } = setUp(t);
   const runs = join(directory, 'runs');
   const script = write('script', `#!/bin/sh\necho "$@" >> '${runs}'\nfor ip in "$@"; do echo /rack-\${ip##*.}; done\n`);
   const topology = await open({ script });
   await Promise.all(['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4'].map((ip) => settled(topology, ip)));
-  await settled(topology, '10.0.0.2');
   assert.equal(target.resolve('10.0.0.3', 'host3'), '/rack-3');
   assert.deepEqual(readFileSync(runs, 'utf8').trim().split('\n'), ['10.0.0.1', '10.0.0.2 10.0.0.3', '10.0.0.4']);
   await topology.refresh();

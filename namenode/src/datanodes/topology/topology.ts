@@ -54,12 +54,14 @@ export class ClusterTopology {
     return topology;
   }
 
-  /**
-   * Calls `done` once the rack of a host is known, or at once if it already is. A datanode's registration must wait for
-   * this. @param address the IP address, which HDFS also passes to its scripts
-   */
+  /** @inheritdoc Racks. A datanode's registration must wait for `done`. */
   resolve(address: string, done: () => void): void {
     this.racks.resolve(address, done);
+  }
+
+  /** @inheritdoc Racks */
+  retryIfUnknown(address: string): void {
+    this.racks.retryIfUnknown(address);
   }
 
   /** Reads the table again, or asks the script again. If the table cannot be read, the old one stays valid. */

@@ -30,7 +30,10 @@ export function addDatanodeProtocol(
         answer(call, result, (registration) => ({ registration }));
       });
     },
-    sendHeartbeat: (call, request) => answer(call, service.heartbeat(request, call.clientAddress), (reply) => reply),
+    sendHeartbeat: (call, request) => {
+      racks.retryIfUnknown(call.clientAddress);
+      answer(call, service.heartbeat(request, call.clientAddress), (reply) => reply);
+    },
     blockReport: (call, request) =>
       service.blockReport(request, call.clientAddress, {
         reply: (response) => {

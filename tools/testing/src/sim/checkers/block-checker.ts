@@ -286,7 +286,9 @@ export class BlockChecker {
     }
     const tolerated = stats.tolerance?.datanodes ?? 0;
     const weaker = this.replicated.find((block) => !this.isUnfinished(block) && this.countRight(block) <= tolerated);
-    return weaker && `${name} tolerates ${tolerated} failures, but ${blockText(weaker)} is at ${this.locationsOf(weaker.id)}`;
+    return (
+      weaker && `${name} tolerates ${tolerated} failures, but ${blockText(weaker)} is at ${this.locationsOf(weaker.id)}`
+    );
   }
 
   /**

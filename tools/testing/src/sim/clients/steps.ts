@@ -52,7 +52,7 @@ export function blockOf({ b }: LocatedBlockProto): Block {
 }
 
 export function nodesOf(world: World, locs: readonly DatanodeInfoProto[]): SimDatanode[] {
-  return locs.map(({ id }) => world.datanodeAt(id.ipAddr));
+  return locs.map(({ id }) => world.datanodeAt(id));
 }
 
 export function proto({ id, stamp, length }: Block) {

@@ -38,7 +38,7 @@ export class SimBlockRecovery {
 
   run(): void {
     const { b, locs } = this.order.block;
-    const nodes = locs.map(({ id }) => this.world.datanodeAt(id.ipAddr));
+    const nodes = locs.map(({ id }) => this.world.datanodeAt(id));
     const ids = nodes.map((_node, i) => internalBlockId(b.blockId as BlockId, this.order.blockIndices?.[i] ?? 0));
     const answers: (RecoveryAnswer | undefined)[] = [];
     let left = nodes.length;

@@ -5,7 +5,7 @@ import type { SimDatanode, World } from '../world/types.js';
 import { DatanodeAdmin } from './datanode-admin.js';
 
 test('a datanode that lost its disk is put back into service only when no namenode counts on its old replicas', () => {
-  const node = { id: { ipAddr: '10.0.0.1', datanodeUuid: 'new disk' } } as SimDatanode;
+  const node = { id: { hostName: 'host', datanodeUuid: 'new disk' } } as SimDatanode;
   const former = { alive: true, uuid: 'lost disk', registration: node.id };
   const timers: (() => void)[] = [];
   const world = {

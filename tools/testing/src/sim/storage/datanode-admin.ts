@@ -79,11 +79,11 @@ export class DatanodeAdmin {
   private haveBack(node: SimDatanode): void {
     const { isEnding, scheduler, everyMember } = this.world;
     if (isEnding) return;
-    const { ipAddr, datanodeUuid } = node.id;
+    const { hostName, datanodeUuid } = node.id;
     const isMissed = everyMember.every(({ running }) => {
       const known = [...(running?.server?.blocks.datanodes.all() ?? [])];
       return known.every(({ alive, uuid, registration }) => {
-        return !alive || uuid === datanodeUuid || registration.ipAddr !== ipAddr;
+        return !alive || uuid === datanodeUuid || registration.hostName !== hostName;
       });
     });
     if (isMissed) this.list(node, false);

@@ -30,12 +30,12 @@ export function decodeUnits(
     world.bugHooks.decoded?.(texts);
     for (const [i, { id }] of lost.entries()) {
       world.groupChecker.decoded();
-      send({ id, stamp }, texts[i]!, world.datanodeAt(targetDnInfos.datanodes[i]!.id.ipAddr));
+      send({ id, stamp }, texts[i]!, world.datanodeAt(targetDnInfos.datanodes[i]!.id));
     }
   };
   for (const [i, source] of sourceDnInfos.datanodes.entries()) {
     const { id, lengthBytes } = units.find(({ index }) => index === liveBlockIndices[i])!;
-    const node = world.datanodeAt(source.id.ipAddr);
+    const node = world.datanodeAt(source.id);
     call<string>(
       world,
       { endpoint: worker.endpoint, process: worker.process! },

@@ -71,7 +71,7 @@ export class SimPulls implements PullsView {
     };
     const offers: Offer[] = [];
     let waiting = holders.datanodes.length;
-    for (const holder of holders.datanodes.map((info) => world.datanodeAt(info.id.ipAddr))) {
+    for (const holder of holders.datanodes.map((info) => world.datanodeAt(info.id))) {
       call<Offer | null>(
         world,
         { endpoint: node.endpoint, process: node.process! },

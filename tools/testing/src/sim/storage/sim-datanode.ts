@@ -55,7 +55,8 @@ interface Nameservice {
 /** @inheritdoc SimDatanode */
 export class DatanodeMachine implements SimDatanode, ReplicaListener {
   readonly endpoint: number;
-  readonly ip: string;
+  ip: string;
+  private readonly hostName: string;
   readonly replicas = new Map<number, SimReplica>();
   readonly work: ReplicaWork;
   readonly pulls: SimPulls;
@@ -77,6 +78,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.world = world;
     this.endpoint = endpoint;
     this.ip = `10.0.0.${number + 1}`;
+    this.hostName = `host${number}`;
     this.uuid = `dn${number}`;
     this.random = world.random.fork(`datanode ${number}`);
     this.clock = {
@@ -93,8 +95,8 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   get id(): DatanodeIDProto {
-    const { ip, uuid } = this;
-    return { ipAddr: ip, hostName: ip, datanodeUuid: uuid, xferPort: PORT, infoPort: 9864, ipcPort: 9867 };
+    const { ip, hostName, uuid } = this;
+    return { ipAddr: ip, hostName, datanodeUuid: uuid, xferPort: PORT, infoPort: 9864, ipcPort: 9867 };
   }
 
   start(): void {
@@ -131,6 +133,9 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     for (const id of this.replicas.keys()) this.world.groupChecker.excuse(id);
     this.replicas.clear();
     this.uuid = `${this.uuid.split('.')[0]}.${++this.disks}`;
+    // The list of excluded hosts has the old address.
+    if (this.disks % 2 === 1 && !this.world.leaving.has(this))
+      this.ip = this.ip.replace(/^10\.0\.\d+/, `10.0.${this.disks % 256}`);
     this.volume = { storageId: `DS-${this.uuid}`, storageType: 'DISK' };
   }
 
@@ -291,7 +296,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
           continue;
         }
         for (const { id } of targets[i]?.datanodes ?? []) {
-          this.copy({ id: blockId, stamp: genStamp }, replica.text, this.world.datanodeAt(id.ipAddr));
+          this.copy({ id: blockId, stamp: genStamp }, replica.text, this.world.datanodeAt(id));
         }
       }
     }

@@ -245,8 +245,8 @@ export class SimCluster implements World {
     return this.members.find((member) => member.id === id);
   }
 
-  datanodeAt(ip: string): SimDatanode {
-    return this.datanodes.find((node) => node.ip === ip)!;
+  datanodeAt({ hostName }: { readonly hostName: string }): SimDatanode {
+    return this.datanodes.find(({ id }) => id.hostName === hostName)!;
   }
 
   crashDatanode(node: SimDatanode, restartMs: number): void {

@@ -84,7 +84,7 @@ export interface World {
   /** False if any running member knows a membership in which `id` has no vote. */
   surelyVotes(id: PeerId): boolean;
   memberOf(id: PeerId): SimMember | undefined;
-  datanodeAt(ip: string): SimDatanode;
+  datanodeAt(id: Pick<DatanodeIDProto, 'hostName'>): SimDatanode;
   crashDatanode(node: SimDatanode, restartMs: number): void;
   /** The power of a member has failed at a disk operation. */
   powerLost(member: SimMember): void;
@@ -207,7 +207,7 @@ export interface SimDatanode {
   start(): void;
   /** kill -9: everything that was written stays on disk. */
   crash(): void;
-  /** The disk is lost. The datanode comes back with an empty disk and a new id. */
+  /** The disk is lost. The datanode comes back with an empty disk and a new id, and like a container sometimes at a new address. */
   loseDisk(): void;
   /** Returns true when it has a finalized replica with exactly this stamp. */
   holds(id: number, stamp: number): boolean;
