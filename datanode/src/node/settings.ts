@@ -1,6 +1,6 @@
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Random } from '@rfs/base/env';
-import { usableCores } from '@rfs/base/system';
+import { usableCores, workersThatFit } from '@rfs/base/system';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import type { DiskBalancerSettings } from '../disk-balancer/index.js';
@@ -20,11 +20,16 @@ import type { ReconstructionSettings } from '../workers/index.js';
 /** One worker moves about 1 GB/s, and less with encryption. So a fast disk needs several. */
 const WORKERS_PER_DISK = 4;
 const MAX_DEFAULT_WORKERS = 32;
+/** A worker's heap and buffers, with its share of the main thread's. */
+const WORKER_BYTES = 256 << 20;
 
 /** rfs.datanode.workers. By default one core is left for the main thread, and for the threads that call disks. */
 export function workerCount(config: Config, cores = usableCores()): number {
   const forDisks = WORKERS_PER_DISK * config.get(options.dataDirs).length;
-  return config.get(options.workers) ?? Math.max(1, Math.min(cores - 1, forDisks, MAX_DEFAULT_WORKERS));
+  return (
+    config.get(options.workers) ??
+    Math.max(1, Math.min(cores - 1, forDisks, workersThatFit(WORKER_BYTES), MAX_DEFAULT_WORKERS))
+  );
 }
 
 export function diskTimeouts(config: Config): DiskTimeouts {

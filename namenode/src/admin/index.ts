@@ -40,5 +40,6 @@ export { OWNERS_CHANGED } from './parts.js';
 export { type ExportFile, openExportFile } from './query/export-file.js';
 export { EARLIER } from './query/messages.js';
 export { MAX_QUERY_ROWS, Queries, type QuerySettings } from './query/queries.js';
+export { checkDatanodeStop, MAX_LISTED_FILES, type StopVerdict } from './stop-check.js';
 export { trialCalls } from './trial.js';
 export { findKnown, findQuotas, readUsage, type Usage, type UsageQuery } from './usage.js';

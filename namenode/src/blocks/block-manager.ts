@@ -28,6 +28,7 @@ import type { MetaSaveBlock } from './queries/metasave-scan.js';
 import { scanForMetaSave } from './queries/metasave-scan.js';
 import { hasNewerReplica, type NewerReplicas, newerReplicas } from './queries/newer-replicas.js';
 import { clusterStats } from './queries/stats.js';
+import { scanEndangered } from './queries/stop-scan.js';
 import { BlockRecovery } from './redundancy/block-recovery.js';
 import { CommandDispatcher } from './redundancy/command-dispatcher.js';
 import { ReplicaCounts } from './redundancy/counts.js';
@@ -378,6 +379,16 @@ export class BlockManager {
   /** Like `scanMissing`, but finds blocks that wait for something. */
   scanForMetaSave(from: number, count: number, visit: (block: MetaSaveBlock) => void): number {
     return scanForMetaSave(this.context, this.redundancy.postponed, from, count, visit);
+  }
+
+  /** Like `scanMissing`, but finds the blocks that would become unreadable if these datanodes stopped now. */
+  scanEndangered(
+    stopping: ReadonlySet<Datanode>,
+    from: number,
+    count: number,
+    visit: (owner: InodeId) => void,
+  ): number {
+    return scanEndangered(this.context, stopping, from, count, visit);
   }
 
   /** For a block group, the number of different internal blocks. */

@@ -1,13 +1,14 @@
 import { readSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { freemem } from 'node:os';
+import { memoryShare } from '@rfs/base/system';
 
 const PIECE_BYTES = 1 << 20;
 const PAGE_BYTES = 4096;
 const SAMPLES = 256;
 /** With more samples than this from the disk, the file is read. The system may have dropped a few pages only. */
 const MAX_FROM_DISK = 3;
-/** The part of the free memory that may be filled. */
+/** The part of the free memory, and of the memory limit, that may be filled. */
 const SHARE = 0.5;
 
 /** How much this process has read from disks, in any unit. Reads of what the system has in memory do not count. */
@@ -29,7 +30,7 @@ export async function warmUp(path: string, stop: AbortSignal, diskReads: DiskRea
     throw error;
   }
   try {
-    const bytes = Math.min((await file.stat()).size, freemem() * SHARE);
+    const bytes = Math.min((await file.stat()).size, memoryShare(SHARE, 0, freemem() * SHARE));
     if (isInMemory(file.fd, bytes, diskReads)) return 0;
     const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
     let read = 0;

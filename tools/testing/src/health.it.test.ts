@@ -5,7 +5,8 @@ import { clientOf, ProcessCluster, runRfs, until } from './cluster/index.js';
 describe('three namenodes and three datanodes', () => {
   let cluster: ProcessCluster;
   before(async () => {
-    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', '--no-flight', '-D', 'dfs.replication=2');
+    const settings = ['-D', 'dfs.replication=2', '-D', 'dfs.namenode.decommission.interval=1'];
+    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', '--no-flight', ...settings);
   });
   after(() => cluster.stop());
 
@@ -31,6 +32,24 @@ describe('three namenodes and three datanodes', () => {
     assert.equal(out.match(/A change through the namenode at .* took/g)?.length, 3);
     assert.match(out, /^ok +A block was written and read on 3 of 3 datanodes/m);
     assert.doesNotMatch((await rfs('fs', '-ls', '-R', '/')).out, /doctor/);
+  });
+
+  test('rfs ok-to-stop refuses the last replica of a file, the quorum, and a datanode that is not decommissioned', async () => {
+    const [holder = ''] = await write('/single', 1);
+    const check = (...words: readonly string[]) => rfs('ok-to-stop', ...words);
+    const refusal = await check('--datanode', holder);
+    assert.deepEqual(
+      [refusal.code, refusal.out],
+      [1, `It is not safe to stop ${holder}. 1 block would become unreadable.\n  /single\n`],
+    );
+    assert.equal((await check('--datanode', holder, '--force')).code, 0);
+    assert.equal((await check('--namenode', 'namenode1', '--wait')).code, 0);
+    assert.match((await check('--namenode', 'namenode1', 'namenode2')).out, /1 of 3 voters would remain/);
+    assert.equal((await check('--namenode', 'misspelt')).code, 2);
+    assert.match((await check('--datanode', holder, '--permanently')).out, /is not decommissioned/);
+    assert.equal((await rfs('dfsadmin', '-decommission', holder)).code, 0);
+    assert.equal((await check('--datanode', holder, '--permanently')).code, 0);
+    assert.equal((await rfs('dfsadmin', '-recommission', holder)).code, 0);
   });
 
   test('in safe mode, rfs doctor shows the checks that need a write as unknown', async () => {

@@ -15,7 +15,13 @@ test('rfs doctor does not call a single replica safe', async (t) => {
 });
 
 test('rfs doctor names a datanode that counts as live but cannot store a block', async (t) => {
-  const cluster = await ProcessCluster.start('--datanodes', '2', '--no-flight', '-D', 'dfs.namenode.avoid.write.stale.datanode=false');
+  const cluster = await ProcessCluster.start(
+    '--datanodes',
+    '2',
+    '--no-flight',
+    '-D',
+    'dfs.namenode.avoid.write.stale.datanode=false',
+  );
   const { pid, data } = cluster.description.datanodes[1]!;
   hang(pid);
   t.after(() => {

@@ -32,7 +32,7 @@ const NAMENODE: readonly Row[] = [
     api('me overview updates history events datanodes problems busiest quotas space balance members/new'),
   ),
   ...gets('user', api('questions rights access open-files zone s3-keys deleted timeline monitoring node/history')),
-  ...gets('superuser', api('support-bundle backup')),
+  ...gets('superuser', api('support-bundle backup ok-to-stop')),
   ['/api/v1/query', 'user', 'POST /api/v1/query'],
   ['/api/v1/s3-keys', 'user', 'POST /api/v1/s3-keys'],
   ['/api/v1/s3-keys/revoke', 'user', 'POST /api/v1/s3-keys/revoke'],

@@ -1,3 +1,4 @@
+import { totalmem } from 'node:os';
 import { MessageChannel } from 'node:worker_threads';
 
 /**
@@ -9,4 +10,19 @@ export function freeMemory(memory: ArrayBuffer): void {
   const { port1 } = new MessageChannel();
   port1.close();
   port1.postMessage(null, [memory]);
+}
+
+/** The memory of the machine, or the lower limit of this process's container or systemd unit, in bytes. */
+function usableMemory(): number {
+  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+}
+
+/** A share of {@link usableMemory} in bytes, but at least `minBytes` and at most `maxBytes`. For the default of a setting. */
+export function memoryShare(share: number, minBytes: number, maxBytes: number): number {
+  return Math.max(minBytes, Math.min(Math.floor(usableMemory() * share), maxBytes));
+}
+
+/** How many workers of `bytesEach` fit into {@link usableMemory}; at least one. */
+export function workersThatFit(bytesEach: number): number {
+  return Math.max(1, Math.floor(usableMemory() / bytesEach));
 }

@@ -2,7 +2,7 @@ import { json } from 'node:stream/consumers';
 import type { Address } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { httpAddresses } from './addresses.js';
+import { activeHttpAddress, httpAddresses } from './addresses.js';
 import type { HttpClient } from './client.js';
 import { noAnswer, reasonOf, refusalIn } from './refusal.js';
 
@@ -67,6 +67,19 @@ export async function openImage(client: ExportClient) {
 /** Asks the namenodes one after the other for a path of the console's API. Throws FailureError. */
 export async function fetchJson(client: ExportClient, path: string): Promise<unknown> {
   return json((await download(client, path, 'answer')).bytes);
+}
+
+/** Sends a request of the console's API to the active namenode: a GET, or with a body a POST. Throws FailureError. */
+export async function askLeader({ authority, http }: ExportClient, path: string, body?: object): Promise<unknown> {
+  const url = http.urlOf(await activeHttpAddress(authority, http), path);
+  const headers = { 'content-type': 'application/json', 'X-XSRF-HEADER': '1' };
+  const init = body && { method: 'POST', headers, body: JSON.stringify(body) };
+  const { ok, status, text } = await http
+    .fetch(url, init)
+    .then(async (response) => ({ ok: response.ok, status: response.status, text: await response.text() }))
+    .catch((error) => Promise.reject(new FailureError(noAnswer(error, url.host))));
+  if (!ok) throw new FailureError(refusalIn(text, `${url.host} answers ${status}`));
+  return JSON.parse(text);
 }
 
 function download(client: ExportClient, path: string, what: string) {

@@ -8,5 +8,5 @@ export {
 } from './addresses.js';
 export { HttpClient } from './client.js';
 export { type Change, EventParser } from './event-parser.js';
-export { type ExportClient, fetchBackup, fetchJson, openExport, openImage } from './export.js';
+export { askLeader, type ExportClient, fetchBackup, fetchJson, openExport, openImage } from './export.js';
 export { noAnswer, reasonOf, refusalIn } from './refusal.js';

@@ -17,7 +17,7 @@ const ROUTES: Readonly<Record<Access, string>> = {
     /api/v1/problems /api/v1/busiest /api/v1/quotas /api/v1/space /api/v1/balance /api/v1/safemode /api/v1/refresh
     /api/v1/query /api/v1/questions /api/v1/rights /api/v1/open-files /api/v1/zone /api/v1/s3-keys /api/v1/s3-keys/revoke
     /api/v1/federation /api/v1/federation/owners /api/v1/federation/moves /api/v1/federation/cancel /api/v1/federation/follow
-    /api/v1/access /api/v1/deleted /api/v1/undelete /api/v1/leader /api/v1/members /api/v1/members/new`,
+    /api/v1/access /api/v1/deleted /api/v1/undelete /api/v1/leader /api/v1/members /api/v1/members/new /api/v1/ok-to-stop`,
   instrumentation: '/jmx /conf /api/v1/settings /api/v1/node',
   metrics: '/metrics',
   handler: '/webhdfs/v1 /webhdfs/v1/* /kms/v1/*',

@@ -4,7 +4,7 @@ import { type Config, s3Options as options } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
-import { usableCores } from '@rfs/base/system';
+import { usableCores, workersThatFit } from '@rfs/base/system';
 import { WorkerPool } from '@rfs/base/threads';
 import { watchRevocations } from '@rfs/client/dfs';
 import { type HttpPlugin, httpPortsOf, openAuthenticator, openHttpServer } from '@rfs/protocol/http';
@@ -23,6 +23,8 @@ export interface S3GatewayEnv extends ThreadEnv {
 
 const WORKER = new URL('./s3-worker.js', import.meta.url);
 const MAX_DEFAULT_WORKERS = 16;
+/** A worker's heap and buffers. */
+const WORKER_BYTES = 256 << 20;
 const WORKER_CLOSE_TIMEOUT_MS = 6000;
 const CLOSE_TIMEOUT_MS = 7000;
 
@@ -76,7 +78,8 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
     },
   });
   metrics.measure('rfs_s3_keys_in_use', 'Access keys that were used at this gateway lately', () => keys.size);
-  const count = config.get(options.s3Workers) ?? Math.min(usableCores(), MAX_DEFAULT_WORKERS);
+  const count =
+    config.get(options.s3Workers) ?? Math.min(usableCores(), workersThatFit(WORKER_BYTES), MAX_DEFAULT_WORKERS);
   const data: WorkerData = { user: env.user, buckets, running: RunningRequests.memory(count) };
   const pool: WorkerPool<MainCalls, WorkerCalls> = await lifecycle.open(
     'workers',

@@ -78,8 +78,14 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
       transfer: (_to, done) => done(undefined),
       remove: (member, done) => done(failure('IOException', member)),
     },
-    datanodes: { set: () => Promise.resolve(undefined), checkNotExcluded: () => undefined },
+    datanodes: {
+      addressesOf: (word) =>
+        SNAPSHOT.datanodes.map(({ ipAddr, xferPort }) => `${ipAddr}:${xferPort}`).filter((name) => name === word),
+      set: () => Promise.resolve(undefined),
+      checkNotExcluded: () => undefined,
+    },
     findProblems: () => undefined,
+    checkDatanodeStop: (known, _isPermanent, done) => done({ reasons: [], files: [], known }),
     settings: () => [],
     refresh: { groups: () => undefined, proxyUsers: () => Promise.resolve(undefined) },
     findKnown: (_caller, paths, done) => done(new Set(paths)),

@@ -6,7 +6,7 @@ import type { MissScope } from '@rfs/base/store';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import { Queries, type QuerySettings } from '../../admin/index.js';
 import type { FederationView } from '../../federation/index.js';
-import type { DescribeGroupResponseProto } from '../../generated/raft.js';
+import { type DescribeGroupResponseProto, MemberRole } from '../../generated/raft.js';
 import { COMMON_HEADERS, type NamenodeView, type ReadTopReport } from '../http/index.js';
 import { addBackup, type BackupEndpointOptions } from './backup.js';
 import { Balancing, type RunBalancer } from './balancing.js';
@@ -37,6 +37,7 @@ import { overviewRoutes } from './routes/overview.js';
 import { queryRoutes } from './routes/query.js';
 import { s3KeyRoutes } from './routes/s3-keys.js';
 import { type FindQuotas, type ReadUsage, spaceRoutes } from './routes/space.js';
+import { type StopOptions, stopRoute } from './routes/stopping.js';
 import { type WholeTreeExportOptions, wholeTreeExports } from './whole-tree/export.js';
 
 export { type AskPeer, Pages, type RunBalancer };
@@ -44,6 +45,7 @@ export { type AskPeer, Pages, type RunBalancer };
 export interface ConsoleOptions
   extends Omit<BusiestOptions, 'others'>,
     FileOptions,
+    StopOptions,
     BackupEndpointOptions,
     ImageEndpointOptions,
     WholeTreeExportOptions {
@@ -108,6 +110,7 @@ export function openConsole(options: ConsoleOptions): Console {
   const routes = [
     ...routesOf(options, watcher),
     busiestRoute({ ...options, others }),
+    stopRoute(options, others),
     ...balanceRoutes(balancing, watcher),
     ...monitoringRoutes({ ...options, watcher, monitor, others }),
   ];
@@ -162,11 +165,9 @@ function routesOf(options: ConsoleOptions, watcher: Watcher): Route[] {
   ];
 }
 
-/** MemberRole.JOURNAL: a journal node has no console. */
-const JOURNAL = 2;
-
+/** A journal node has no console. */
 function neighboursOf({ self, leader, leading, members }: DescribeGroupResponseProto): Peers {
-  const others = members.filter(({ member }) => member.id !== self && member.role !== JOURNAL);
+  const others = members.filter(({ member }) => member.id !== self && member.role !== MemberRole.JOURNAL);
   return {
     leads: leading,
     leader: leading ? undefined : others.find(({ member }) => member.id === leader)?.member.http,

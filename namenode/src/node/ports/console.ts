@@ -2,7 +2,9 @@ import { join } from 'node:path';
 import { formatAddress } from '@rfs/base/address';
 import { httpSchemeOf, isSecure, namenodeOptions as options, settingsOf } from '@rfs/base/config';
 import { readText, replaceFile } from '@rfs/base/disk';
+import { memoryShare } from '@rfs/base/system';
 import {
+  checkDatanodeStop,
   Exports,
   findKnown,
   findOpenFiles,
@@ -84,6 +86,8 @@ function clusterOptions({ env, core, running, rpc }: Namenode) {
     orders: core.membershipManager,
     federation: federation.view,
     datanodes: {
+      addressesOf: (word) =>
+        core.blocks.datanodeReport('ALL').flatMap((each) => (each.isNamed(word) ? [each.name] : [])),
       set: (names, action, who) => adminStates.set(names, action, who),
       checkNotExcluded: (name) => checkNotExcluded(running.hosts, name),
     },
@@ -102,6 +106,8 @@ function treeOptions({ config, env: { clock }, core: { machine, blocks }, runnin
   return {
     findProblems: (caller, query, done) =>
       findProblems({ machine, blocks, scheduler, clock }, caller, staleIntervalMs, query, done),
+    checkDatanodeStop: (names, isPermanent, done) =>
+      checkDatanodeStop({ machine, blocks, scheduler }, names, isPermanent, done),
     findKnown: (caller, paths, done) => findKnown({ machine, scans }, caller, paths, done),
     readAccess: (asker, query, done) => readAccess({ machine, scans, callers: running.callers }, asker, query, done),
     readRights: (caller, path, done) => readRights({ machine, scans }, caller, path, done),
@@ -126,7 +132,7 @@ function exportOptions({ config, core: { state, blocks }, running }: Namenode) {
     mergeExports: (merge, parts, listener) => exports.merge(merge, parts, listener),
     querySettings: {
       enabled: config.get(options.queriesEnabled),
-      memoryBytes: config.get(options.queryMemoryBytes),
+      memoryBytes: config.get(options.queryMemoryBytes) ?? memoryShare(1 / 8, 512 << 20, 1 << 30),
       timeoutMs: config.get(options.queryTimeoutMs),
     },
   } satisfies Partial<ConsoleOptions>;

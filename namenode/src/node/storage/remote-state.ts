@@ -1,5 +1,6 @@
 import { type Config, namenodeOptions as options, storeWarning } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
+import { memoryShare } from '@rfs/base/system';
 import { RESIDENT_ROWS } from '../../namespace/index.js';
 import {
   type Connection,
@@ -47,7 +48,8 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
     () => new ThreadConnection(location, log, fatal),
     (opened) => opened.close(),
   );
-  const limits = { cacheBytes: config.get(options.storeCacheBytes), bufferBytes: config.get(options.storeBufferBytes) };
+  const cacheBytes = config.get(options.storeCacheBytes) ?? memoryShare(1 / 8, 0, 256 << 20);
+  const limits = { cacheBytes, bufferBytes: config.get(options.storeBufferBytes) };
   await awaitStore(connection, env);
   const store = await lifecycle.open(
     'store',

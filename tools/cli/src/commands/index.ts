@@ -88,6 +88,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'look for problems in the settings, on this machine and in the cluster, and say what to do',
     load: async () => (await import('./doctor/index.js')).doctor,
   },
+  'ok-to-stop': {
+    summary: 'check that daemons can stop now without making data unreadable or losing the quorum',
+    load: async () => (await import('./ok-to-stop.js')).okToStop,
+  },
   top: {
     summary: 'show the busiest users, jobs, operations and directories',
     load: async () => (await import('./top.js')).top,

@@ -26,6 +26,7 @@ const GUIDES: Readonly<Record<string, readonly string[]>> = {
   'guides/operations/start-and-stop.md': ['namenode', 'datanode'],
   'guides/operations/namenodes.md': ['journalnode', 'haadmin'],
   'guides/operations/datanodes.md#balance': ['balancer'],
+  'guides/operations/start-and-stop.md#is-it-safe-to-stop': ['ok-to-stop'],
   'guides/operations/fairness.md': ['top', 'throttle'],
   'guides/operations/monitoring.md#find-the-limit': ['bench'],
   'guides/emergencies/checklist.md': ['doctor', 'fsck'],

@@ -21,7 +21,7 @@ export const s3Options = {
     key: 'rfs.s3.workers',
     type: integer(1, 256),
     flag: 'workers',
-    help: 'The threads that serve connections. By default there is one for each core, and at most 16.',
+    help: 'The threads that serve connections. By default there is one for each core and for each 256 MiB of the memory limit, and at most 16.',
   }),
   s3Bucket: optional({
     key: 'rfs.s3.bucket.<name>',

@@ -19,3 +19,6 @@ export const leaderReply = Type.Object({ leader: Type.Optional(text), warnings }
 
 export const memberRequest = requestBody({ remove: text, ask });
 export const newMember = Type.Object({ steps: list(text), commands: list(text) });
+
+/** Without reasons, the daemons may stop. `files` would become unreadable. `known` are the given names that belong to a daemon. */
+export const stopVerdict = Type.Object({ reasons: list(text), files: list(text), known: list(text) });

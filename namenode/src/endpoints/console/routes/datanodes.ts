@@ -9,8 +9,10 @@ import type { Watcher } from '../overview/watcher.js';
 import { counted, named } from '../overview/words.js';
 import { get, post, type Route } from '../route.js';
 
-/** Sets the admin state of datanodes, identified by their names. */
+/** Sets the admin state of datanodes, identified by their data addresses (ip:port). */
 export interface DatanodeAdmin {
+  /** The addresses of the datanodes with this host name or IP address, which may have a port. */
+  addressesOf(word: string): string[];
   set(names: readonly string[], action: DatanodeAction, who: Identity): Promise<Failure | undefined>;
   /** Why a request cannot take a datanode back into service; undefined when it can. */
   checkNotExcluded(name: string): Failure | undefined;
@@ -41,20 +43,21 @@ export function datanodeRoutes(watcher: Watcher, desk: DatanodeAdmin, replicatio
       body: datanodeRequest,
       reply: done,
       action: ({ body }) => `${ACTIONS[body.action]} ${named(body.datanodes)}.`,
-      warn: ({ body }) => strangerIn(body.datanodes) ?? consequences(body.action, body.datanodes),
+      warn: ({ body }) =>
+        strangerIn(body.datanodes) ?? consequences(body.action, body.datanodes.flatMap(desk.addressesOf)),
       run: async ({ identity, body }) => {
         const stranger = strangerIn(body.datanodes);
         if (stranger !== undefined) return stranger;
-        const held = body.action === 'recommission' ? body.datanodes.map((name) => desk.checkNotExcluded(name)) : [];
+        const names = body.datanodes.flatMap(desk.addressesOf);
+        const held = body.action === 'recommission' ? names.map((name) => desk.checkNotExcluded(name)) : [];
         const refusal = held.find((each) => each !== undefined);
-        return refusal ?? (await desk.set(body.datanodes, actionOf(body), identity)) ?? {};
+        return refusal ?? (await desk.set(names, actionOf(body), identity)) ?? {};
       },
     }),
   ];
 
   function strangerIn(names: readonly string[]): Failure | undefined {
-    const known = watcher.datanodes().datanodes;
-    const stranger = names.find((name) => !known.some((node) => node.name === name));
+    const stranger = names.find((name) => desk.addressesOf(name).length === 0);
     if (stranger === undefined) return undefined;
     return failure('IllegalArgumentException', `There is no datanode ${stranger}`);
   }

@@ -1,4 +1,5 @@
 import { setBalancerBandwidth } from './bandwidth.js';
+import { decommission, recommission } from './decommission.js';
 import { listDeleted, purgeDeleted } from './deleted.js';
 import { fetchImage } from './fetch-image.js';
 import { finalizeUpgrade, metasave, restoreFailedStorage, rollEdits, saveNamespace, upgrade } from './maintenance.js';
@@ -55,6 +56,8 @@ const COMMANDS: readonly Subcommand[] = [
   upgrade,
   rollingUpgrade,
   refreshNodes,
+  decommission,
+  recommission,
   refreshUserToGroupsMappings,
   refreshSuperUserGroupsConfiguration,
   refreshServiceAcl,

@@ -52,3 +52,5 @@ function explain(name: string, command: Subcommand | undefined, error: unknown, 
   terminal.err(`${name.slice(1)}: ${messageOf(error)}\n`);
   return EXIT_REFUSED;
 }
+
+export { reasonsText, stopVerdictOf, waitUntilSafe } from './stop-verdict.js';

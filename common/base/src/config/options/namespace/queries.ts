@@ -1,4 +1,4 @@
-import { option } from '../../option.js';
+import { option, optional } from '../../option.js';
 import { boolean, duration, size } from '../../types.js';
 
 /** Settings of SQL queries in the console. */
@@ -9,11 +9,10 @@ export const queryOptions = {
     default: 'true',
     help: 'Whether users may run SQL over the namespace in the console. `rfs meta query` works without it.',
   }),
-  queryMemoryBytes: option({
+  queryMemoryBytes: optional({
     key: 'rfs.query.memory',
     type: size(512 * 1024 ** 2),
-    default: '1g',
-    help: 'The memory of the process that runs one query of the console. Two may run beside each namenode.',
+    help: 'The memory of the process that runs one query of the console. Two may run beside each namenode. By default an eighth of the memory limit, from 512m to 1g.',
   }),
   queryTimeoutMs: option({
     key: 'rfs.query.timeout',

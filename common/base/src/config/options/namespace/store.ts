@@ -1,4 +1,4 @@
-import { option } from '../../option.js';
+import { option, optional } from '../../option.js';
 import { parseStoreUrl } from '../../store-url.js';
 import { duration, size } from '../../types.js';
 
@@ -23,11 +23,10 @@ export const storeOptions = {
     default: '10s',
     help: 'The deadline of each call to the store of rfs.store.',
   }),
-  storeCacheBytes: option({
+  storeCacheBytes: optional({
     key: 'rfs.store.cache-bytes',
     type: size(),
-    default: '256m',
-    help: 'The memory in which a namenode caches rows of rfs.store. A row takes about 128 bytes, and a file has three.',
+    help: 'The memory in which a namenode caches rows of rfs.store. A row takes about 128 bytes, and a file has three. By default an eighth of the memory limit, and at most 256m.',
   }),
   storeBufferBytes: option({
     key: 'rfs.store.buffer-bytes',

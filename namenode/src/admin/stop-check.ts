@@ -1,0 +1,76 @@
+import type { Failure } from '@rfs/base/failure';
+import type { InodeId } from '@rfs/base/ids';
+import type { BlockManager } from '../blocks/index.js';
+import { pathOf, retainedPathOf, type StateMachine } from '../namespace/index.js';
+import type { ClientScheduler } from '../runtime/index.js';
+
+export interface StopCheckDeps {
+  readonly machine: StateMachine;
+  readonly blocks: BlockManager;
+  readonly scheduler: ClientScheduler;
+}
+
+/** Why daemons must not stop now. */
+export interface StopVerdict {
+  /** Sentences. Empty when it is safe. */
+  readonly reasons: string[];
+  /** Up to {@link MAX_LISTED_FILES} of the files that would become unreadable. */
+  readonly files: string[];
+  /** The given names that belong to a daemon. */
+  readonly known: string[];
+}
+
+export const MAX_LISTED_FILES = 100;
+const SLOTS_PER_STEP = 5000;
+
+/**
+ * Checks that no block becomes unreadable if these datanodes stop now. It must run on the leader.
+ * @param names see `Datanode.isNamed`
+ * @param isPermanent they will not return, so they must be decommissioned
+ */
+export function checkDatanodeStop(
+  { machine, blocks, scheduler }: StopCheckDeps,
+  names: readonly string[],
+  isPermanent: boolean,
+  done: (verdict: StopVerdict | Failure) => void,
+): void {
+  const all = blocks.datanodeReport('ALL');
+  const stopping = new Set(all.filter((datanode) => names.some((name) => datanode.isNamed(name))));
+  const known = names.filter((name) => all.some((datanode) => datanode.isNamed(name)));
+  const reasons: string[] = [];
+  if (names.length > 0 && !blocks.hasCheckedAllBlocks)
+    reasons.push('The active namenode has not checked all blocks yet.');
+  if (isPermanent) {
+    for (const { hostAndPort, adminState, leavingServiceStatus } of stopping) {
+      if (adminState === 'DECOMMISSIONED') continue;
+      const left = adminState === 'DECOMMISSION_INPROGRESS' ? leavingServiceStatus?.blocks : undefined;
+      reasons.push(`${hostAndPort} is not decommissioned${left === undefined ? '' : ` yet (blocks left: ${left})`}.`);
+    }
+    if (known.length < names.length && blocks.missingBlocks > 0) {
+      reasons.push('Blocks are missing, and they may be on a datanode that has not registered.');
+    }
+  }
+  const owners = new Set<InodeId>();
+  let endangered = 0;
+  let slot = stopping.size > 0 ? 0 : -1;
+  const step = (): boolean => {
+    if (slot >= 0) {
+      slot = blocks.scanEndangered(stopping, slot, SLOTS_PER_STEP, (owner) => {
+        endangered++;
+        if (owners.size < MAX_LISTED_FILES) owners.add(owner);
+      });
+      return false;
+    }
+    if (endangered > 0) reasons.push(`${endangered} ${endangered === 1 ? 'block' : 'blocks'} would become unreadable.`);
+    done({ reasons, files: [...owners].map((owner) => describeFile(machine, owner)).sort(), known });
+    return true;
+  };
+  scheduler.addForClient({ step }, done);
+}
+
+function describeFile({ tree }: StateMachine, id: InodeId): string {
+  const file = tree.byId(id);
+  if (file !== undefined) return pathOf(file);
+  const retained = retainedPathOf(tree, id);
+  return retained === undefined ? `inode ${id} (deleted, or only in snapshots)` : `${retained} (retained for undelete)`;
+}

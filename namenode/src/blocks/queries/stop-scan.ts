@@ -1,0 +1,54 @@
+import type { InodeId } from '@rfs/base/ids';
+import { usedDataUnits } from '@rfs/protocol/erasure-coding';
+import type { BlockContext } from '../context.js';
+import type { Datanode, Storage } from '../datanodes/datanode.js';
+import { countUnits } from '../groups/internal-block-counts.js';
+import { NOT_GOOD } from '../map/block-map.js';
+
+/**
+ * Checks `count` slots of the map from `from` on, and calls `visit` with the file of each block that is readable with the
+ * stopping datanodes and not without them. A block that is being written counts as being on its pipeline. Returns the slot
+ * where the next call continues, or -1 at the end.
+ */
+export function scanEndangered(
+  context: BlockContext,
+  stopping: ReadonlySet<Datanode>,
+  from: number,
+  count: number,
+  visit: (owner: InodeId) => void,
+): number {
+  const { map, table, open } = context;
+  const end = Math.min(map.highSlot, from + count);
+  // Sets of internal blocks. A replicated block has only number 0.
+  let [leaving, staying] = [0, 0];
+  const add = (storage: Storage | undefined, unit: number): void => {
+    if (storage === undefined) return;
+    if (stopping.has(storage.datanode)) leaving |= 1 << unit;
+    else if (isDependable(context, storage)) staying |= 1 << unit;
+  };
+  for (let slot = from; slot < end; slot++) {
+    if (!map.inUse(slot)) continue;
+    leaving = staying = 0;
+    const construction = open.get(slot);
+    if (construction === undefined) {
+      for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+        if ((map.flagsAt(slot, ref) & NOT_GOOD) === 0) add(table.get(map.storageAt(slot, ref)), map.unitAt(slot, ref));
+      }
+    } else {
+      for (const [at, { storageId }] of construction.expected.entries())
+        add(table.withId(storageId), construction.unitAt(at));
+    }
+    if (leaving === 0) continue;
+    const policy = map.codingOf(slot);
+    const needed =
+      policy === undefined ? 1 : construction ? policy.dataUnits : usedDataUnits(policy, map.lengthOf(slot));
+    if (countUnits(staying) < needed && countUnits(staying | leaving) >= needed) visit(map.inodeOf(slot));
+  }
+  return end < map.highSlot ? end : -1;
+}
+
+/** The datanode runs and may not be switched off, and it has reported the storage since it registered. */
+function isDependable(context: BlockContext, { datanode, reportCount }: Storage): boolean {
+  const mayGo = datanode.adminState === 'DECOMMISSIONED' || datanode.adminState === 'IN_MAINTENANCE';
+  return context.isRunning(datanode) && !mayGo && reportCount > 0;
+}

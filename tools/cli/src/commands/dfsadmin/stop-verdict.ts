@@ -1,0 +1,64 @@
+import { pause } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { systemClock } from '@rfs/base/system';
+import { askLeader, type ExportClient } from '@rfs/client/http';
+
+const POLL_MS = 2000;
+
+/** The daemons that are to stop. */
+export interface StopRequest {
+  readonly datanodes: readonly string[];
+  readonly namenodes: readonly string[];
+  readonly permanently: boolean;
+}
+
+export interface StopVerdict {
+  /** Why the daemons must not stop now, as sentences. Empty when it is safe. */
+  readonly reasons: readonly string[];
+  /** Some of the files that would become unreadable. */
+  readonly files: readonly string[];
+  /** The given names that belong to no daemon. */
+  readonly unknown: readonly string[];
+}
+
+/** Asks the active namenode whether the daemons may stop. No answer is a reason against it. Throws FailureError for a refusal. */
+export async function stopVerdictOf(
+  web: ExportClient,
+  { datanodes, namenodes, permanently }: StopRequest,
+): Promise<StopVerdict> {
+  const query = new URLSearchParams({
+    datanodes: datanodes.join(),
+    namenodes: namenodes.join(),
+    permanently: String(permanently),
+  });
+  try {
+    const { reasons, files, known } = (await askLeader(web, `/api/v1/ok-to-stop?${query}`)) as Record<
+      'reasons' | 'files' | 'known',
+      string[]
+    >;
+    return { reasons, files, unknown: [...datanodes, ...namenodes].filter((name) => !known.includes(name)) };
+  } catch (error) {
+    if (!(error instanceof FailureError) || error.failure.code === 'AccessControlException') throw error;
+    return { reasons: [`The state of the cluster is unknown: ${error.message}.`], files: [], unknown: [] };
+  }
+}
+
+/** Repeats {@link stopVerdictOf} until it is safe. `print` gets each new text of the reasons. */
+export async function waitUntilSafe(
+  web: ExportClient,
+  request: StopRequest,
+  print: (text: string) => void,
+): Promise<StopVerdict> {
+  for (let printed = ''; ; await pause(systemClock, POLL_MS)) {
+    const verdict = await stopVerdictOf(web, request);
+    if (verdict.reasons.length === 0) return verdict;
+    const text = `Waiting. ${reasonsText(verdict)}`;
+    if (text !== printed) print(text);
+    printed = text;
+  }
+}
+
+/** The reasons in one line, and then a line for each file. */
+export function reasonsText({ reasons, files }: StopVerdict): string {
+  return `${reasons.join(' ')}\n${files.map((path) => `  ${path}\n`).join('')}`;
+}

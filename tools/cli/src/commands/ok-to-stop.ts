@@ -1,0 +1,65 @@
+import yargs from 'yargs';
+import { takeGeneric } from '../hadoop/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
+import type { Command } from '../terminal/index.js';
+import { Admin, reasonsText, stopVerdictOf, waitUntilSafe } from './dfsadmin/index.js';
+
+const USAGE = `$0 [--datanode NAME...] [--namenode NAME...] [options]
+
+Checks that these daemons can stop now, all together: no block would become unreadable, and a quorum of each Raft group would
+remain. It stops and reserves nothing, so check and stop one set of daemons at a time. Only for superusers.
+
+The exit code is 0 if it is safe, 1 if it is not safe or not known, and 2 if a name belongs to no daemon and the others may stop.`;
+
+/** `rfs ok-to-stop`: the check before each step of a rolling restart. */
+export const okToStop: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    try {
+      const generic = takeGeneric(args);
+      const parser = yargs([])
+        .usage(paragraphs(USAGE))
+        .option('datanode', {
+          type: 'string',
+          array: true,
+          describe: 'Host names or IP addresses, with or without the data port',
+        })
+        .option('namenode', {
+          type: 'string',
+          array: true,
+          describe: 'Namenodes or journal nodes: member names, hosts or RPC addresses',
+        })
+        .option('permanently', {
+          type: 'boolean',
+          describe: 'They will not return, so they must be decommissioned or removed from their Raft group',
+        })
+        .option('wait', { type: 'boolean', conflicts: 'force', describe: 'Wait until it is safe' })
+        .option('force', { type: 'boolean', describe: 'Print the reasons against it, but exit with 0' })
+        .option('json', { type: 'boolean', describe: 'Print JSON' })
+        .strict()
+        .wrap(100);
+      const found = await parseOptions('rfs ok-to-stop', parser, generic.rest, terminal);
+      if (typeof found === 'number') return found;
+      const { datanode: datanodes = [], namenode: namenodes = [], permanently = false } = found;
+      const names = [...datanodes, ...namenodes];
+      if (names.length === 0 || names.some((name) => !/^[^,]+$/.test(name))) {
+        throw new UsageError('--datanode or --namenode is required, with names that are separated by spaces');
+      }
+      const { web } = new Admin(generic, context);
+      const request = { datanodes, namenodes, permanently };
+      const verdict = found.wait
+        ? await waitUntilSafe(web, request, (text) => terminal.err(text))
+        : await stopVerdictOf(web, request);
+      const isSafe = verdict.reasons.length === 0;
+      const isOk = isSafe && verdict.unknown.length === 0;
+      if (generic.json || found.json) terminal.out(`${JSON.stringify({ ok: isOk, ...verdict })}\n`);
+      else if (isOk) terminal.out(`It is safe to stop ${names.join(', ')}.\n`);
+      else if (!isSafe) terminal.out(`It is not safe to stop ${names.join(', ')}. ${reasonsText(verdict)}`);
+      for (const name of verdict.unknown) terminal.err(`rfs ok-to-stop: the cluster has no daemon ${name}\n`);
+      if (isOk || found.force) return 0;
+      return isSafe ? 2 : 1;
+    } catch (error) {
+      return refuse('rfs ok-to-stop', error, terminal);
+    }
+  },
+};
