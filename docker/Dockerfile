@@ -19,6 +19,8 @@ COPY --from=package /rfs .
 RUN npm run postinstall
 
 FROM node:26-slim
+# For Kerberos.
+RUN apt-get update && apt-get install -y --no-install-recommends libgssapi-krb5-2 && rm -r /var/lib/apt/lists
 COPY --from=build /rfs /rfs
 # The first start keeps the compiled code, so the others are quicker.
 RUN ln -s /rfs/tools/cli/bin/rfs.js /usr/local/bin/rfs && rfs up -- rfs fs -ls / \

@@ -26,9 +26,12 @@ need sqlite3 sqlite3
 need strace strace
 python3 -c 'import ensurepip, venv' 2> /dev/null || echo python3-venv
 if [ "${1:-}" = --all ]; then
+  need debootstrap debootstrap
   need faketime faketime
   need mkfs.ext4 e2fsprogs
   need nfs-cat libnfs-utils
+  need podman podman
+  need runc runc
   need promtool prometheus
   need rclone rclone
   need restic restic

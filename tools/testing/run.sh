@@ -108,11 +108,13 @@ attempt() {
   local log=$logs/${run//[\/ ]/-}.$try.log
   read -ra words <<< "$run"
   [[ ${words[0]} != *=* ]] || { settings=("${words[0]}"); words=("${words[@]:1}"); }
+  local limit=$SCRIPT_TIMEOUT_S
+  [[ ${settings[0]:-} != LIMIT_S=* ]] || limit=${settings[0]#*=}
   # After SIGTERM a script cleans up and ends with 130, or with 1 if it finds that a daemon has crashed.
-  env "${settings[@]}" timeout --preserve-status --kill-after=30 $SCRIPT_TIMEOUT_S \
+  env "${settings[@]}" timeout --preserve-status --kill-after=30 $limit \
     bash "$clients/${words[0]}.sh" "${words[@]:1}" > "$log" 2>&1 < /dev/null
   code=$?
-  if [ $((SECONDS - began)) -ge $SCRIPT_TIMEOUT_S ] && [ $code -ge 128 ] && ! grep -q '^WRONG' "$log"; then code=$TIMED_OUT; fi
+  if [ $((SECONDS - began)) -ge $limit ] && [ $code -ge 128 ] && ! grep -q '^WRONG' "$log"; then code=$TIMED_OUT; fi
   {
     step "$run, $((SECONDS - began)) s"
     grep '^needed a second try' "$log" >> "$logs/notes"

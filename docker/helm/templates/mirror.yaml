@@ -1,6 +1,7 @@
 {{- if .Values.mirror.source }}
 {{- $name := include "rfs.name" . }}
-{{- $labels := include "rfs.labels" (list . "mirror") }}
+{{- $role := list . "mirror" }}
+{{- $labels := include "rfs.labels" $role }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,39 +24,17 @@ spec:
   selector:
     matchLabels: {{- $labels | nindent 6 }}
   template:
-    metadata:
-      labels: {{- $labels | nindent 8 }}
-      annotations:
-        # A changed configuration restarts the daemons.
-        rfs/configuration: {{ list .Values.settings .Values.secure .Values.nameservice .Values.namenode.replicas | toJson | sha256sum }}
+    metadata: {{- include "rfs.podMetadata" $role | nindent 6 }}
     spec:
-      {{- include "rfs.pod" (list . "mirror") | nindent 6 }}
+      {{- include "rfs.pod" $role | nindent 6 }}
       automountServiceAccountToken: false
       containers:
         - name: mirror
-          image: {{ include "rfs.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "rfs.container" $role | nindent 10 }}
           args: {{ concat (list "mirror") .Values.mirror.options (list "--metrics" "0.0.0.0:9890" .Values.mirror.source (required "mirror.source needs mirror.target" .Values.mirror.target)) | toJson }}
-          env:
-            - { name: HADOOP_CONF_DIR, value: /conf }
-            {{- if .Values.secure.enabled }}
-            - { name: RFS_AUTHENTICATION, value: token }
-            - { name: RFS_TLS_DIRECTORY, value: /tls }
-            {{- end }}
+          env: {{- include "rfs.env" $role | nindent 12 }}
           ports:
             - { name: metrics, containerPort: 9890 }
-          resources: {{- toYaml .Values.mirror.resources | nindent 12 }}
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
-          volumeMounts:
-            - { name: conf, mountPath: /conf, readOnly: true }
-            - { name: tmp, mountPath: /tmp }
-            {{- if .Values.secure.enabled }}
-            - { name: tls, mountPath: /tls, readOnly: true }
-            {{- end }}
-      volumes:
-        - { name: conf, configMap: { name: {{ $name }}, defaultMode: 0555 } }
-        - { name: tmp, emptyDir: {} }
-        {{- if .Values.secure.enabled }}
-        - { name: tls, secret: { secretName: {{ include "rfs.tlsSecret" . }}, defaultMode: 0440 } }
-        {{- end }}
+          volumeMounts: {{- include "rfs.mounts" $role | nindent 12 }}
+      volumes: {{- include "rfs.volumes" $role | nindent 8 }}
 {{- end }}

@@ -51,7 +51,7 @@ class Kubernetes(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         if "/pods" in self.path:
             names = [name for name in pods if "-datanode-" in name]
-            answer = {"items": [{"status": {"podIP": address(name)}, "spec": {"nodeName": name[-1]}} for name in names]}
+            answer = {"items": [{"status": {"podIPs": [{"ip": address(name)}]}, "spec": {"nodeName": name[-1]}} for name in names]}
         else:
             answer = {"metadata": {"labels": {"topology.kubernetes.io/zone": f"zone-{self.path[-1]}"}}}
         body = json.dumps(answer).encode()
@@ -99,7 +99,7 @@ def start(role, number):
         words += [option, value % each["mountPath"]]
     if "command" in container:
         words += ["--entrypoint", json.dumps(container["command"])]
-    podman(*words, "localhost/rfs", *[expanded(each) for each in container["args"]])
+    podman(*words, "localhost/rfs", *[expanded(each) for each in container.get("args", [])])
 
 
 def ready(role, number):
@@ -109,8 +109,6 @@ def ready(role, number):
     probe = container["readinessProbe"]
 
     def passes():
-        if "exec" in probe:
-            return subprocess.run(["podman", "exec", name, *probe["exec"]["command"]], capture_output=True).returncode == 0
         port = next(each["containerPort"] for each in container["ports"] if each["name"] == probe["httpGet"]["port"])
         url = f"{probe['httpGet']['scheme'].lower()}://{address(name)}:{port}{probe['httpGet']['path']}"
         return subprocess.run(["curl", "-ksf", "-m", "5", "-o", "/dev/null", url]).returncode == 0
@@ -123,7 +121,7 @@ def ready(role, number):
 
 
 def client(*words, **options):
-    command = ["podman", "run", "--rm", "-i", "--network", NETWORK, "-v", f"{work}/ConfigMap/test:/conf:ro",
+    command = ["podman", "run", "--rm", "-i", "--network", NETWORK, "-v", f"{work}/ConfigMap/test-daemons:/conf:ro",
                "-e", "HADOOP_CONF_DIR=/conf", "localhost/rfs", *words]
     return subprocess.run(command, capture_output=True, **options)
 
@@ -132,7 +130,7 @@ def slow_writer():
     """Writes files that stay open for ten seconds, so that one datanode is replaced meanwhile."""
     while not done.is_set():
         name = f"/slow-{len(slow)}"
-        command = ["podman", "run", "--rm", "-i", "--network", NETWORK, "-v", f"{work}/ConfigMap/test:/conf:ro",
+        command = ["podman", "run", "--rm", "-i", "--network", NETWORK, "-v", f"{work}/ConfigMap/test-daemons:/conf:ro",
                    "-e", "HADOOP_CONF_DIR=/conf", "localhost/rfs", "fs", "-put", "-", name]
         with open(work / "slow", "w") as complaint:
             writer = subprocess.Popen(command, stdin=subprocess.PIPE, stderr=complaint)
@@ -186,10 +184,11 @@ threads = [threading.Thread(target=each) for each in (slow_writer, other_clients
 for thread in threads:
     thread.start()
 for role, number in each_pod:
-    podman("stop", "-t", str(role["spec"]["template"]["spec"]["terminationGracePeriodSeconds"]), f"{role['metadata']['name']}-{number}")
+    name, kind = f"{role['metadata']['name']}-{number}", role["metadata"]["labels"]["app.kubernetes.io/component"]
+    client("ok-to-stop", "--wait", f"--{kind}", f"{name}.{role['spec']['serviceName']}.{NAMESPACE}.svc", check=True, timeout=SECONDS)
+    podman("stop", "-t", "30", name)
     start(role, number)
     ready(role, number)
-    time.sleep(role["spec"]["minReadySeconds"])
 done.set()
 for thread in threads:
     thread.join()

@@ -1,6 +1,24 @@
 #!/usr/bin/env bash
 # Runs docker/compose.yaml with podman. Grafana is left out, because Debian does not have it.
 source "$(dirname "${BASH_SOURCE[0]}")/images.sh"
+
+# Makes the image of Prometheus from Debian's program, on the image $1.
+prometheus_image() {
+  mkdir "$work/prometheus"
+  cp "$(command -v prometheus)" "$work/prometheus/"
+  cat > "$work/prometheus/Dockerfile" << END
+FROM $1
+COPY prometheus /bin/prometheus
+RUN mkdir /prometheus && chown 65534 /prometheus
+USER 65534
+ENTRYPOINT ["/bin/prometheus"]
+CMD ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
+END
+  podman build -q -t "docker.io/$2" "$work/prometheus"
+}
+
+prometheus=$(sed -n 's/^ *image: \(prom.*\)/\1/p' "$project/docker/compose.yaml")
+podman image exists "$prometheus" || prometheus_image "$base" "$prometheus" > /dev/null
 compose=(podman-compose -p "rfs$$" -f "$project/docker/compose.yaml")
 services=(namenode1 namenode2 namenode3 datanode1 datanode2 datanode3 prometheus)
 

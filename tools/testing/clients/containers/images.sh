@@ -1,6 +1,7 @@
 # The scripts of this directory source this file. It builds the image of docker/Dockerfile with podman. There may be no registry
 # of images, so the base images are made here under the same names: from Debian's packages and the `node` package of npm.
-# Needs root on Debian, and: apt install podman runc netavark aardvark-dns podman-compose iptables debootstrap prometheus
+# Needs root on Debian, and: apt install podman runc netavark aardvark-dns iptables debootstrap
+# compose.sh also needs podman-compose and prometheus.
 # All images stay in ~/.cache/rfs-containers. SKIP_BUILD=1 uses the image of the last run.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 images=$HOME/.cache/rfs-containers
@@ -44,25 +45,8 @@ node_image() {
     "docker.io/library/$1"
 }
 
-# Makes the image of Prometheus from Debian's program, on the image $1.
-prometheus_image() {
-  mkdir "$work/prometheus"
-  cp "$(command -v prometheus)" "$work/prometheus/"
-  cat > "$work/prometheus/Dockerfile" << END
-FROM $1
-COPY prometheus /bin/prometheus
-RUN mkdir /prometheus && chown 65534 /prometheus
-USER 65534
-ENTRYPOINT ["/bin/prometheus"]
-CMD ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
-END
-  podman build -q -t "docker.io/$2" "$work/prometheus"
-}
-
 base=$(sed -n 's/^FROM \(node:[^ ]*\)$/\1/p' "$project/docker/Dockerfile")
 podman image exists "$base" || node_image "$base" > /dev/null
-prometheus=$(sed -n 's/^ *image: \(prom.*\)/\1/p' "$project/docker/compose.yaml")
-podman image exists "$prometheus" || prometheus_image "$base" "$prometheus" > /dev/null
 if [ -z "${SKIP_BUILD:-}" ]; then
   podman build --network host -t rfs -f "$project/docker/Dockerfile" "$project" > "$work/build.log" 2>&1 ||
     { tail -n 40 "$work/build.log" >&2; wrong "the image"; }
