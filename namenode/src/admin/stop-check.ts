@@ -72,5 +72,7 @@ function describeFile({ tree }: StateMachine, id: InodeId): string {
   const file = tree.byId(id);
   if (file !== undefined) return pathOf(file);
   const retained = retainedPathOf(tree, id);
-  return retained === undefined ? `inode ${id} (deleted, or only in snapshots)` : `${retained} (retained for undelete)`;
+  return retained === undefined
+    ? `inode ${id} (deleted, or only in snapshots)`
+    : `${retained} (deleted, but retained until rfs dfsadmin -purgeDeleted)`;
 }

@@ -5,7 +5,9 @@ import { clientOf, ProcessCluster, runRfs, until } from './cluster/index.js';
 describe('three namenodes and three datanodes', () => {
   let cluster: ProcessCluster;
   before(async () => {
-    const settings = ['-D', 'dfs.replication=2', '-D', 'dfs.namenode.decommission.interval=1'];
+    const settings = ['dfs.replication=2', 'dfs.namenode.decommission.interval=1', 'rfs.delete.retention=1d'].flatMap(
+      (each) => ['-D', each],
+    );
     cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', '--no-flight', ...settings);
   });
   after(() => cluster.stop());
@@ -32,6 +34,11 @@ describe('three namenodes and three datanodes', () => {
     assert.equal(out.match(/A change through the namenode at .* took/g)?.length, 3);
     assert.match(out, /^ok +A block was written and read on 3 of 3 datanodes/m);
     assert.doesNotMatch((await rfs('fs', '-ls', '-R', '/')).out, /doctor/);
+    assert.match(
+      (await rfs('doctor')).out,
+      /can survive now: 1 namenode, 1 datanode/,
+      'undelete retains none of its blocks',
+    );
   });
 
   test('rfs ok-to-stop refuses the last replica of a file, the quorum, and a datanode that is not decommissioned', async () => {

@@ -25,9 +25,9 @@ import type { BlockIdForecast } from './block-id-forecast.js';
 import type { DatanodeWaits } from './datanode-waits.js';
 import {
   blockRef,
+  excludedDatanodes,
   FAILED_UNIT,
   fileForWriting,
-  knownDatanodes,
   knownStorages,
   loggedBlock,
   loggedStorage,
@@ -267,7 +267,7 @@ export const blockWrites = {
           storageId: request.existingStorageUuids[i] ?? '',
         })),
       );
-      const excluded = knownDatanodes(blocks, request.excludes);
+      const excluded = excludedDatanodes(blocks, request.excludes);
       const storages = chooseAdditional(
         deps,
         file,

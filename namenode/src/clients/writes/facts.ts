@@ -76,12 +76,15 @@ export function knownStorages(blocks: BlockManager, refs: readonly StorageRef[])
   return storages;
 }
 
-/** The datanodes that a client has named. Those that are not registered are ignored. */
-export function knownDatanodes(blocks: BlockManager, infos: readonly DatanodeInfoProto[]): Datanode[] {
+/**
+ * The registered datanodes that a client excludes. One that has moved to another address since then is not excluded (DatanodeID.equals).
+ * So a long-lived pipeline can take a restarted container back, instead of shrinking with each step of a rolling restart.
+ */
+export function excludedDatanodes(blocks: BlockManager, infos: readonly DatanodeInfoProto[]): Datanode[] {
   const datanodes: Datanode[] = [];
   for (const { id } of infos) {
     const datanode = blocks.datanodes.get(id.datanodeUuid) ?? blocks.datanodes.atAddress(id.ipAddr, id.xferPort);
-    if (datanode !== undefined) datanodes.push(datanode);
+    if (datanode?.registration.ipAddr === id.ipAddr) datanodes.push(datanode);
   }
   return datanodes;
 }

@@ -7,7 +7,7 @@ import { AddBlockFlagProto as AddBlockFlag, type DatanodeInfoProto } from '@rfs/
 import type { BlockManager, Datanode, PlacementRequest, Storage } from '../../blocks/index.js';
 import { type FileForWriting, type StateMachine, storagePolicyById } from '../../namespace/index.js';
 import type { ClientsConfig } from '../config.js';
-import { knownDatanodes } from './facts.js';
+import { excludedDatanodes } from './facts.js';
 import { favoredDatanodes } from './favored.js';
 
 export interface PlacementDeps {
@@ -36,7 +36,7 @@ export function chooseForNewBlock(
   hints: PlacementHints,
 ): Storage[] | Failure {
   const { blocks, clock } = deps;
-  const excluded = knownDatanodes(blocks, hints.excludeNodes);
+  const excluded = excludedDatanodes(blocks, hints.excludeNodes);
   const request: PlacementRequest = {
     blockId,
     replicas: widthOf(file.redundancy),

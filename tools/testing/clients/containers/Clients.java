@@ -28,7 +28,7 @@ public final class Clients {
 
   public static void main(String[] args) throws Exception {
     FileSystem fs = FileSystem.get(new Configuration());
-    SparkSession spark = SparkSession.builder().master("local[1]").config("spark.ui.enabled", "false")
+    SparkSession spark = SparkSession.builder().master("local[1]").config("spark.ui.enabled", "false").config("spark.log.level", "WARN")
         .config("spark.driver.host", "localhost").config("spark.sql.shuffle.partitions", "1").getOrCreate();
     if (args[0].equals("check")) {
       check(fs, spark);

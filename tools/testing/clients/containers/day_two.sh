@@ -67,7 +67,6 @@ start_clients() {
   # The links of Debian's JDK include some that lead nowhere.
   cp -rL "$(dirname "$(dirname "$(realpath "$(command -v javac)")")")"/{bin,lib,conf} "$work/client" 2> /dev/null || true
   javac -proc:none -cp "$jars/*" -d "$work/client" "$here/Clients.java"
-  printf 'rootLogger.level=off\n' > "$work/client/log4j2.properties"
   cat > "$work/client/run" << END
 #!/bin/sh
 [ ! -s /token/token ] || export HADOOP_TOKEN_FILE_LOCATION=/token/token

@@ -110,6 +110,8 @@ function roundTrip(
     for await (const piece of (await client.open(path)).stream()) pieces.push(Buffer.from(piece));
     if (!Buffer.concat(pieces).equals(bytes)) throw new FailureError(failure('IOException', 'other bytes were read'));
     const { blocks } = await client.blockLocations(path, 0, BLOCK_BYTES);
+    // Undelete would retain the block, and its single replica would count against the failures that the cluster can survive.
+    await client.truncate(path, 0);
     return blocks.flatMap(({ locs }) => locs.map(({ id }) => formatAddress({ host: id.ipAddr, port: id.xferPort })));
   };
   return withinLimit(probe(), clock).catch((error) => (error instanceof FailureError ? error : Promise.reject(error)));
