@@ -47,7 +47,7 @@ function oneCluster(addresses: readonly string[], answers: readonly Answer[]): F
   const others = addresses.filter((address) => !members.some(({ rpc }) => rpc === address));
   return others.length === 0
     ? [fine(`The namenodes at ${addresses.join(', ')} are one Raft group.`)]
-    : [unknown(`It is not known to which Raft group ${others.join(', ')} belongs.`)];
+    : [unknown(`It is not known to which Raft group ${others.join(', ')} belongs, and no change was sent there.`)];
 }
 
 /** An error for each cluster id that has several groups. */
