@@ -63,8 +63,7 @@ describe('three namenodes and three datanodes', () => {
     await rfs('dfsadmin', '-safemode', 'enter');
     const { out } = await rfs('doctor');
     await rfs('dfsadmin', '-safemode', 'leave');
-    assert.equal(out.match(/^unknown +A change through the namenode/gm)?.length, 3);
-    assert.match(out, /^unknown +No block was written/m);
+    assert.match(out, /^unknown +No change was sent and no block was written/m);
     assert.match(out, /can survive now: 1 namenode/);
   });
 });

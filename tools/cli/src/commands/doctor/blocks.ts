@@ -106,9 +106,9 @@ function roundTrip(
     const file = await client.create(path, { ...options, ecPolicyName: 'replication', lengthBytes: BLOCK_BYTES });
     await file.write(bytes);
     await file.close();
-    const pieces: Uint8Array[] = [];
-    for await (const piece of (await client.open(path)).stream()) pieces.push(Buffer.from(piece));
-    if (!Buffer.concat(pieces).equals(bytes)) throw new FailureError(failure('IOException', 'other bytes were read'));
+    const read = Buffer.alloc(BLOCK_BYTES);
+    await (await client.open(path)).read(0, read);
+    if (!read.equals(bytes)) throw new FailureError(failure('IOException', 'other bytes were read'));
     const { blocks } = await client.blockLocations(path, 0, BLOCK_BYTES);
     // Undelete would retain the block, and its single replica would count against the failures that the cluster can survive.
     await client.truncate(path, 0);

@@ -36,8 +36,7 @@ async function checkChange(address: Address, login: ClientConfig, clock: Clock):
     );
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    const { code } = error.failure;
-    const isRefused = ['SafeModeException', 'AccessControlException'].includes(code) || /safe mode/.test(error.message);
+    const isRefused = ['SafeModeException', 'AccessControlException'].includes(error.failure.code);
     return isRefused
       ? unknown(`${subject} was refused: ${firstLine(error)}`)
       : failed(`${subject} failed: ${firstLine(error)}`, next);

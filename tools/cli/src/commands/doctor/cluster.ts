@@ -34,6 +34,7 @@ export interface Overview {
   readonly backups?: { readonly directory: string; readonly ageMs: number | null } | null;
   readonly policies?: { readonly version: number; readonly count: number; readonly ageMs: number } | null;
   readonly deleted?: { readonly retentionMs: number; readonly spaceBytes: number; readonly isSpaceLow: boolean };
+  readonly safeMode?: object | null;
   readonly blocksKnown?: boolean;
   readonly tolerance?: { readonly namenodes: number | null; readonly text: string };
   readonly state: {
@@ -67,7 +68,7 @@ export async function checkCluster(
   authority: string,
   client: HttpClient,
   clock: Clock,
-  askLeader: () => Promise<readonly Finding[]>,
+  askLeader: (isInSafeMode: boolean) => Promise<readonly Finding[]>,
 ): Promise<readonly Finding[]> {
   const found: Finding[] = [];
   let overview: Overview | undefined;
@@ -108,7 +109,7 @@ export async function checkCluster(
     ...policiesOf(overview),
     ...retentionOf(overview),
     ...differentStores(answers),
-    ...(overview.leader === null ? [NO_LEADER] : await askLeader()),
+    ...(overview.leader === null ? [NO_LEADER] : await askLeader(Boolean(overview.safeMode))),
   ];
 }
 

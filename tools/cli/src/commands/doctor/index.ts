@@ -17,7 +17,7 @@ import { checkChanges } from './changes.js';
 import { checkCluster, datanodesOf, httpsPortsOf } from './cluster.js';
 import { checkErasureCoding, EC_OPTIONS } from './erasure-coding.js';
 import { checkFederation } from './federation.js';
-import type { Finding } from './finding.js';
+import { type Finding, unknown } from './finding.js';
 import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
@@ -72,19 +72,21 @@ export const doctor: Command = {
         if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
         report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
         const groupAt = (rpc?: string) => new GroupAdmin(generic, context, rpc);
-        const checkDatanodes = async () => {
+        const checkWrites = async () => {
+          const namenodes = groups.answering.flatMap((rpc) => parseAddress(rpc) ?? []);
+          const changes = await checkChanges(namenodes, client, systemClock);
           const datanodes = await datanodesOf(authority, http);
           const properties = { ...generic.properties, [clientOptions.blockWriteRetries.key]: '0' };
           const writer = openClient(clientConfig({ ...generic, properties }, context), { authority });
-          return checkBlocks(datanodes, { client: writer, clock: systemClock, random: systemRandom() });
+          return [
+            ...changes,
+            ...(await checkBlocks(datanodes, { client: writer, clock: systemClock, random: systemRandom() })),
+          ];
         };
-        const askLeader = async () => [
-          ...(await checkChanges(
-            groups.answering.flatMap((rpc) => parseAddress(rpc) ?? []),
-            client,
-            systemClock,
-          )),
-          ...(await checkDatanodes()),
+        const askLeader = async (isInSafeMode: boolean) => [
+          ...(isInSafeMode
+            ? [unknown('No change was sent and no block was written, because of safe mode.')]
+            : await checkWrites()),
           ...(await checkReleases(new Admin(generic, context), groupAt, systemClock)),
           ...(await checkFederation(new Admin(generic, context), systemClock)),
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
