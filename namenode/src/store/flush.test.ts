@@ -55,6 +55,20 @@ test('rows are collected until their time is over, or until there are enough of 
   assert.equal(await written(KEY), 'b'.repeat(9000));
 });
 
+test('beside a long reader, rows are collected for longer, because each flush enlarges the file', async (t) => {
+  const { clock, store } = openFlushing(t);
+  const setTimer = t.mock.method(clock, 'setTimer');
+  const nextDelayMs = async (): Promise<number | undefined> => {
+    store.write((writer) => writer.put(KEY, Buffer.from('value')));
+    await settled((done) => store.whenDurable(done));
+    return setTimer.mock.calls.at(-1)?.arguments[0];
+  };
+  const reader = store.snapshot();
+  assert.deepEqual([await nextDelayMs(), await nextDelayMs()], [1000, 20_000]);
+  reader.close();
+  assert.equal(await nextDelayMs(), 1000);
+});
+
 test('a request for durability does not wait for that time, and writes the last value of each key', async (t) => {
   const { store, written } = openFlushing(t);
   for (let i = 0; i < 5; i++) {

@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { ReusedBytes } from '@rfs/base/bytes';
+import { minOf } from '@rfs/base/collections';
 import { closeOnExec } from '@rfs/base/system';
 import { nativeAddon, open, type RootDatabase, type Transaction } from 'lmdb';
 
@@ -123,4 +124,10 @@ export function openDatabase(directory: string): NativeDatabase {
   // LMDB leaves this descriptor to child processes, such as the one that runs a user's SQL.
   closeOnExec(`${directory}/data.mdb`);
   return database;
+}
+
+/** The id of the oldest open read transaction of any thread; undefined without one. */
+export function oldestReadTransaction(database: NativeDatabase): number | undefined {
+  const ids = Array.from(database.readerList().matchAll(/ (\d+)$/gm), ([, id]) => Number(id));
+  return ids.length === 0 ? undefined : minOf(ids);
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { LocalStore, Store, StoreSnapshot, StoreWriter } from '@rfs/base/store';
-import { type NativeDatabase, openDatabase } from './lmdb-database.js';
+import { type NativeDatabase, oldestReadTransaction, openDatabase } from './lmdb-database.js';
 import { SharedValues, visitRange } from './lmdb-reads.js';
 import { LmdbSnapshot } from './lmdb-snapshot.js';
 import type { RowSet } from './write-buffer/row-set.js';
@@ -61,6 +61,11 @@ export const LMDB_FILE = 'data.mdb';
 
 /** The pause before a write is repeated after the disk was full. */
 const FULL_RETRY_MS = 1000;
+/**
+ * While an export, a backup or a scan holds a read transaction, LMDB reuses no pages, and each flush enlarges the file by all the
+ * pages that it changes. So flushes are this much rarer then, and each changes a page only once for many rows.
+ */
+const LONG_READER_DELAY_FACTOR = 20;
 
 /** A store whose content can be replaced, during use, by the content of another directory. */
 export interface ExchangeableStore extends LocalStore {
@@ -103,6 +108,7 @@ class LmdbStore implements ExchangeableStore {
   /** The error of the last write, while it is to be repeated. */
   private diskFullError: Error | null = null;
   private closing = false;
+  private oldestReader: number | undefined;
 
   constructor(directory: string, flushOptions: FlushOptions | undefined) {
     this.directory = directory;
@@ -231,7 +237,18 @@ class LmdbStore implements ExchangeableStore {
     if (this.writer.busy || this.error !== null || buffer.activeRows === 0) return;
     if (flushOptions === undefined || this.waiting.length > 0 || buffer.activeBytes >= flushOptions.flushBytes) {
       this.beginFlush();
-    } else this.timer ??= flushOptions.clock.setTimer(flushOptions.flushIntervalMs, this.beginFlush);
+    } else
+      this.timer ??= flushOptions.clock.setTimer(
+        flushOptions.flushIntervalMs * this.flushDelayFactor(),
+        this.beginFlush,
+      );
+  }
+
+  /** Called once between two flushes. A read transaction that has outlived the last flush belongs to a long reader. */
+  private flushDelayFactor(): number {
+    const before = this.oldestReader;
+    this.oldestReader = oldestReadTransaction(this.database);
+    return before !== undefined && before === this.oldestReader ? LONG_READER_DELAY_FACTOR : 1;
   }
 
   private readonly beginFlush = (): void => {

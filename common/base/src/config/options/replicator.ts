@@ -110,7 +110,7 @@ export const replicatorOptions = {
     default: '300ms',
     help:
       'How long applied changes stay in the write buffer before they are flushed to the store. They are ' +
-      'safe in the journal.',
+      'safe in the journal. During an export or a backup, they stay 20 times as long.',
   }),
   flushBytes: option({
     key: 'rfs.namenode.store.flush-bytes',
