@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# outages.sh name_server|dual_stack|ipv6|firewall|dead_peers: ordinary conditions of a network that a cluster with the default
-# settings must survive (docs/guides/operations/networking.md). Needs root.
+# outages.sh name_server|dual_stack|ipv6|firewall|dead_peers|slow_follower: ordinary conditions of a network that a cluster
+# with the default settings must survive, or that rfs doctor must name (docs/guides/operations/networking.md). Needs root.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/hosts_lib.sh"
 need curl java
@@ -15,6 +15,13 @@ start_program() {
   (cd "$project" && hosts start client "$1" node --input-type=module --eval "import { connect } from 'rfs-hdfs-client';
     import { setTimeout as sleep } from 'node:timers/promises';
     const fs = await connect('hdfs://node1:8020'); $2")
+}
+
+# diagnosed PATTERN NAME: checks that rfs doctor prints such a line on the host `client`
+diagnosed() {
+  client doctor > "$work/doctor" || true
+  grep -E "$1" "$work/doctor" > /dev/null || wrong "$2: $(cat "$work/doctor")"
+  ok "rfs doctor names $2"
 }
 
 # Each lookup takes 5 s, because the first of two name servers does not respond.
@@ -39,6 +46,7 @@ name_server() {
   wait_for has_reported node3
   echo text | client fs -put - hdfs://node3:8020/file
   same "$(client fs -cat /file)" text "with a dead name server, a namenode and a datanode restart, and new clients connect"
+  diagnosed 'A name server in /etc/resolv.conf is probably down' "the dead name server"
 
   start_program reader "for (;;) { await sleep(1000); console.log(await fs.readFile('/file', 'utf8')); }"
   await_log client reader text
@@ -77,6 +85,9 @@ dual_stack() {
   start_daemons
   round_trips "IPv4 and IPv6" --ipv4 --ipv6
   hadoop_round_trip "IPv4 and IPv6" hdfs -Djava.net.preferIPv4Stack=true
+  hosts drop client node2 ether type ip6
+  diagnosed 'Its daemon does not answer at \[2001:db8::2\]:8020' "the address at which a namenode cannot be reached"
+  hosts heal
   hosts drop client node1,node2,node3 ether type ip
   client fs -mkdir /over-ipv6
   ok "a client whose IPv4 packets are lost reaches the namenodes over IPv6"
@@ -111,6 +122,32 @@ firewall() {
   ok "a client and its pipeline survive 20 s of silence behind a firewall that forgets connections after 8 s"
   hosts on client timeout 20 "$rfs" fs -mkdir hdfs://node2:8020/morning
   same "$(leader)" node1 "a follower still forwards changes to the leader behind that firewall"
+  hosts drop client node1 tcp dport 9866
+  diagnosed '^ERROR +A block could not be written and read on the datanode 10.77.0.1:9866' "a closed data port"
+  hosts heal
+  hosts cut node2 node1,node3 tcp dport 8021
+  diagnosed '^ERROR +A change through the namenode at node2:8020 failed' "a follower that cannot reach the leader"
+}
+
+# Hadoop's client begins with the first namenode in its configuration.
+slow_follower() {
+  local calls=40 began
+  datanodes=(node3)
+  hosts up node1 node2 node3 client
+  configure $STABLE_LEADER dfs.replication=1
+  start_daemons
+  client haadmin -transfer nn2 > /dev/null
+  hosts delay 300 node1
+  began=$SECONDS
+  hosts on client java $SMALL_JVM -cp "$(CONF=$HOSTS_DIR/conf jars)" org.apache.hadoop.fs.FsShell -stat $(yes / | head -n $calls) > "$work/stat"
+  same "$(wc -l < "$work/stat")" $calls "Hadoop's client has made $calls calls without an error, in $((SECONDS - began)) s"
+  hosts on node1 curl -s --noproxy '*' http://node1:9870/metrics > "$work/metrics"
+  same "$(awk '$1 == "rfs_clients_redirected_total" { print $2 }' "$work/metrics")" 1 "the slow follower has redirected it"
+  [ "$(awk '$1 == "rfs_reads_served_total" { print $2 }' "$work/metrics")" -lt $((calls / 2)) ] || wrong "the client has stayed"
+  start_program only "for (let call = 0; call < 15; call++) await fs.stat('/'); console.log('served');"
+  await_log client only served
+  ok "a client that knows only the slow follower is served"
+  diagnosed '^advice +A change through the namenode at node1:8020 took' "the slow namenode"
 }
 
 # connections_to HOST: the established connections between node1 and that host, each as its port on node1
