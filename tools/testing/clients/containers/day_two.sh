@@ -46,7 +46,7 @@ install() {
 }
 change() { h upgrade rfs "$chart" --reuse-values "$@"; }
 # Runs the command that the last refusal has printed.
-follow_advice() { bash -c "$(grep -oE 'kubectl (exec|delete) .*' "$work/said" | head -n 1)" > "$work/advice" 2>&1 || wrong "$(cat "$work/advice")"; }
+follow_advice() { bash -c "$(grep -oE 'kubectl (exec|delete) [^"]*' "$work/said" | head -n 1)" > "$work/advice" 2>&1 || wrong "$(cat "$work/advice")"; }
 
 # Checks that the clients have gone on since the last call, without an error or a long stall.
 seen=0
@@ -125,7 +125,7 @@ upgrade() {
 last_replica() {
   k exec rfs-namenode-0 -- sh -c 'echo one | rfs fs -D dfs.replication=1 -put - /single'
   local address pod
-  address=$(admin fsck /single -files -blocks -locations | grep -oE '[0-9.]+:9866' | head -n 1)
+  address=$(admin fsck /single -files -blocks -locations 2> /dev/null | grep -oE '[0-9.]+:9866' | head -n 1)
   pod=$(k get pods --field-selector "status.podIP=${address%:*}" -o name)
   k delete "$pod" --wait=false > /dev/null
   wait_for slowly says '^preStop: +/single' k logs "$pod" || wrong "$pod does not wait: $(tail "$work/says")"
