@@ -202,8 +202,11 @@ restore() {
   admin dfsadmin -safemode forceExit > /dev/null
   wait_for slowly says 'are one Raft group' admin doctor || wrong "after the restore: $(cat "$work/says")"
   refused "the restore has taken the newest backup, for all members" 'No such file' admin fs -ls /after
+  # The open file has lost its pipeline, and its writer begins another one.
+  wait_for slowly says '^FAILED /work/log' k logs clients
   seen=$(k logs clients | wc -l)
   wait_for slowly says '^ack /work/spark' eval "k logs clients | tail -n +$((seen + 1))" || wrong "Spark has not continued after the restore"
+  seen=$(k logs clients | wc -l)
 }
 
 # It also switches security on, which is why it is the last step.
