@@ -50,7 +50,6 @@ joined by commas; and `more`, further settings. The value `settings` overrides a
   (printf "dfs.namenode.%s-bind-host" (include "rfs.scheme" .)) "0.0.0.0"
   "dfs.namenode.name.dir" "file:///data/name"
   "dfs.datanode.data.dir" "file:///data/blocks"
-  "dfs.namenode.datanode.registration.ip-hostname-check" "false"
   "dfs.client.use.datanode.hostname" "true"
   "dfs.datanode.use.datanode.hostname" "true"
   "rfs.cluster.secret-file" "/tmp/cluster-secret"
