@@ -137,6 +137,6 @@ export const ROUTE_ROWS: Rows = {
   ...all(NO_FILE, '/* /health /isActive /flight /openapi.json /kms/v1/*'),
   ...all(NO_FILE, '/auth/methods /auth/session /auth/oidc/start /auth/oidc/callback /auth/token'),
   ...all(NO_FILE, api('node node/history questions s3-keys s3-keys/revoke members/new')),
-  ...all(ADMINISTRATORS, `/imagetransfer ${api('support-bundle backup safemode refresh leader members')}`),
+  ...all(ADMINISTRATORS, `/imagetransfer ${api('support-bundle backup ok-to-stop safemode refresh leader members')}`),
   ...all(ADMINISTRATORS, api('federation/moves federation/cancel federation/follow')),
 };

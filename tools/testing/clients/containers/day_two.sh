@@ -40,8 +40,10 @@ settled() {
 }
 settle() { wait_for slowly settled || wrong "$1: $(k get pods -o wide)"; }
 says() { "${@:2}" > "$work/says" 2>&1 || true; grep -E "$1" "$work/says" > /dev/null; }
+# By default, a datanode re-replicates less than one block per second.
 install() {
-  h install rfs "$chart" --set image.repository=localhost/rfs --set={namenode,datanode}.resources.requests.cpu=100m "$@" > "$work/notes"
+  h install rfs "$chart" --set image.repository=localhost/rfs --set={namenode,datanode}.resources.requests.cpu=100m \
+    --set-string=settings.dfs\\.namenode\\.replication\\.{max-streams,max-streams-hard-limit,work\\.multiplier\\.per\\.iteration}=40 "$@" > "$work/notes"
   settle "the installation"
 }
 change() { h upgrade rfs "$chart" --reuse-values "$@"; }
