@@ -330,3 +330,15 @@ function apply(cluster: TestCluster, written: Map<number, number>, step: Action)
       rounds(cluster, step.n);
   }
 }
+
+test('a decommissioned datanode, which may be switched off, is no source while another one is only busy', () => {
+  const cluster = new TestCluster().start(4).lead();
+  for (let id = 1; id <= 12; id++) cluster.write(id, 2, 0, 1);
+  leave(cluster, 0);
+  rounds(cluster, 40);
+  assert.deepEqual(states(cluster, 0), ['DECOMMISSIONED']);
+  for (const i of [2, 3]) cluster.blocks.expel(node(cluster, i));
+  cluster.register(4);
+  cluster.heartbeat(4);
+  assert.deepEqual([...rounds(cluster, 20)], [1]);
+});

@@ -193,7 +193,8 @@ export class ReconstructionScheduler {
 
   /**
    * Chooses the datanode to copy from: a random one below its limit of streams. For the most endangered blocks the hard
-   * limit applies. Decommissioned datanodes are only used when there are no others (chooseSourceDatanodes).
+   * limit applies. Decommissioned datanodes may have been switched off, so they are only used when there are no others, not
+   * even busy ones (chooseSourceDatanodes).
    */
   private source(slot: number, level: number): Datanode | undefined {
     const { map, table, config, random } = this.context;
@@ -201,6 +202,7 @@ export class ReconstructionScheduler {
     let chosen: Datanode | undefined;
     let last: Datanode | undefined;
     let seen = 0;
+    let hasOthers = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
       const bits = (table.bits[index] as number) & SERVICE_MASK;
@@ -211,11 +213,12 @@ export class ReconstructionScheduler {
         last = datanode;
         continue;
       }
+      hasOthers = true;
       const streams = bits === ALIVE ? limit : config.replicationStreamsHardLimit;
       if (datanode.transfers.length >= streams) continue;
       seen++;
       if (chosen === undefined || random.below(seen) === 0) chosen = datanode;
     }
-    return chosen ?? (seen === 0 ? last : undefined);
+    return chosen ?? (hasOthers ? undefined : last);
   }
 }
