@@ -16,8 +16,9 @@ export interface StopVerdict {
   readonly reasons: string[];
   /** Up to {@link MAX_LISTED_FILES} of the files that would become unreadable. */
   readonly files: string[];
-  /** The given names that belong to a daemon. */
-  readonly known: string[];
+  /** The given names that belong to a daemon of that kind. */
+  readonly knownDatanodes: string[];
+  readonly knownNamenodes: string[];
 }
 
 export const MAX_LISTED_FILES = 100;
@@ -36,7 +37,7 @@ export function checkDatanodeStop(
 ): void {
   const all = blocks.datanodeReport('ALL');
   const stopping = new Set(all.filter((datanode) => names.some((name) => datanode.isNamed(name))));
-  const known = names.filter((name) => all.some((datanode) => datanode.isNamed(name)));
+  const knownDatanodes = names.filter((name) => all.some((datanode) => datanode.isNamed(name)));
   const reasons: string[] = [];
   if (names.length > 0 && !blocks.hasCheckedAllBlocks)
     reasons.push('The active namenode has not checked all blocks yet.');
@@ -46,8 +47,12 @@ export function checkDatanodeStop(
       const left = adminState === 'DECOMMISSION_INPROGRESS' ? leavingServiceStatus?.blocks : undefined;
       reasons.push(`${hostAndPort} is not decommissioned${left === undefined ? '' : ` yet (blocks left: ${left})`}.`);
     }
-    if (known.length < names.length && blocks.missingBlocks > 0) {
-      reasons.push('Blocks are missing, and they may be on a datanode that has not registered.');
+    // A dead datanode counts as decommissioned at once, although nothing was copied from it.
+    const isAnyDown = knownDatanodes.length < names.length || [...stopping].some(({ alive }) => !alive);
+    if (isAnyDown && blocks.missingBlocks > 0) {
+      reasons.push(
+        'Blocks are missing, and may be on one of these datanodes that is down. Start it, or see rfs fsck /.',
+      );
     }
   }
   const owners = new Set<InodeId>();
@@ -62,7 +67,12 @@ export function checkDatanodeStop(
       return false;
     }
     if (endangered > 0) reasons.push(`${endangered} ${endangered === 1 ? 'block' : 'blocks'} would become unreadable.`);
-    done({ reasons, files: [...owners].map((owner) => describeFile(machine, owner)).sort(), known });
+    done({
+      reasons,
+      files: [...owners].map((owner) => describeFile(machine, owner)).sort(),
+      knownDatanodes,
+      knownNamenodes: [],
+    });
     return true;
   };
   scheduler.addForClient({ step }, done);

@@ -175,10 +175,12 @@ export interface ReplicaWatcher {
   replicaReported(block: BlockId): void;
 }
 
-/** How many datanodes, or how many racks, may fail at once while all complete blocks stay readable. */
+/** How many datanodes, or how many racks, may fail at once while all blocks stay readable. */
 export interface Tolerance {
   readonly datanodes: number;
   readonly racks: number;
+  /** Blocks that are being written, and whose pipelines have too few live datanodes to read them. */
+  readonly unreadableOpenBlocks: number;
 }
 
 /** Totals over the cluster and the redundancy counters, for getFsStats and the beans. */
@@ -225,7 +227,7 @@ export interface ClusterStats {
   readonly parityMismatches: number;
   /** The number of block groups that would not survive the loss of a rack; 0 in a cluster with one rack. */
   readonly rackDependentGroups: number;
-  /** Undefined without complete blocks. Only a leader that has checked all blocks knows it. */
+  /** Undefined without blocks. Only a leader that has checked all blocks knows it. */
   readonly tolerance: Tolerance | undefined;
   /** The share of block groups in the totals above. */
   readonly groups: BlockStats;

@@ -52,7 +52,7 @@ describe('three namenodes and three datanodes', () => {
     assert.equal((await check('--datanode', holder, '--force')).code, 0);
     assert.equal((await check('--namenode', 'namenode1', '--wait')).code, 0);
     assert.match((await check('--namenode', 'namenode1', 'namenode2')).out, /1 of 3 voters would remain/);
-    assert.equal((await check('--namenode', 'misspelt')).code, 2);
+    assert.equal((await check('--datanode', 'namenode1', '--namenode', 'namenode1')).code, 2);
     assert.match((await check('--datanode', holder, '--permanently')).out, /is not decommissioned/);
     assert.equal((await rfs('dfsadmin', '-decommission', holder)).code, 0);
     assert.equal((await check('--datanode', holder, '--permanently')).code, 0);

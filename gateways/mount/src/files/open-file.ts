@@ -189,6 +189,8 @@ export class OpenFile {
       // The kernel writes the pages of all mappings through one of their handles.
       const mayBeAuthor = handle.canMap && writer.hasMappedChanges;
       if (this.state === 'appending') await writer.flush(true);
+      else if (writer.authors.has(handle) && this.precedesRewriter(handle))
+        throw new ErrnoError('EBUSY', 'another handle is rewriting the file');
       else if (writer.authors.has(handle) || mayBeAuthor) await writer.finish();
     });
   }
@@ -230,6 +232,12 @@ export class OpenFile {
     return this.serial.run(() => this.writer.unlink(client, remove));
   }
 
+  /** True if the handle was open before an unfinished rewrite began. Its changes are published only with that rewrite. */
+  private precedesRewriter(handle: Handle): boolean {
+    const [handles, { rewriter }] = [[...this.handles], this];
+    return rewriter !== undefined && handles.indexOf(handle) < handles.indexOf(rewriter);
+  }
+
   /** Finishes the changes of a handle. While a replacement is unfinished, it only checks that publishing would succeed now. */
   private async finishFor(handle: Handle, isCopy: boolean): Promise<void> {
     const { writer, rewriter = handle } = this;
@@ -249,7 +257,10 @@ export class OpenFile {
     } catch (error) {
       handle.failure ??= { error };
       if (!this.hasUnpublished) await writer.dropCopy();
-      else if (writer.authors.has(handle)) await (writer.hasMappedChanges ? writer.abandon(error) : writer.fail(error));
+      else if (writer.authors.has(handle)) {
+        // Other programs may have no descriptor left that could get the error.
+        await (writer.hasMappedChanges || writer.hasSeveralAuthors ? writer.abandon(error) : writer.fail(error));
+      }
       throw error;
     }
   }

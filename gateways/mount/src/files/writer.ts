@@ -29,6 +29,8 @@ export class Writer {
   readonly handles = new Set<Handle>();
   /** The handles whose changes the current appender or replacement has not finished. */
   readonly authors = new Set<Handle>();
+  /** True if the unfinished changes are from more than one handle, some of which may be closed already. */
+  hasSeveralAuthors = false;
   /** A modification time that was set after the last change. Finishing the change sets another one, so it is set again then. */
   touched: { readonly client: DfsClient; readonly modifiedMs: number } | undefined;
   private readonly inode: Inode;
@@ -305,6 +307,8 @@ export class Writer {
   }
 
   private changedBy(handle: Handle): void {
+    if (this.authors.size === 0) this.hasSeveralAuthors = false;
+    else if (!this.authors.has(handle)) this.hasSeveralAuthors = true;
     this.authors.add(handle);
     this.touched = undefined;
   }

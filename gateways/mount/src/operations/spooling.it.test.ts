@@ -309,6 +309,20 @@ test('no other handle publishes an unfinished rewrite, and another process canno
   assert.deepEqual([await stored('/half/f'), (await client.getFileInfo('/half/f'))?.modifiedMs], ['ha', 1000]);
 });
 
+test('a handle from before a rewrite does not publish it, and its bytes are kept if the rewrite fails', async () => {
+  const { files, open, spoolDirectory } = await mount('/log', { capacityBytes: 10 });
+  await put('/log/f', 'old');
+  const [log, rewriter] = [await open('f', O_WRONLY | O_APPEND), await open('f', O_WRONLY | O_TRUNC)];
+  await rewriter.write(0, 'half');
+  await log.write(4, 'LOG');
+  await failsWith('EBUSY', files.fsync(log.file));
+  await log.close();
+  await failsWith('ENOSPC', rewriter.write(0, 'more than the spool holds'));
+  await failsWith('ENOSPC', rewriter.close());
+  const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
+  assert.deepEqual([kept, await stored('/log/f')], [['halfLOG'], 'old']);
+});
+
 test('safe mode and quotas fail the open, and a quota fails the write that exceeds it', async () => {
   const { open } = await mount('/known');
   await put('/known/f', 'old');

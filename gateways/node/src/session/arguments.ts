@@ -64,7 +64,10 @@ export function checkOptions<T extends object>(
   const names: readonly string[] = ['signal', ...known];
   const options = typeof given === 'string' && names.includes('encoding') ? { encoding: given } : (given ?? {});
   if (typeof options !== 'object') throw invalidArgument('options', given, 'an object');
-  const entries = Object.entries(options).filter(([, value]) => value !== undefined && value !== null);
+  // As in `node:fs`, inherited options and getters count too.
+  const entries = [...new Set([...names, ...FIXED_OPTIONS.keys()])]
+    .map((name) => [name, Reflect.get(options, name)] as const)
+    .filter(([, value]) => value !== undefined && value !== null);
   for (const [name, value] of entries) {
     if (names.includes(name)) {
       const rule = OPTION_RULES[name];

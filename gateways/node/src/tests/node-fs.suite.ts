@@ -26,6 +26,7 @@ const withHandle =
   };
 
 const CASES: Readonly<Record<string, Case>> = {
+  'writeFile with an inherited flag': (fs, at) => fs.writeFile(at('file'), 'new', Object.create({ flag: 'wx' })),
   'stat of a file': async (fs, at) => {
     const stats = await fs.stat(at('file'));
     return [stats.size, stats.mode & constants.S_IFMT, stats.isFile(), stats.isDirectory(), stats.isSymbolicLink()];

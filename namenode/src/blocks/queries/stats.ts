@@ -49,6 +49,7 @@ export function clusterStats(
     sharingSavedBytes += datanode.sharingSavedBytes;
   }
   const { low } = context;
+  let tolerance: ClusterStats['tolerance'];
   return {
     capacityBytes,
     restartingCapacityBytes,
@@ -83,7 +84,11 @@ export function clusterStats(
     disputedBlocks: context.digests.disputedCount,
     parityMismatches: context.parity.size,
     rackDependentGroups: context.rackDependent.size,
-    tolerance: redundancy.tolerance.least,
+    // PERF: most callers do not read this, and it visits all open blocks.
+    get tolerance() {
+      tolerance ??= redundancy.tolerance.withOpenBlocks();
+      return tolerance;
+    },
     groups: {
       blocks: context.map.groupCount,
       lowRedundancyBlocks: low.groupCounts.subarray(0, Priority.MISSING).reduce((sum, count) => sum + count),

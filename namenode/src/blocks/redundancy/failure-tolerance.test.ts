@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 import { TestGroup } from '../groups/group.fixture.js';
 
-const toleranceOf = (cluster: TestCluster) => cluster.blocks.stats(cluster.nowMs).tolerance;
+function toleranceOf({ blocks, nowMs }: TestCluster) {
+  const { tolerance } = blocks.stats(nowMs);
+  return tolerance && { datanodes: tolerance.datanodes, racks: tolerance.racks };
+}
 
 test('the weakest block decides how many datanodes and racks may fail', () => {
   const cluster = new TestCluster().start(4, 2).lead();
@@ -34,4 +37,13 @@ test('a block group tolerates as many failures as leave enough internal blocks t
   assert.deepEqual(toleranceOf(cluster), { datanodes: 2, racks: 1 });
   group.lose(2, 2);
   assert.deepEqual(toleranceOf(cluster), { datanodes: 1, racks: 0 });
+});
+
+test('a block that is being written counts with its pipeline', () => {
+  const cluster = new TestCluster().start(3, 3).lead();
+  const pipeline = [0, 1].map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+  cluster.blocks.events.blockAllocated(1 as BlockId, 1001 as GenerationStamp, 1 as InodeId, 3, pipeline);
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 1, racks: 1 });
+  cluster.advance(heartbeatExpiryMs(DEFAULT_BLOCK_MANAGER_CONFIG) + 1);
+  assert.equal(cluster.blocks.stats(cluster.nowMs).tolerance?.unreadableOpenBlocks, 1);
 });

@@ -26,10 +26,40 @@ export class FailureTolerance {
     this.context = context;
   }
 
-  /** What the weakest blocks tolerate. Undefined without complete blocks. */
-  get least(): Tolerance | undefined {
+  /** What the weakest complete blocks tolerate. Undefined without any. */
+  private get least(): Tolerance | undefined {
     const datanodes = this.blocksByDatanodes.findIndex((blocks) => blocks > 0);
-    return datanodes < 0 ? undefined : { datanodes, racks: this.blocksByRacks.findIndex((blocks) => blocks > 0) };
+    return datanodes < 0
+      ? undefined
+      : { datanodes, racks: this.blocksByRacks.findIndex((blocks) => blocks > 0), unreadableOpenBlocks: 0 };
+  }
+
+  /**
+   * Like `least`, but also with the blocks that are being written, which count as being on their pipelines. It visits each of those.
+   * Undefined without blocks.
+   */
+  withOpenBlocks(): Tolerance | undefined {
+    const { map, open, table } = this.context;
+    let { least } = this;
+    for (const [slot, { expected }] of open) {
+      if (expected.length === 0) continue;
+      const datanodes = expected
+        .flatMap(({ storageId }) => table.withId(storageId)?.datanode ?? [])
+        .filter(({ alive }) => alive);
+      const minimum = map.codingOf(slot)?.dataUnits ?? 1;
+      least = {
+        datanodes: Math.min(least?.datanodes ?? MAX_FAILURES, tolerated(datanodes, minimum)),
+        racks: Math.min(
+          least?.racks ?? MAX_FAILURES,
+          tolerated(
+            datanodes.map(({ rack }) => rack),
+            minimum,
+          ),
+        ),
+        unreadableOpenBlocks: (least?.unreadableOpenBlocks ?? 0) + Number(datanodes.length < minimum),
+      };
+    }
+    return least;
   }
 
   /** Counts a replicated block, which needs one replica. */

@@ -89,21 +89,22 @@ export function chooseAdditional(
 ): Storage[] {
   const { blocks, clock } = deps;
   const machine = file.clientMachine;
-  const added = blocks.chooseTargets(
-    {
-      blockId,
-      replicas: count,
-      writer: machine === '' ? undefined : blocks.locate(machine, machine),
-      chosen: existing,
-      excluded,
-      favored: [],
-      blockSizeBytes: file.blockSizeBytes,
-      policy: storagePolicyById(file.storagePolicy, deps.config.defaultStoragePolicy),
-      newBlock: true,
-      avoidLocalNode: false,
-      avoidLocalRack: false,
-    },
-    clock.monotonicMs(),
-  );
+  const request = {
+    blockId,
+    writer: machine === '' ? undefined : blocks.locate(machine, machine),
+    chosen: existing,
+    excluded,
+    favored: [],
+    blockSizeBytes: file.blockSizeBytes,
+    policy: storagePolicyById(file.storagePolicy, deps.config.defaultStoragePolicy),
+    newBlock: true,
+    avoidLocalNode: false,
+    avoidLocalRack: false,
+  };
+  const choose = (replicas: number) =>
+    blocks.chooseTargets({ ...request, replicas }, clock.monotonicMs()).slice(0, count);
+  let added = choose(count);
+  // Two replicas must be in different racks, but two of three need not. Unlike HDFS, prefer that to a pipeline with one datanode.
+  if (added.length === 0 && existing.length === 1 && count === 1) added = choose(2);
   return [...existing, ...added];
 }

@@ -85,7 +85,8 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
       checkNotExcluded: () => undefined,
     },
     findProblems: () => undefined,
-    checkDatanodeStop: (known, _isPermanent, done) => done({ reasons: [], files: [], known }),
+    checkDatanodeStop: (knownDatanodes, _isPermanent, done) =>
+      done({ reasons: [], files: [], knownDatanodes, knownNamenodes: [] }),
     settings: () => [],
     refresh: { groups: () => undefined, proxyUsers: () => Promise.resolve(undefined) },
     findKnown: (_caller, paths, done) => done(new Set(paths)),

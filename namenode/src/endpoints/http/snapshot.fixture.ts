@@ -124,7 +124,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
     disputedBlocks: 0,
     parityMismatches: 0,
     rackDependentGroups: 0,
-    tolerance: { datanodes: 2, racks: 1 },
+    tolerance: { datanodes: 2, racks: 1, unreadableOpenBlocks: 0 },
     groups: {
       blocks: 0,
       lowRedundancyBlocks: 0,

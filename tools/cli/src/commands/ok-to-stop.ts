@@ -55,7 +55,7 @@ export const okToStop: Command = {
       if (generic.json || found.json) terminal.out(`${JSON.stringify({ ok: isOk, ...verdict })}\n`);
       else if (isOk) terminal.out(`It is safe to stop ${names.join(', ')}.\n`);
       else if (!isSafe) terminal.out(`It is not safe to stop ${names.join(', ')}. ${reasonsText(verdict)}`);
-      for (const name of verdict.unknown) terminal.err(`rfs ok-to-stop: the cluster has no daemon ${name}\n`);
+      for (const name of verdict.unknown) terminal.err(`rfs ok-to-stop: the cluster has no ${name}\n`);
       if (isOk || found.force) return 0;
       return isSafe ? 2 : 1;
     } catch (error) {

@@ -129,7 +129,6 @@ firewall() {
   diagnosed '^ERROR +A change through the namenode at node2:8020 failed' "a follower that cannot reach the leader"
 }
 
-# Hadoop's client begins with the first namenode in its configuration.
 slow_follower() {
   local calls=40 began
   datanodes=(node3)
@@ -139,7 +138,8 @@ slow_follower() {
   client haadmin -transfer nn2 > /dev/null
   hosts delay 300 node1
   began=$SECONDS
-  hosts on client java $SMALL_JVM -cp "$(CONF=$HOSTS_DIR/conf jars)" org.apache.hadoop.fs.FsShell -stat $(yes / | head -n $calls) > "$work/stat"
+  hosts on client java $SMALL_JVM -cp "$(CONF=$HOSTS_DIR/conf jars)" org.apache.hadoop.fs.FsShell \
+    -D dfs.client.failover.random.order=false -stat $(yes / | head -n $calls) > "$work/stat"
   same "$(wc -l < "$work/stat")" $calls "Hadoop's client has made $calls calls without an error, in $((SECONDS - began)) s"
   hosts on node1 curl -s --noproxy '*' http://node1:9870/metrics > "$work/metrics"
   same "$(awk '$1 == "rfs_clients_redirected_total" { print $2 }' "$work/metrics")" 1 "the slow follower has redirected it"

@@ -21,6 +21,8 @@ try {
   page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
   page.on('request', (request) => request.url().startsWith(site) || complaints.push(`asked ${request.url()}`));
 
+  // The search box would begin with the last question, and show its results for a moment.
+  await page.addInitScript(() => sessionStorage.clear());
   for (const [question, answer] of Object.entries(QUESTIONS)) {
     await page.goto(site, { waitUntil: 'networkidle' });
     await page.getByRole('button', { name: 'Search' }).click();

@@ -20,5 +20,10 @@ export const leaderReply = Type.Object({ leader: Type.Optional(text), warnings }
 export const memberRequest = requestBody({ remove: text, ask });
 export const newMember = Type.Object({ steps: list(text), commands: list(text) });
 
-/** Without reasons, the daemons may stop. `files` would become unreadable. `known` are the given names that belong to a daemon. */
-export const stopVerdict = Type.Object({ reasons: list(text), files: list(text), known: list(text) });
+/** Without reasons, the daemons may stop. `files` would become unreadable. The others are the given names that belong to a daemon. */
+export const stopVerdict = Type.Object({
+  reasons: list(text),
+  files: list(text),
+  knownDatanodes: list(text),
+  knownNamenodes: list(text),
+});

@@ -84,7 +84,7 @@ test('the verdict says how many failures the cluster can survive, and what is un
 });
 
 test('data with a single replica is not called safe', () => {
-  const { level, text } = stateOf({ stats: { tolerance: { datanodes: 0, racks: 0 } } });
+  const { level, text } = stateOf({ stats: { tolerance: { datanodes: 0, racks: 0, unreadableOpenBlocks: 0 } } });
   assert.deepEqual(
     [level, text],
     ['warning', 'All data is there, but the failure of one datanode can make some of it unreadable.'],

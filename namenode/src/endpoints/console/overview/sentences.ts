@@ -162,6 +162,11 @@ function safety(condition: Condition): Finding | undefined {
     const text = `All data is there, but ${counted(last, 'block has', 'blocks have')} ${left} left.`;
     return finding('one-replica-left', 'warning', text, openPage('See which files', 'problems'));
   }
+  const unreadable = stats.tolerance?.unreadableOpenBlocks ?? 0;
+  if (unreadable > 0) {
+    const text = `The last block of ${counted(unreadable, 'open file')} is unreadable, because its datanodes are dead.`;
+    return finding('open-blocks-unreadable', 'danger', text, openPage('See the datanodes', 'datanodes'));
+  }
   if (toleranceOf(condition).datanodes === 0) {
     const text = 'All data is there, but the failure of one datanode can make some of it unreadable.';
     return finding('no-redundancy', 'warning', text, openPage('See the datanodes', 'datanodes'));

@@ -51,5 +51,10 @@ test('a member must leave its group before it stops permanently', () => {
     ['nn2', 'nn3'],
     true,
   );
-  assert.deepEqual(verdict, { reasons: ['nn2 is a member of the Raft group.'], files: [], known: ['nn2'] });
+  assert.deepEqual(verdict, {
+    reasons: ['nn2 is a member of the Raft group.'],
+    files: [],
+    knownDatanodes: [],
+    knownNamenodes: ['nn2'],
+  });
 });

@@ -75,9 +75,10 @@ export function checkMemberStop(
   const isNamed = ({ member }: MemberStateProto, name: string) =>
     [member.name, member.rpc, parseAddress(member.rpc)?.host].includes(name);
   const stopping = members.filter((each) => names.some((name) => isNamed(each, name)));
-  const known = names.filter((name) => members.some((each) => isNamed(each, name)));
+  const knownNamenodes = names.filter((name) => members.some((each) => isNamed(each, name)));
+  const verdict = (reasons: string[]): StopVerdict => ({ reasons, files: [], knownDatanodes: [], knownNamenodes });
   if (isPermanent) {
-    return { reasons: stopping.map(({ member }) => `${member.name} is a member of the Raft group.`), files: [], known };
+    return verdict(stopping.map(({ member }) => `${member.name} is a member of the Raft group.`));
   }
   const isLeaderInSafeMode = health[members.findIndex(({ member }) => member.id === self)]?.safeMode === true;
   const faultOf = (each: MemberStateProto): string | undefined => {
@@ -92,17 +93,21 @@ export function checkMemberStop(
   const able = staying.filter((each) => faultOf(each) === undefined);
   const quorum = (voters.length >> 1) + 1;
   const hasNamenode = able.some(({ member }) => member.role !== MemberRole.JOURNAL);
-  if (staying.length === voters.length || (able.length >= quorum && hasNamenode))
-    return { reasons: [], files: [], known };
+  if (staying.length === voters.length || (able.length >= quorum && hasNamenode)) return verdict([]);
   const first =
     able.length >= quorum
       ? 'No namenode would remain.'
       : `${able.length} of ${voters.length} voters would remain, and a quorum is ${quorum}.`;
   const faults = staying.filter((each) => !able.includes(each)).map((each) => `${each.member.name} ${faultOf(each)}.`);
-  return { reasons: [first, ...faults], files: [], known };
+  return verdict([first, ...faults]);
 }
 
 function joinVerdicts(verdicts: readonly StopVerdict[]): StopVerdict {
   const all = (field: keyof StopVerdict): string[] => [...new Set(verdicts.flatMap((verdict) => verdict[field]))];
-  return { reasons: all('reasons'), files: all('files').sort().slice(0, MAX_LISTED_FILES), known: all('known') };
+  return {
+    reasons: all('reasons'),
+    files: all('files').sort().slice(0, MAX_LISTED_FILES),
+    knownDatanodes: all('knownDatanodes'),
+    knownNamenodes: all('knownNamenodes'),
+  };
 }

@@ -5,6 +5,9 @@ import { askLeader, type ExportClient } from '@rfs/client/http';
 
 const POLL_MS = 2000;
 
+/** The response of `GET /api/v1/ok-to-stop`. */
+type Answer = Readonly<Record<'reasons' | 'files' | 'knownDatanodes' | 'knownNamenodes', readonly string[]>>;
+
 /** The daemons that are to stop. */
 export interface StopRequest {
   readonly datanodes: readonly string[];
@@ -17,7 +20,7 @@ export interface StopVerdict {
   readonly reasons: readonly string[];
   /** Some of the files that would become unreadable. */
   readonly files: readonly string[];
-  /** The given names that belong to no daemon. */
+  /** The given daemons that the cluster does not have, such as "datanode node7". */
   readonly unknown: readonly string[];
 }
 
@@ -32,11 +35,15 @@ export async function stopVerdictOf(
     permanently: String(permanently),
   });
   try {
-    const { reasons, files, known } = (await askLeader(web, `/api/v1/ok-to-stop?${query}`)) as Record<
-      'reasons' | 'files' | 'known',
-      string[]
-    >;
-    return { reasons, files, unknown: [...datanodes, ...namenodes].filter((name) => !known.includes(name)) };
+    const { reasons, files, knownDatanodes, knownNamenodes } = (await askLeader(
+      web,
+      `/api/v1/ok-to-stop?${query}`,
+    )) as Answer;
+    const unknown = [
+      ...datanodes.filter((name) => !knownDatanodes.includes(name)).map((name) => `datanode ${name}`),
+      ...namenodes.filter((name) => !knownNamenodes.includes(name)).map((name) => `namenode ${name}`),
+    ];
+    return { reasons, files, unknown };
   } catch (error) {
     if (!(error instanceof FailureError) || error.failure.code === 'AccessControlException') throw error;
     return { reasons: [`The state of the cluster is unknown: ${error.message}.`], files: [], unknown: [] };

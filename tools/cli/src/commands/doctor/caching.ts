@@ -4,7 +4,7 @@ import { binaryPrefix } from '@rfs/base/java-text';
 import { type CachePoolEntryProto, DatanodeReportTypeProto } from '@rfs/protocol/messages';
 import { allCachePools } from '../caching/index.js';
 import type { Admin } from '../dfsadmin/index.js';
-import { advice, type Finding, fine } from './finding.js';
+import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';
@@ -23,7 +23,7 @@ export async function checkCaching(admin: Admin, clock: Clock): Promise<readonly
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     return [
-      advice(`The cache pools were not checked: ${error.message.split('\n')[0]}`, `${SEE_STATS} as a superuser.`),
+      unknown(`The cache pools were not checked: ${error.message.split('\n')[0]}`, `${SEE_STATS} as a superuser.`),
     ];
   } finally {
     timer.cancel();

@@ -4,7 +4,7 @@ import { FailureError } from '@rfs/base/failure';
 import { policyFromMessage } from '@rfs/protocol/erasure-coding';
 import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { Admin } from '../dfsadmin/index.js';
-import { advice, type Finding, fine } from './finding.js';
+import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 
@@ -29,7 +29,7 @@ export async function checkErasureCoding(admin: Admin, config: Config, clock: Cl
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     const text = `The erasure coding policies were not checked: ${error.message.split('\n')[0]}`;
-    return [advice(text, 'See rfs ec -verifyClusterSetup as a superuser.')];
+    return [unknown(text, 'See rfs ec -verifyClusterSetup as a superuser.')];
   } finally {
     timer.cancel();
     admin.close();

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { RfsMoveStateProto, type RfsFederationStatusResponseProto as Status } from '@rfs/protocol/messages';
 import type { Admin } from '../dfsadmin/index.js';
-import { advice, type Finding, failed, fine } from './finding.js';
+import { advice, type Finding, failed, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 6000;
 /** A freeze or an old mount table is usual for a moment. The root group asks the others once a second. */
@@ -20,7 +20,7 @@ export async function checkFederation(admin: Admin, clock: Clock): Promise<reado
     return federationFindings(first, await admin.namenodes.call('rfsFederationStatus', {}));
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    return [advice(`The nameservices were not checked: ${error.message.split('\n')[0]}`, SEE_STATUS)];
+    return [unknown(`The nameservices were not checked: ${error.message.split('\n')[0]}`, SEE_STATUS)];
   } finally {
     timer.cancel();
     admin.close();

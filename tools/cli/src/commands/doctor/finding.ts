@@ -8,6 +8,6 @@ export interface Finding {
 }
 
 export const fine = (text: string): Finding => ({ level: 'fine', text });
-export const unknown = (text: string): Finding => ({ level: 'unknown', text });
+export const unknown = (text: string, next?: string): Finding => ({ level: 'unknown', text, ...(next && { next }) });
 export const advice = (text: string, next: string): Finding => ({ level: 'advice', text, next });
 export const failed = (text: string, next: string): Finding => ({ level: 'error', text, next });

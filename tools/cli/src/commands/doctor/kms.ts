@@ -5,7 +5,7 @@ import { KmsClient } from '@rfs/client/kms';
 import type { EncryptionZoneProto } from '@rfs/protocol/messages';
 import type { ClientConfig } from '../../hadoop/index.js';
 import type { Admin } from '../dfsadmin/index.js';
-import { advice, type Finding, failed, fine } from './finding.js';
+import { type Finding, failed, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 5000;
 const PATH = clientOptions.keyProviderPath.key;
@@ -43,7 +43,7 @@ export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock)
     if (!(error instanceof FailureError)) throw error;
     const { code, message } = error.failure;
     if (code === 'AuthorizationException')
-      return [advice(`The keys of the KMS were not checked: ${message}`, 'Ask as a user who may list them.')];
+      return [unknown(`The keys of the KMS were not checked: ${message}`, 'Ask as a user who may list them.')];
     const next = `Files in encryption zones cannot be read without it. Start it ("rfs kms"), or correct ${PATH}.`;
     return [failed(`The KMS ${uri} cannot be used: ${message}`, next)];
   } finally {

@@ -3,7 +3,7 @@ import { FailureError } from '@rfs/base/failure';
 import { openClient } from '@rfs/client/environment';
 import { lagMsOf, MirrorRefused, mirrorTargets } from '@rfs/client/mirror';
 import type { ClientConfig } from '../../hadoop/index.js';
-import { advice, type Finding, fine } from './finding.js';
+import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 /** As in the alert RfsMirrorBehind. */
@@ -28,7 +28,7 @@ export async function checkMirrors(authority: string, login: ClientConfig, clock
   } catch (error) {
     if (!(error instanceof FailureError || error instanceof MirrorRefused)) throw error;
     found.push(
-      advice(`The mirrors were not checked: ${error.message.split('\n')[0]}`, 'Run rfs doctor as a superuser.'),
+      unknown(`The mirrors were not checked: ${error.message.split('\n')[0]}`, 'Run rfs doctor as a superuser.'),
     );
   } finally {
     timer.cancel();

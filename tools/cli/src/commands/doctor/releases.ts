@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Admin } from '../dfsadmin/index.js';
 import { type GroupAdmin, type RunningDaemons, readStatus, releasesOf } from '../haadmin/index.js';
-import { advice, type Finding, fine } from './finding.js';
+import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 6000;
 
@@ -33,7 +33,7 @@ export async function checkReleases(
     ];
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    return [advice(`The releases were not checked: ${error.message.split('\n')[0]}`, 'See rfs haadmin -status.')];
+    return [unknown(`The releases were not checked: ${error.message.split('\n')[0]}`, 'See rfs haadmin -status.')];
   } finally {
     timer.cancel();
     admin.close();

@@ -2,6 +2,8 @@
 export const REMEDIES: Readonly<Record<string, string>> = {
   'datanodes-none': 'Start a datanode: rfs datanode. If one runs already, its log says why it is not accepted.',
   'one-replica-left': 'Do not stop a datanode now. Start those that are down: rfs dfsadmin -report -dead',
+  'open-blocks-unreadable':
+    'Start the dead datanodes. These commands name them and the files: rfs dfsadmin -report -dead, rfs fsck / -openforwrite',
   'no-redundancy':
     'Keep at least two replicas of each file on different datanodes: dfs.replication, and rfs fs -setrep',
   'no-group':

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { type Admin, askForTrash, type TrashAnswer } from '../dfsadmin/index.js';
-import { advice, type Finding, fine } from './finding.js';
+import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 const SEE_STATUS = 'See rfs dfsadmin -replicaTrash status';
@@ -15,7 +15,7 @@ export async function checkReplicaTrash(admin: Admin, clock: Clock): Promise<rea
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     return [
-      advice(`The replica trash was not checked: ${error.message.split('\n')[0]}`, `${SEE_STATUS} as a superuser.`),
+      unknown(`The replica trash was not checked: ${error.message.split('\n')[0]}`, `${SEE_STATUS} as a superuser.`),
     ];
   } finally {
     timer.cancel();

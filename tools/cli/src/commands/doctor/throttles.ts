@@ -1,6 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { type ExportClient, fetchJson } from '@rfs/client/http';
-import { advice, type Finding } from './finding.js';
+import { advice, type Finding, unknown } from './finding.js';
 
 interface Throttles {
   readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];
@@ -15,6 +15,6 @@ export async function checkThrottles(client: ExportClient): Promise<readonly Fin
     );
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    return [advice(`The throttles were not checked: ${error.message}`, 'See rfs throttle as a superuser.')];
+    return [unknown(`The throttles were not checked: ${error.message}`, 'See rfs throttle as a superuser.')];
   }
 }
