@@ -1,9 +1,10 @@
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto as State } from '@rfs/protocol/messages';
 import type { Terminal } from '../../terminal/index.js';
-import { type GroupAdmin, type GroupDescription, pause } from './connection.js';
+import type { GroupAdmin, GroupDescription } from './connection.js';
 import { readStatus, statusText } from './status.js';
 
 /** One command of `rfs haadmin`. */
@@ -189,6 +190,6 @@ async function votes(admin: GroupAdmin, name: string): Promise<void> {
       const message = found === undefined ? `${name} has not joined the group` : `${name} has not caught up`;
       throw new FailureError(failure('SocketTimeoutException', message));
     }
-    await pause(LOOK_MS);
+    await pause(systemClock, LOOK_MS);
   }
 }

@@ -1,5 +1,6 @@
 import { formatAddress, hdfsAuthority, requireAddress } from '@rfs/base/address';
 import { type Config, clientOptions } from '@rfs/base/config';
+import { pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
@@ -104,7 +105,7 @@ export class GroupAdmin {
         if (!again || systemClock.monotonicMs() > deadlineMs) throw error;
         const next = 1 + this.services.findIndex((service) => service.rpc === rpc);
         rpc = this.services[next % this.services.length]?.rpc ?? '';
-        await pause(PAUSE_MS);
+        await pause(systemClock, PAUSE_MS);
       }
     }
   }
@@ -160,13 +161,6 @@ export class GroupAdmin {
     this.clients.set(rpc, client);
     return client;
   }
-}
-
-/** Waits for `ms`. */
-export function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    systemClock.setTimer(ms, resolve);
-  });
 }
 
 function servicesOf(authority: string, config: Config): Service[] {
