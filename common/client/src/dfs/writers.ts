@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
+import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
 import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
@@ -186,14 +186,18 @@ export class Writers {
 
   /**
    * Asks the namenode to close a file whose writer has stopped, with the data that it has. The path may belong to another writer by
-   * now, so only a call that checks the lease holder is safe. Apache's recoverLease does not check it. Its `complete` does, but
-   * cannot close an unfinished block. A file that stays open can be taken over after the soft limit of its lease.
+   * now, so only a call that checks the lease holder is safe. `complete` does, and closes the file at once, but it cannot close an
+   * unfinished block. recoverLease can, in the background, but Apache's does not check the holder. A file that stays open can be
+   * taken over after the soft limit of its lease.
    * @param last the block that an append has reopened, if the writer has not touched it
    */
   private async release(lease: Lease, last: ExtendedBlockProto | undefined): Promise<void> {
-    const { path: src, clientName, status } = lease;
-    if (lease.checksHolder) await this.namenodes.attempt('recoverLease', { src, clientName, rfsHolder: clientName });
-    else await this.namenodes.attempt('complete', { src, clientName, last, fileId: status.fileId });
+    const { path: src, clientName, status, checksHolder } = lease;
+    if (last !== undefined || !checksHolder) {
+      const answer = await this.namenodes.attempt('complete', { src, clientName, last, fileId: status.fileId });
+      if (!isFailure(answer) && answer.result) return;
+    }
+    if (checksHolder) await this.namenodes.attempt('recoverLease', { src, clientName, rfsHolder: clientName });
   }
 
   /** A file that cannot be written, for lack of its key or its codec, is closed again as it is. */
