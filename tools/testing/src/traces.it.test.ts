@@ -58,7 +58,7 @@ async function shell(words: readonly string[], environment: Readonly<Record<stri
   assert.deepEqual([code, err], [0, '']);
 }
 
-/** How many spans a trace must have, by the service and the name of the span. */
+/** The least number of spans in a trace, by service and span name. A client repeats `complete` until its block is reported. */
 type Expected = Readonly<Record<string, number>>;
 
 /** The ids of the traces that commands with this name have begun. */
@@ -78,7 +78,7 @@ async function wholeTrace(root: string, expected: Expected): Promise<string> {
     const withoutParent = trace.filter(({ parentSpanId }) => parentSpanId === undefined || !ids.has(parentSpanId));
     const counts = Object.keys(expected).map((key) => trace.filter((span) => key === `${span.service} ${span.name}`));
     return (
-      withoutParent.length === 1 && Object.values(expected).every((count, index) => counts[index]!.length === count)
+      withoutParent.length === 1 && Object.values(expected).every((count, index) => counts[index]!.length >= count)
     );
   });
   return tracesOf(root)[0]!;
