@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { BlockId } from '@rfs/base/ids';
+import { TestCluster } from '../../blocks/cluster.fixture.js';
+import { type FileForWriting, HOT } from '../../namespace/index.js';
 import { TestGroup } from '../../node/group.fixture.js';
+import { chooseAdditional, type PlacementDeps } from './placement.js';
 
 test('a client that no longer writes a file gets the reason when it asks for another datanode', () => {
   const node = new TestGroup().node(1);
@@ -34,4 +38,21 @@ test('a client that no longer writes a file gets the reason when it asks for ano
   assert.equal(askAs('bob'), `LeaseExpiredException: File is not open for writing: ${bob}`);
   node.call('delete', { src: '/f', recursive: false });
   assert.equal(askAs('bob'), `FileNotFoundException: File does not exist: ${bob}`);
+});
+
+test('a pipeline gets a second datanode in its own rack only if no other rack has one and the replication allows it', () => {
+  const cluster = new TestCluster().start(4, 2).lead();
+  const datanodes = cluster.blocks.datanodeReport('LIVE');
+  const first = datanodes[0]!;
+  const otherRack = datanodes.filter(({ rack }) => rack !== first.rack);
+  const clock = { monotonicMs: () => cluster.nowMs };
+  const deps = { blocks: cluster.blocks, clock, config: { defaultStoragePolicy: HOT } } as PlacementDeps;
+  const racksOfAdded = (redundancy: number, excluded: typeof otherRack) => {
+    const file = { redundancy, blockSizeBytes: 1 << 20, storagePolicy: 0, clientMachine: '' } as FileForWriting;
+    const [, ...added] = chooseAdditional(deps, file, 1 as BlockId, [...first.storages.values()], excluded, 1);
+    return added.map(({ datanode }) => (datanode.rack === first.rack ? 'same' : 'other'));
+  };
+  assert.deepEqual(racksOfAdded(3, []), ['other']);
+  assert.deepEqual(racksOfAdded(3, otherRack), ['same']);
+  assert.deepEqual(racksOfAdded(2, otherRack), []);
 });

@@ -103,8 +103,9 @@ export function chooseAdditional(
   };
   const choose = (replicas: number) =>
     blocks.chooseTargets({ ...request, replicas }, clock.monotonicMs()).slice(0, count);
-  let added = choose(count);
-  // Two replicas must be in different racks, but two of three need not. Unlike HDFS, prefer that to a pipeline with one datanode.
-  if (added.length === 0 && existing.length === 1 && count === 1) added = choose(2);
-  return [...existing, ...added];
+  const added = choose(count);
+  // The limit per rack grows with the number of replicas. HDFS counts only those of the new pipeline, so it refuses a second
+  // datanode in the same rack although the file's replication allows one.
+  const missing = widthOf(file.redundancy) - existing.length;
+  return [...existing, ...(added.length < count && missing > count ? choose(missing) : added)];
 }
