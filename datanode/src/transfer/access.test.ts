@@ -245,6 +245,17 @@ test('a first pipeline that is set up again does not remove acknowledged bytes',
   assert.equal(node.store.view(own.blockId)?.lengthBytes, DATA.length);
 });
 
+test('a refusal names a datanode as the pipeline does, although it was reached at another address', async () => {
+  const [open, strict] = [await start({}), await start({ keys: TEST_KEYS })];
+  const moved = { ...strict.info, id: { ...strict.info.id, ipAddr: 'localhost' } };
+  const refusalOf = async (pipeline: (typeof moved)[], id: number) => {
+    const { reply } = await BlockWriter.open(client, pipeline, testBlock(id, 1001, 0));
+    return [reply?.status, reply?.firstBadLink];
+  };
+  assert.deepEqual(await refusalOf([open.info, moved], 1), [Status.ERROR_ACCESS_TOKEN, `localhost:${strict.port}`]);
+  assert.deepEqual(await refusalOf([moved, open.info], 2), [Status.ERROR_ACCESS_TOKEN, '']);
+});
+
 test('a datanode connects to no address outside its cluster, whatever a request names', async () => {
   const [node, foreign] = [await start({}), await start({})];
   for (const each of [node, foreign]) await writeBlock(client, [each], 1, DATA);

@@ -13,6 +13,8 @@ import { type BlockAccess, type BlockOperation, MODE_OF_OPERATION } from '@rfs/p
 /** What a request wants to do, and the token that must allow it (the calls of DataXceiver.checkAccess). */
 export interface RequestedAccess extends BlockAccess {
   readonly token: TokenProto | undefined;
+  /** For a write: another datanode precedes this one in the pipeline. */
+  readonly hasUpstream?: boolean;
 }
 
 /** A request that only datanodes and the balancer may send. */
@@ -61,6 +63,7 @@ export function toWrite(request: OpWriteBlockProto): RequestedAccess {
     ...(operation ? byUser(operation, baseHeader, numBytes, newStamp) : byDaemon(Mode.WRITE, baseHeader)),
     storageTypes: given([request.storageType, ...request.targetStorageTypes]),
     storageIds: given([request.storageId, ...request.targetStorageIds]),
+    hasUpstream: request.pipelineSize > request.targets.length + 1,
   };
 }
 

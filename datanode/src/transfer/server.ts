@@ -192,8 +192,8 @@ export class TransferServer {
   private authorize({ dataPort }: TransferService, connection: Connection, requested: RequestedAccess): void {
     const refusal = this.access.check(requested.token, requested, connection.remoteAddress);
     if (refusal === undefined) return;
-    // A writer looks for this address in its pipeline, to learn which datanode has refused.
-    const firstBadLink = `${connection.localAddress}:${dataPort}`;
+    // A writer looks for this address in its pipeline, to learn which datanode has refused. An empty one means the first.
+    const firstBadLink = requested.hasUpstream ? `${connection.localAddress}:${dataPort}` : '';
     const { message } = refusal;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_ACCESS_TOKEN, firstBadLink, message });
     throw new AccessDenied();

@@ -145,7 +145,12 @@ async function connectMirror(
       const opened = await Mirror.open(service, request, fromClient);
       mirror = opened.mirror;
       status = opened.reply?.status ?? Status.SUCCESS;
-      firstBadLink = opened.reply?.firstBadLink ?? '';
+      if (status !== Status.SUCCESS) {
+        // A datanode that has restarted at another address names that one. Hadoop's DataStreamer fails with an
+        // ArrayIndexOutOfBoundsException if the address is not in its pipeline.
+        const named = request.targets.find((each) => transferAddress(each) === opened.reply?.firstBadLink);
+        firstBadLink = transferAddress(named ?? target);
+      }
     } catch (error) {
       service.log.info('the next datanode of a pipeline cannot be reached', { target: transferAddress(target), error });
       if (fromClient) {

@@ -58,7 +58,7 @@ clients_unharmed() {
   k logs clients | tail -n "+$((seen + 1))" > "$work/new"
   seen=$((seen + $(wc -l < "$work/new")))
   local longest; longest=$(awk '$1 == "took" && $2 > most { most = $2 } END { print most + 0 }' "$work/new")
-  ! grep -m 3 '^FAILED' "$work/new" >&2 || wrong "$1: a client has failed"
+  ! grep -m 1 -B 40 -A 20 '^FAILED' <(grep -v '^ack ' "$work/new") >&2 || wrong "$1: a client has failed"
   [ "$longest" -lt "${2:-$MAX_STALL_MS}" ] || wrong "$1: a write took $longest ms"
   ok "$1: no client has failed, and no write took more than $((longest > 5000 ? longest : 5000)) ms"
 }
