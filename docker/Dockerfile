@@ -23,7 +23,7 @@ FROM node:26-slim
 RUN apt-get update && apt-get install -y --no-install-recommends libgssapi-krb5-2 && rm -r /var/lib/apt/lists
 COPY --from=build /rfs /rfs
 # The first start keeps the compiled code, so the others are quicker.
-RUN ln -s /rfs/tools/cli/bin/rfs.js /usr/local/bin/rfs && rfs up -- rfs fs -ls / \
+RUN ln -s /rfs/tools/rfs/bin/rfs.js /usr/local/bin/rfs && rfs up -- rfs fs -ls / \
   && mkdir -p /data /secret && chown node /data /secret
 USER node
 VOLUME /data

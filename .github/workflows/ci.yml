@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: tools/compat/tikv-standin/go.mod
+          go-version-file: tools/testing/compat/tikv-standin/go.mod
           cache: false
       # The clone belongs to another user than the container's. Git would refuse it, and so would `go build`.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -87,7 +87,7 @@ note() { echo "$*" >> "$logs/notes"; }
 
 has_passed() { [ -z "$all" ] || echo "$1" >> $PROGRESS; }
 
-daemons() { pgrep -f "$project/tools/cli/(bin/rfs|dist/main).js" | sort; }
+daemons() { pgrep -f "$project/tools/rfs/(bin/rfs|dist/main).js" | sort; }
 
 # Its runner repeats time-outs itself, and names them.
 npm_test() {
@@ -212,7 +212,7 @@ nothing_left_behind() {
 
 before=$(daemons)
 step "Apache Hadoop's jars"
-tools/compat/setup.sh || fail "tools/compat/setup.sh"
+tools/testing/compat/setup.sh || fail "tools/testing/compat/setup.sh"
 if [ -n "$all" ]; then
   run_parts
 else

@@ -16,7 +16,7 @@ import { table } from '../report/index.js';
  * What does Kerberos cost? Metadata calls at each level of protection, beside the insecure cluster, and the latency of one client
  * while others log in all the time. The load is rfs's own client, and all processes may use both cores. Run it in the root of the project.
  */
-const SECURE = join(import.meta.dirname, '../../../tools/compat/secure.sh');
+const SECURE = join(import.meta.dirname, '../../../tools/testing/compat/secure.sh');
 const PROTECTIONS = ['authentication', 'integrity', 'privacy'];
 const CONNECTIONS = 4;
 const CALLS_IN_FLIGHT = 16;

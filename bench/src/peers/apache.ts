@@ -4,7 +4,7 @@ import type { Peer, PeerOptions } from './peer.js';
 import { runProgram, waitForPort } from './processes.js';
 
 /** The scripts that fetch and start Apache Hadoop. */
-const COMPAT = resolve(import.meta.dirname, '../../../tools/compat');
+const COMPAT = resolve(import.meta.dirname, '../../../tools/testing/compat');
 /** Without datanodes the script does not wait for the namenode, and a JVM on one busy core starts slowly. */
 const START_MS = 240_000;
 

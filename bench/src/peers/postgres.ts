@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { cpuMs, endedProgramsMs, runProgram } from './processes.js';
 
-const SCRIPT = resolve(import.meta.dirname, '../../../tools/compat/postgres.sh');
+const SCRIPT = resolve(import.meta.dirname, '../../../tools/testing/compat/postgres.sh');
 
 /** A PostgreSQL on this machine, with its default settings. */
 export interface Postgres {

@@ -9,7 +9,7 @@ const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
 export const PROGRAM = programIn(THIS_CHECKOUT);
 
 function programIn(checkout: string): string {
-  return resolve(checkout, 'tools/cli/bin/rfs.js');
+  return resolve(checkout, 'tools/rfs/bin/rfs.js');
 }
 
 /** Flags for the Node.js process of every daemon, such as `--cpu-prof --cpu-prof-dir=DIRECTORY`. */

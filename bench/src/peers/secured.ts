@@ -4,7 +4,7 @@ import type { Peer, PeerOptions } from './peer.js';
 import { runProgram } from './processes.js';
 
 const PROJECT = resolve(import.meta.dirname, '../../..');
-const SCRIPT = join(PROJECT, 'tools/compat/secure.sh');
+const SCRIPT = join(PROJECT, 'tools/testing/compat/secure.sh');
 
 /** Starts `apache` or `rfs` with Kerberos and HTTPS, and gets a delegation token of the superuser. Needs Debian's KDC. */
 export async function startSecured(

@@ -50,7 +50,7 @@ export class ApacheSteps implements ScalePeer {
     await this.stop();
     rmSync(directory, { recursive: true, force: true });
     await untilRoom(this.logs, { diskBytes: IMAGE_BYTES_PER_FILE * files, memoryBytes: heapBytes });
-    writeNameDirectory(join(directory, 'name'), files);
+    await writeNameDirectory(join(directory, 'name'), files);
     const words = await this.commandLine(heapBytes);
     await meter.startClient(namenode.rpc);
     await meter.phase('start: first answer', () => {

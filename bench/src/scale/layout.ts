@@ -62,3 +62,6 @@ function scrambled(number: number): number {
   const mixed = Math.imul(number ^ (number >>> 15), 0x85ebca6b);
   return Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35) >>> 1;
 }
+
+/** The image in a name directory of Apache. */
+export const IMAGE = 'current/fsimage_0000000000000000001';

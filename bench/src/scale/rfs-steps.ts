@@ -4,7 +4,8 @@ import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } 
 import { join } from 'node:path';
 import process from 'node:process';
 import { nodeFlags, PROGRAM, readMetrics, runProgram, sleep } from '../peers/index.js';
-import { IMAGE, writeNameDirectory } from './image.js';
+import { writeNameDirectory } from './image.js';
+import { IMAGE } from './layout.js';
 import { startChild, untilRoom } from './machine.js';
 import { Meter } from './meter.js';
 import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './namenode.js';
@@ -59,7 +60,7 @@ export class RfsSteps implements ScalePeer {
     rmSync(directory, { recursive: true, force: true });
     await untilRoom(this.logs, { diskBytes: (image + store) * files, memoryBytes: importMemory * files });
     const name = join(directory, 'nn1');
-    meter.facts['image, GB'] = writeNameDirectory(name, files) / 1e9;
+    meter.facts['image, GB'] = (await writeNameDirectory(name, files)) / 1e9;
     const log = join(this.logs, 'import.log');
     await meter.phase('import', async () => {
       const child = startChild([...RFS, 'adopt', '--prepare', ...this.settingsOf('nn1')], log);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { defineConfig } from 'vitepress';
-import { anchorOf } from '../../../tools/checks/src/pages/markdown.ts';
+import { anchorOf } from '../../../tools/testing/checks/src/pages/markdown.ts';
 import { diagrams } from './diagrams.ts';
 import { likeGitHub, wrapLongNames } from './markdown.ts';
 import { pageOnSite, sidebar } from './navigation.ts';

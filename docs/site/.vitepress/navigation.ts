@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path/posix';
 import type { DefaultTheme } from 'vitepress';
-import { entryOf } from '../../../tools/checks/src/pages/markdown.ts';
+import { entryOf } from '../../../tools/testing/checks/src/pages/markdown.ts';
 
 /** A README.md is the index of its directory. Other paths stay as they are. */
 export function pageOnSite(path: string): string {

@@ -6,7 +6,6 @@ export { LostIds } from './lost-ids.js';
 export { Purger } from './purger.js';
 export { Reencrypter } from './reencrypter.js';
 export { type RetentionLimits, RetentionMonitor } from './retention-monitor.js';
-export { TieringService } from './tiering.js';
 export { TrashEmptier, type TrashSettings } from './trash/trash-emptier.js';
 export { TrashProvisioner } from './trash/trash-provisioner.js';
 export { TrialMonitor } from './trial-monitor.js';

@@ -30,6 +30,7 @@ export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';
 export { OpenFileLimit } from './leases/open-file-limit.js';
 export { batchedPages } from './listings/batched-listing.js';
 export { ListingCache } from './listings/listing-cache.js';
+export type { PolicyGateDeps } from './policy-gate.js';
 export { type AuditedOperation, PolicyGate } from './policy-gate.js';
 export { checkRemoval, type RemovalDeps } from './removals.js';
 export { checkRequestSize } from './request-size.js';

@@ -12,12 +12,14 @@ import type { RoutingLimits } from '../routing/index.js';
 import { run, runAll, type Task } from '../runtime/index.js';
 import { type BackupDeps, Backups } from './backup/index.js';
 import { FederatedService, FormerOwners, Gatherer, HeldCalls, localPaths, OwnershipGate } from './calls/index.js';
-import { type ControlDeps, Controller, controlHandlers } from './controller/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
 import { FederatedListings, OwnerLookup } from './datanodes/index.js';
 import { EpochCheck } from './epoch-check.js';
 import { type FederationLinks, Leaders, memberAt, refusalOfMembers } from './links/index.js';
+import { type ControlDeps, controlHandlers } from './load/calls.js';
 import { LoadReporter, type ReporterDeps } from './load/index.js';
+import type { FederationController } from './load/monitor.js';
+import { LoadMonitor } from './load/monitor.js';
 import { Participant, type ParticipantDeps } from './participant.js';
 import { rootTokens } from './root-tokens.js';
 import { federationStatus } from './status.js';
@@ -74,7 +76,7 @@ export class FederationLayer {
   /** Undefined unless this namenode leads the root group, or a group that belongs to no federation. */
   coordinator: Coordinator | undefined;
   /** Beside the coordinator, once there is a second nameservice or a spare. */
-  controller: Controller | undefined;
+  private monitor: LoadMonitor | undefined;
   readonly reporter: LoadReporter | undefined;
   readonly view: FederationView;
   /** The renames that this namenode has coordinated since its start. */
@@ -157,7 +159,7 @@ export class FederationLayer {
       refresh: deps.refresh,
       blockListings: this.blockListings,
       backups: this.backups.handlers,
-      control: controlHandlers(this.reporter, host, () => this.startController()),
+      control: controlHandlers(this.reporter, host, () => this.startMonitor()?.controller),
     });
     this.participant = participant;
     this.coordinatorDeps = {
@@ -177,8 +179,12 @@ export class FederationLayer {
     this.unwatch = group.watch(() => {
       this.applied();
       // With one nameservice, a new leader must go on looking after the spares that its group has.
-      if (group.members.some(({ isReader, replaces }) => isReader || replaces)) this.startController();
+      if (group.members.some(({ isReader, replaces }) => isReader || replaces)) this.startMonitor();
     });
+  }
+
+  get controller(): FederationController | undefined {
+    return this.monitor?.controller;
   }
 
   /** More of the log was applied, or the leader has changed. */
@@ -190,7 +196,7 @@ export class FederationLayer {
     if (group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP) {
       this.coordinator ??= new Coordinator(this.coordinatorDeps);
       this.coordinator.applied();
-      if (machine.federation !== undefined) this.startController();
+      if (machine.federation !== undefined) this.startMonitor();
     } else this.resign();
     if (group.leading && (machine.federation?.self ?? -1) >= 0)
       this.ownerLookup ??= new OwnerLookup({
@@ -278,12 +284,14 @@ export class FederationLayer {
     };
   }
 
-  private startController(): Controller | undefined {
+  private startMonitor(): LoadMonitor | undefined {
     const { coordinator } = this;
     const { control, links, clock, logger } = this.deps;
-    this.controller ??=
-      coordinator && control && new Controller({ settings: control.settings, coordinator, links, clock, logger });
-    return this.controller;
+    this.monitor ??=
+      coordinator &&
+      control &&
+      new LoadMonitor({ coordinator, links, clock, logger, createController: control.createController });
+    return this.monitor;
   }
 
   private endOwnerLookup(): void {
@@ -292,8 +300,8 @@ export class FederationLayer {
   }
 
   private resign(): void {
-    this.controller?.close();
-    this.controller = undefined;
+    this.monitor?.close();
+    this.monitor = undefined;
     const { coordinator } = this;
     this.coordinator = undefined;
     coordinator?.close();

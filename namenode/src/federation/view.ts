@@ -2,8 +2,8 @@ import type { Clock } from '@rfs/base/env';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { RfsFederationStatusResponseProto, RfsNameserviceLoadProto, RfsOwnerProto } from '@rfs/protocol/messages';
 import { type StateMachine, splitPath } from '../namespace/index.js';
-import { REPORT_LIFETIME_MS } from './controller/index.js';
 import type { LoadReporter } from './load/index.js';
+import { REPORT_LIFETIME_MS } from './load/survey.js';
 import { mountPointOf, statusOfTable } from './status.js';
 
 /** The other nameservices, as a namenode has last heard of them. */

@@ -1,10 +1,10 @@
-import type { Config } from '@rfs/base/config';
+import type { Config, OptionTable } from '@rfs/base/config';
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
 import type { Credentials } from '@rfs/protocol/rpc';
 import type { NextTurn } from '../consensus/replicator/index.js';
-import type { RunBalancer } from '../endpoints/index.js';
+import type { StoreDriver } from '../store/index.js';
 
 /** The environment of a namenode: clock, disk and the rest of the outside world. */
 export interface NamenodeEnv {
@@ -28,11 +28,11 @@ export interface NamenodeEnv {
   readonly roleChanged?: () => void;
   /** Called when the node cannot go on; the process must end. */
   readonly fatal: (error: Error) => void;
-  /** Runs a balancer as a separate process for hdfs://`rpcAddress`. The returned function stops it. */
-  readonly runBalancer: (rpcAddress: string, ...run: Parameters<RunBalancer>) => () => void;
-  /** The directory with the console's web page. */
-  readonly consoleDirectory?: string;
+  /** The settings of optional features, for the pages that show the configuration. */
+  readonly featureSettings?: OptionTable;
+  /** Undefined in a build without remote stores. */
+  readonly storeDriver?: StoreDriver | undefined;
 }
 
 /** What a command needs that works on the directories of a stopped namenode. */
-export type OfflineEnv = Pick<NamenodeEnv, 'clock' | 'random' | 'disk' | 'log' | 'user' | 'fatal'>;
+export type OfflineEnv = Pick<NamenodeEnv, 'clock' | 'random' | 'disk' | 'log' | 'user' | 'fatal' | 'storeDriver'>;

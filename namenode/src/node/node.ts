@@ -3,24 +3,21 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { logIn } from '@rfs/protocol/rpc';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
-import { keepApacheFenced } from './apache-directories.js';
-import { discardRestoredState } from './backup/restore.js';
-import { startBackups } from './backup/start.js';
 import { checkNotOfApache, mayBootstrap } from './bootstrap.js';
+import { startConversionCleaner } from './conversion-cleaner.js';
 import { openCore } from './core.js';
-import { DataProcess } from './data-process/index.js';
 import type { NamenodeEnv } from './env.js';
+import type { CoreDependencies, NamenodeFeature } from './feature.js';
 import { awaitAssignment, runSpare } from './federation/spare.js';
 import { mustRejoin, openJoining, transferLeadership } from './group.js';
 import { nodeConfigOf } from './node-config.js';
+import { discardRestoredState } from './offline/stopped-node.js';
 import { openServices } from './open-services.js';
-import { startPolicies } from './policies/start.js';
 import { rpcAddress } from './ports/addresses.js';
 import { openHttpServer } from './ports/http-server.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { type ListenAddress, openRpcServer } from './ports/rpc-server.js';
 import type { StateListener } from './storage/state.js';
-import { startTiering } from './tiering.js';
 
 export interface RunningNamenode {
   readonly rpc: ListenAddress;
@@ -35,15 +32,21 @@ export interface RunningNamenode {
  * leader.
  * @param bootstrap an empty directory becomes a new filesystem even though other members are configured
  */
-export function startNamenode(config: Config, system: NamenodeEnv, bootstrap = false): Promise<RunningNamenode> {
-  if (!config.get(options.isSpare)) return startMember(config, system, bootstrap);
-  return runSpare(config, system, (removed) => startMember(config, system, false, removed));
+export function startNamenode(
+  config: Config,
+  system: NamenodeEnv,
+  features: readonly NamenodeFeature[],
+  bootstrap = false,
+): Promise<RunningNamenode> {
+  if (!config.get(options.isSpare)) return startMember(config, system, features, bootstrap);
+  return runSpare(config, system, (removed) => startMember(config, system, features, false, removed));
 }
 
 /** @param removed only for a spare; called when its group has removed it */
 async function startMember(
   config: Config,
   system: NamenodeEnv,
+  features: readonly NamenodeFeature[],
   bootstrap: boolean,
   removed?: () => void,
 ): Promise<RunningNamenode> {
@@ -63,8 +66,10 @@ async function startMember(
     throw refusal;
   };
   const core = await openCore(config, env, nodeConfig, alone || bootstrap, listener, lifecycle).catch(giveUp);
-  await keepApacheFenced(config, env, core.machine, lifecycle).catch(giveUp);
-  const running = await openServices(config, env, core, lifecycle);
+  const opened = { config, env, lifecycle, metrics: core.metrics, machine: core.machine };
+  const supplied: CoreDependencies = {};
+  for (const feature of features) Object.assign(supplied, await feature.open?.(opened).catch(giveUp));
+  const running = await openServices(config, env, core, supplied, lifecycle).catch(giveUp);
   const { replicator } = core;
   const { mustJoin } = replicator;
   // If the log names other members, the node needs its ports to get a leader, whatever the settings say.
@@ -89,16 +94,7 @@ async function startMember(
     },
     lifecycle,
   );
-  const settings = Object.fromEntries(config.withPrefix(''));
-  const dataProcess = new DataProcess({ settings, user: env.user, rpcAddress: formatAddress(rpc) }, clock, log);
-  lifecycle.add('data process', () => dataProcess.close());
-  const backupStatus = startBackups(config, env, core, running.services.federation, lifecycle);
-  const policyStatus = startPolicies(config, env, core, running.services.runtime.proposer, lifecycle);
-  const http = await openHttpServer(
-    { config, env, core, running, rpc, backupStatus, policyStatus },
-    dataProcess,
-    lifecycle,
-  );
+  const http = await openHttpServer({ config, env, core, running, rpc }, features, lifecycle);
   const ports = { rpc: rpc.port, http: http.port, member };
   const joining = openJoining(config, env, core, ports, lifecycle);
   if (!servesAlone) {
@@ -106,7 +102,7 @@ async function startMember(
       log.warn('another member was restored from the same backup; this node deletes its own copy and joins that group');
       await lifecycle.close();
       await discardRestoredState(config, system);
-      return startMember(config, system, false, removed);
+      return startMember(config, system, features, false, removed);
     }
     const leads = running.begin();
     const { datanodes } = running.services;
@@ -117,13 +113,13 @@ async function startMember(
     if (creates) await leads;
   }
   core.membershipManager.start();
+  startConversionCleaner(config, env, core, formatAddress(rpc), lifecycle);
   if (removed === undefined) joining.start();
   else {
     awaitAssignment(config, env, core, lifecycle, (assignment) =>
       openJoining(config, env, core, ports, lifecycle, { ...assignment, removed }).start(),
     );
   }
-  startTiering(config, env, core, running.services.service, formatAddress(rpc), dataProcess, lifecycle);
   log.info('namenode serves', {
     rpc: formatAddress(rpc),
     http: formatAddress(http),

@@ -1,10 +1,11 @@
 import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { diskSpace } from '@rfs/base/disk';
-import { isFailure } from '@rfs/base/failure';
+import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
+import { eventLoopBusyMs } from '@rfs/base/metrics';
 import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
   configurationOf,
@@ -19,9 +20,10 @@ import {
 } from '@rfs/protocol/users';
 import { TrashEmptier, TrashProvisioner } from '../active/index.js';
 import { MetaFiles, ThreadReader } from '../admin/index.js';
-import { type AuditLog, type BlockTokenSettings, Callers } from '../clients/index.js';
+import { type AuditLog, type BlockTokenSettings, Callers, PolicyGate } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
 import { localRefresh } from '../endpoints/index.js';
+import type { NamenodeHost } from '../federation/index.js';
 import { type Refresh, RpcLinks } from '../federation/index.js';
 import { RpcForwarder } from '../routing/index.js';
 import { openAudit } from './audit.js';
@@ -29,9 +31,8 @@ import { callQueueSettings } from './call-queue-config.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
-import { controlOf } from './federation/control.js';
+import type { CoreDependencies } from './feature.js';
 import { openKeyProvider } from './key-provider.js';
-import { openPolicyGate } from './policies/start.js';
 import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
 import { DiskReserve } from './storage/disk-reserve.js';
@@ -64,6 +65,7 @@ export async function openServices(
   config: Config,
   env: NamenodeEnv,
   core: NamenodeCore,
+  { policies, createController }: CoreDependencies,
   lifecycle: Lifecycle,
 ): Promise<NamenodeServices> {
   const { clock, random, log, defer, user } = env;
@@ -89,9 +91,12 @@ export async function openServices(
   });
   // Unreadable lists of hosts do not prevent a namenode's start; `refresh` logs what it cannot read.
   await hosts.refresh();
+  const source = [options.rangerAuthorizer, options.policyFile].find((option) => config.get(option) !== undefined);
+  if (source && !policies) throw new StartRefused(`${source.key} needs the feature "ranger", which this build lacks`);
+  const gate = new PolicyGate({ machine, clock, isRequired: source !== undefined, audit: policies?.audit });
   const groups = openGroups(config, clock, log);
   const superusers = superuserRule(config, user);
-  const callers = new Callers(groups, superusers, await openPolicyGate(config, env, core, lifecycle));
+  const callers = new Callers(groups, superusers, gate);
   const impersonation = await Impersonation.open(config, groups, log);
   const acls = await ServiceAcls.open(config, groups, log);
   const refresh: Refresh = localRefresh({
@@ -147,7 +152,7 @@ export async function openServices(
     clusterId,
     links: new RpcLinks({ clock, log, identity, user, secret: core.secret }),
     refresh,
-    control: controlOf(config, core, log),
+    control: { host: loadSourcesOf(core), createController },
     onActive,
     sendAccessTimes: (inodeIds) => {
       if (group.leader !== undefined) forwarder.touchAccessTimes(group.leader, inodeIds);
@@ -226,5 +231,17 @@ function blockTokenSettings(config: Config, secret: ClusterSecret): BlockTokenSe
     lifetimeMs: config.get(options.blockTokenLifetimeMs),
     format: config.get(options.blockTokenProtobuf) ? 'protobuf' : 'legacy',
     encryption: config.get(options.encryptDataTransfer) ? { algorithm } : undefined,
+  };
+}
+
+function loadSourcesOf({ replicator, membershipManager }: NamenodeCore): NamenodeHost {
+  return {
+    busyMs: eventLoopBusyMs,
+    term: () => replicator.term,
+    standingOf: (id) => ({
+      votes: replicator.membership?.voters.includes(id) === true,
+      answers: replicator.progressOf(id)?.reachable === true,
+    }),
+    release: (name, done) => membershipManager.release(name, done),
   };
 }

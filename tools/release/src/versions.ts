@@ -1,7 +1,7 @@
 /** The files that repeat the version of package.json. The group of each pattern is the version. */
 const PLACES: readonly (readonly [path: string, pattern: RegExp])[] = [
   ['package-lock.json', /"name": "rfs-hdfs(?:-client)?",\s+"version": "(.+)"/g],
-  ['gateways/node/package.json', /"version": "(.+)"/g],
+  ['client/package.json', /"version": "(.+)"/g],
   ['common/base/src/metrics/version.ts', /RFS_VERSION = '(.+)'/g],
   // The chart takes the tag of the image from appVersion.
   ['docker/helm/Chart.yaml', /^(?:version|appVersion): (.+)/gm],

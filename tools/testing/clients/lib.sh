@@ -10,7 +10,7 @@ set -euo pipefail
 clients=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 here=$(cd "$(dirname "${BASH_SOURCE[1]}")" && pwd)
 project=$(cd "$clients/../../.." && pwd)
-compat=$project/tools/compat
+compat=$project/tools/testing/compat
 TARGET=${TARGET:-rfs}
 rfs=$project/node_modules/.bin/rfs
 work=$(mktemp -d "${TMPDIR:-/tmp}/rfs-clients-XXXXXX")
@@ -266,7 +266,7 @@ trap 'exit 130' INT TERM
 
 # run_tests NAME PART_OF_PATH...: runs these test files of the project, slow ones too. Their runner repeats time-outs.
 run_tests() {
-  node "$project/tools/checks/dist/run-tests.js" --all "${@:2}" > "$work/tests" ||
+  node "$project/tools/testing/checks/dist/run-tests.js" --all "${@:2}" > "$work/tests" ||
     { sed -n '/failing tests:/,$p' "$work/tests" >&2; wrong "$1: $(grep '^FAILED' "$work/tests")"; }
   grep '^needed a second try' "$work/tests" || true
   ok "$1: $(tail -n 1 "$work/tests")"

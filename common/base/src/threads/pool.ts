@@ -14,7 +14,7 @@ import { type PoolWorker, WorkerThread } from './pool-worker.js';
 export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
   /**
    * The program that calls `runWorker`, as `new URL('./NAME.js', import.meta.url)`. It must be listed in
-   * tools/cli/bundle.js.
+   * tools/rfs/bundle.js.
    */
   readonly entry: URL;
   readonly count: number;

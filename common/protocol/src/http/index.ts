@@ -1,5 +1,6 @@
 // What the HTTP ports of all daemons share: the server, TLS, and who calls.
-export { ROUTE_ACCESS } from './access.js';
+
+export type { RouteAccess } from './access.js';
 export {
   CSRF_HEADER,
   HttpAuthenticator,
@@ -32,3 +33,4 @@ export {
 } from './server.js';
 export { httpPortsOf, openAuthenticator, serverCertificate } from './settings.js';
 export { spnegoKeytab, spnegoOf } from './spnego.js';
+export { accessByRoute } from './access.js';

@@ -10,7 +10,8 @@ import type { CertificateWatcher } from '@rfs/base/tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { failure } from '../exceptions/index.js';
 import { HTTP_REQUEST_BYTES, type Identity } from '../service/index.js';
-import { type Access, ROUTE_ACCESS } from './access.js';
+import type { Access, RouteAccess } from './access.js';
+import { accessByRoute } from './access.js';
 import type { HttpAuthenticator } from './authenticator.js';
 import { limitConnections, TlsPort } from './connection.js';
 import { withoutSecrets } from './credentials.js';
@@ -35,6 +36,8 @@ export interface HttpServerOptions extends HttpPorts {
   /** By default only the port's own pages may use it. */
   readonly sites?: SitePolicy;
   readonly plugins?: readonly HttpPlugin[];
+  /** Who may call the routes of optional features. */
+  readonly routeAccess?: readonly RouteAccess[];
   /** Lets a request with a login wait for its user's turn. A failure refuses it. Routes with their own login do not pass here. */
   readonly awaitTurn?: (identity: Identity) => Promise<Failure | undefined>;
 }
@@ -55,7 +58,7 @@ export interface HttpServer {
 const MAX_HEADER_BYTES = HTTP_REQUEST_BYTES;
 const TEXT = 'text/plain; charset=utf-8';
 
-/** Opens the HTTP ports of a daemon. No handler runs before the caller may use its route: see `ROUTE_ACCESS`. */
+/** Opens the HTTP ports of a daemon. No handler runs before the caller may use its route: see `accessByRoute`. */
 export async function openHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const { http, https } = options;
   const { app, tls } = await assemble(options);
@@ -106,10 +109,11 @@ export async function openHandedHttpServer(
 async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInstance; tls: TlsPort | undefined }> {
   const { https, authenticator } = options;
   const app = await createApp(options.logger);
-  app.addHook('onRoute', ({ url }) => assert(ROUTE_ACCESS.has(url), `nobody has decided who may call ${url}`));
+  const routes = accessByRoute(options.routeAccess ?? []);
+  app.addHook('onRoute', ({ url }) => assert(routes.has(url), `nobody has decided who may call ${url}`));
   app.addHook('onRequest', (request, reply, done) => {
     const { url } = request.routeOptions;
-    const access = url === undefined ? 'anybody' : (ROUTE_ACCESS.get(url) as Access);
+    const access = url === undefined ? 'anybody' : (routes.get(url) as Access);
     const isPublic = access === 'anybody' || (access === 'metrics' && authenticator.options.anonymousMetrics);
     if (isPublic || access === 'handler') return done();
     admit(options, access, request, reply).then((refusal) => (refusal ? refuse(reply, refusal) : done()), done);

@@ -10,10 +10,10 @@ import type { FlightStart } from './listener.js';
 import { readSettings } from './settings.js';
 
 /** Takes the Flight connections of a daemon, and passes their requests to workers. */
-function serve({ settings }: FlightStart): void {
+function serve({ settings, workerProgram }: FlightStart): void {
   const { config, log, callers, http } = readSettings(settings);
   const proxy = new FlightProxy({
-    program: new URL('./flight-worker.js', import.meta.url),
+    program: new URL(workerProgram),
     settings,
     workerCount: config.get(flightOptions.flightWorkers),
     maxMemoryBytes: config.get(flightOptions.flightWorkerMemoryBytes),

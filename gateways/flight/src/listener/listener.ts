@@ -7,10 +7,13 @@ import { listenOn, type OpenPort } from '@rfs/base/network';
 
 /** The program of the process. The build puts it next to this code, bundled or not. */
 const PROGRAM = new URL('./flight-proxy.js', import.meta.url);
+const WORKER_PROGRAM = new URL('./flight-worker.js', import.meta.url);
 
 /** The first message to the process: all settings of the daemon, as texts. */
 export interface FlightStart {
   readonly settings: Readonly<Record<string, string>>;
+  /** The URL of the workers' program. */
+  readonly workerProgram: string;
 }
 
 /**
@@ -77,7 +80,7 @@ export class FlightListener {
       if (child.pid === undefined && this.child === child) this.child = undefined;
     });
     if (!child.connected) return undefined;
-    const start: FlightStart = { settings: this.settings };
+    const start: FlightStart = { settings: this.settings, workerProgram: WORKER_PROGRAM.href };
     child.send(start);
     child.once('exit', (code, signal) => {
       if (this.child !== child) return;

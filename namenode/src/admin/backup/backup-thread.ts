@@ -1,9 +1,11 @@
 // The thread of a `ThreadReader`.
+
 import { parentPort, workerData } from 'node:worker_threads';
 import { assert } from '@rfs/base/assert';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { BackupPageProto } from '../../generated/backup.js';
-import { type EngineSettings, openLmdbView, RemoteViews } from '../../store/index.js';
+import type { StoreLocation } from '../../store/index.js';
+import { openLmdbView, RemoteViews } from '../../store/index.js';
 import { SnapshotReader, type StoredState } from './state-reader.js';
 import type { FromReaderThread, ToReaderThread } from './thread-reader.js';
 
@@ -12,7 +14,7 @@ const PAGE_BYTES = 1 << 20;
 
 assert(parentPort !== null, 'the thread of a backup that is not a thread');
 const port = parentPort;
-const location = workerData as string | EngineSettings;
+const location = workerData as StoreLocation;
 const views = typeof location === 'string' ? { open: () => openLmdbView(location) } : new RemoteViews(location);
 const reader = new SnapshotReader(() => views.open(), PAGE_BYTES);
 

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BackupPageProto } from '../../generated/backup.js';
-import type { EngineSettings } from '../../store/index.js';
+import type { StoreLocation } from '../../store/index.js';
 import type { StateReader, StoredState } from './state-reader.js';
 
 /** The thread answers `pin` and `from` in their order. */
@@ -25,7 +25,7 @@ export class ThreadReader implements StateReader {
   private end: Failure | undefined;
 
   /** @param location the directory of the store, or else where the remote store is */
-  constructor(location: string | EngineSettings, whenDurable: ThreadReader['whenDurable']) {
+  constructor(location: StoreLocation, whenDurable: ThreadReader['whenDurable']) {
     this.whenDurable = whenDurable;
     this.worker = new Worker(THREAD, { workerData: location });
     this.worker.on('message', (message: FromReaderThread) => {

@@ -9,7 +9,7 @@ import { CORRUPT, EXCESS } from '../map/block-map.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
 
-// Every order to delete a replica is queued in this file. `tools/checks` checks that.
+// Every order to delete a replica is queued in this file. `tools/testing/checks` checks that.
 
 const counts = new ReplicaCounts();
 

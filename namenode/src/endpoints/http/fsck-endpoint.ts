@@ -4,7 +4,7 @@ import { type HttpPlugin, loginOf, refuse } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { FsckParts, FsckRequest } from '../../admin/index.js';
 import type { PathScope } from '../../federation/index.js';
-import { checkedIdentity, type Nameservices, partAskedIn } from '../nameservices/index.js';
+import { checkedIdentity, type Nameservices, partAskedIn } from '../nameservices.js';
 import { COMMON_HEADERS } from './server.js';
 
 /** Receives the text of an answer, at the speed of the reader. */

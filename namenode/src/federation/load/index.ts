@@ -1,4 +1,4 @@
-// What each namenode measures for the controller.
+// The load of each namenode, and its collection at the root group.
 
 export { decayOver, Popularity } from './popularity.js';
-export { LoadReporter, type NamenodeHost, type ReporterDeps } from './reporter.js';
+export { LoadReporter, type ReporterDeps } from './reporter.js';

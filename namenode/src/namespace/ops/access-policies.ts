@@ -1,6 +1,6 @@
 import { failure } from '@rfs/protocol/exceptions';
-import type { PolicyEngine } from '@rfs/ranger/engine';
 import { CommandKind, SetPoliciesCommand } from '../../generated/command.js';
+import type { PolicyEngine } from '../../policy-engine/index.js';
 import type { OpContext } from '../batch/context.js';
 import { command } from '../commands/command.js';
 import { NO_INODE } from '../commands/footprint.js';

@@ -1,5 +1,5 @@
 // How HDFS's checks become questions to an authorizer (RangerAccessControlEnforcer). Without one, nothing here runs.
-import type { AccessRequest } from '@rfs/ranger/engine';
+import type { AccessRequest } from '../../policy-engine/index.js';
 import { type Directory, type Inode, InodeKind, pathOf } from '../inodes/inode.js';
 import type { Refusal } from '../refusal.js';
 import type { Authorizer } from '../tree/authorizer.js';

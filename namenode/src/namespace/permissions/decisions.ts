@@ -1,5 +1,5 @@
 import { isStaging, STAGING_INFIX } from '@rfs/protocol/attributes';
-import type { AccessRequest, Verdict } from '@rfs/ranger/engine';
+import type { AccessRequest, Verdict } from '../../policy-engine/index.js';
 import type { Authorizer } from '../tree/authorizer.js';
 import { Access } from './access.js';
 

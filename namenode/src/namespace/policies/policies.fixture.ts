@@ -1,6 +1,6 @@
 import { blake3 } from '@rfs/base/checksum';
-import type { Item, PolicySet } from '@rfs/ranger/policies';
 import type { SetPoliciesCommand } from '../../generated/command.js';
+import type { Item, PolicySet } from '../../policy-engine/policy-set.js';
 
 /** A policy with at most one item of each kind. */
 export interface SimplePolicy {

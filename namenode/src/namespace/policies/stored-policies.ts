@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
-import { type AccessRequest, PolicyEngine, type Verdict } from '@rfs/ranger/engine';
+import { type AccessRequest, PolicyEngine, type Verdict } from '../../policy-engine/index.js';
 import { Keys, Table } from '../rows/keys.js';
 import type { Authorizer } from '../tree/authorizer.js';
 import type { Tree } from '../tree/tree.js';

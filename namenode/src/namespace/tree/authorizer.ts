@@ -1,4 +1,4 @@
-import type { AccessRequest, Verdict } from '@rfs/ranger/engine';
+import type { AccessRequest, Verdict } from '../../policy-engine/index.js';
 
 /**
  * Rules that are asked before modes and ACLs (INodeAttributeProvider.AccessControlEnforcer). This is the one seam of

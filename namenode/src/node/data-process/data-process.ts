@@ -26,13 +26,14 @@ function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, 
   const config = loadConfig({ ...clientOptions, ...options }, { properties: settings });
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   const { credentials } = logIn(config, 'namenode', rpcAddress(config).host, { user, clock, log }, lifecycle);
-  const throttle = new Throttle(clock, config.get(options.tieringBytesPerSecond));
+  let throttle: Throttle | undefined;
   const connector = new NamenodeConnector(authority, { config, user, credentials }, clock, systemRandom());
   return async (job, stop) => {
     if (job.kind === 'convert') {
       // Conversions know this policy by its identity, which a message does not keep.
       const policy = job.policy.id === REPLICATION_POLICY.id ? REPLICATION_POLICY : job.policy;
-      const advance = (bytes: number) => throttle.wait(bytes);
+      throttle ??= new Throttle(clock, job.bytesPerSecond);
+      const advance = throttle.wait.bind(throttle);
       await convertFile(connector, job.file, { policy, replication: config.get(options.replication), stop, advance });
       return true;
     }

@@ -21,7 +21,7 @@ test('a job that fails in the data process throws its cause in the namenode', as
   t.after(() => dataProcess.close());
   const file = { path: '/a', status: { fileId: 16_386 } } as FoundFile;
   await assert.rejects(
-    dataProcess.run({ kind: 'convert', file, policy: REPLICATION_POLICY }),
+    dataProcess.run({ kind: 'convert', file, policy: REPLICATION_POLICY, bytesPerSecond: 1024 }),
     (error) => error instanceof FailureError && error.message.includes('127.0.0.1:1'),
   );
 });

@@ -1,8 +1,11 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { Config } from '@rfs/base/config';
 import type { Clock, Timer } from '@rfs/base/env';
 import { Failure, orThrow } from '@rfs/base/failure';
+import { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
+import type { NamenodeEnv } from '../env.js';
 import type { Job, Reply, Request, Start } from './messages.js';
 
 /** The build puts the program next to this code, bundled or not. */
@@ -100,4 +103,20 @@ export class DataProcess {
     for (const done of this.running.values()) done(failure('IOException', `the data process has ended: ${cause}`));
     this.running.clear();
   }
+}
+
+/** A data process for the namenode at `rpcAddress` (host:port), which `lifecycle` closes. */
+export function openDataProcess(
+  config: Config,
+  { user, clock, log }: NamenodeEnv,
+  rpcAddress: string,
+  lifecycle: Lifecycle,
+): DataProcess {
+  const dataProcess = new DataProcess(
+    { settings: Object.fromEntries(config.withPrefix('')), user, rpcAddress },
+    clock,
+    log,
+  );
+  lifecycle.add('data process', () => dataProcess.close());
+  return dataProcess;
 }

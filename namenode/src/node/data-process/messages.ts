@@ -15,7 +15,12 @@ export interface Start {
 
 /** Work on the bytes of one file. */
 export type Job =
-  | { readonly kind: 'convert'; readonly file: FoundFile; readonly policy: ErasureCodingPolicy }
+  | {
+      readonly kind: 'convert';
+      readonly file: FoundFile;
+      readonly policy: ErasureCodingPolicy;
+      readonly bytesPerSecond: number;
+    }
   | {
       readonly kind: 'rescue';
       readonly file: LossyFile;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
+import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
@@ -29,9 +30,9 @@ export class TestFederation {
   private readonly control: ControlDeps | undefined;
 
   /** Without `control` there is no controller. */
-  constructor(count: number, config = SERVICE_CONFIG, control?: ControlDeps) {
+  constructor(count: number, config = SERVICE_CONFIG, control?: (clock: Clock) => ControlDeps) {
     this.config = config;
-    this.control = control;
+    this.control = control?.(this.clock);
     this.start();
     while (this.groups.length < count) this.add();
   }

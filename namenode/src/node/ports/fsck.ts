@@ -1,16 +1,19 @@
+import { formatAddress } from '@rfs/base/address';
 import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import { type Failure, FailureError, orThrow } from '@rfs/base/failure';
+import { Lifecycle } from '@rfs/base/lifecycle';
 import type { LossyFile } from '@rfs/client/moving';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
 import { Fsck } from '../../admin/index.js';
 import { defaultStoragePolicy, serviceConfig } from '../config.js';
-import type { DataProcess } from '../data-process/index.js';
+import { openDataProcess } from '../data-process/launcher.js';
 import type { Namenode } from './namenode.js';
 
 /** Builds fsck. The copies of `-move` are made by the data process. */
-export function openFsck(namenode: Namenode, dataProcess: DataProcess): Fsck {
+export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
   const { config, env, core, running } = namenode;
+  const dataProcess = openDataProcess(config, env, formatAddress(namenode.rpc), lifecycle);
   const { machine, blocks } = core;
   const { service } = running.services;
   const { scheduler } = running.services.runtime;

@@ -1,3 +1,4 @@
+import type { FeatureStatus } from '../feature.js';
 import { formatAddress } from '@rfs/base/address';
 import { httpSchemeOf, namenodeOptions as options, settingsOf } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
@@ -6,34 +7,38 @@ import { openProcessMetrics } from '@rfs/base/metrics';
 import { type HttpAuthenticator, openAuthenticator } from '@rfs/protocol/http';
 import { internalContext } from '../../clients/index.js';
 import { describeGroup } from '../../consensus/peers/index.js';
-import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp, Pages } from '../../endpoints/index.js';
-import type { DataProcess } from '../data-process/index.js';
+import type { AdminApi } from '../../endpoints/index.js';
+import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp } from '../../endpoints/index.js';
+import type { NamenodeFeature, ServingNamenode, StartedFeature } from '../feature.js';
 import { httpAddress } from './addresses.js';
-import { consoleOf } from './console.js';
+import { adminApiOf } from './api.js';
 import { openFsck } from './fsck.js';
 import { httpHosts, httpPorts, peerRequests } from './http.js';
 import { type Namenode, viewOf } from './namenode.js';
 import type { ListenAddress } from './rpc-server.js';
 import { webHdfs } from './webhdfs.js';
 
-/** Opens the HTTP port: the console, Hadoop's pages, JMX, metrics, fsck and WebHDFS. */
+/** Starts the features, and opens the HTTP port: the admin API, Hadoop's pages, JMX, metrics, fsck and WebHDFS. */
 export async function openHttpServer(
   namenode: Namenode,
-  dataProcess: DataProcess,
+  features: readonly NamenodeFeature[],
   lifecycle: Lifecycle,
 ): Promise<ListenAddress> {
   const { config, env, core, running, rpc } = namenode;
   const activity = await openProcessMetrics(core.metrics, lifecycle, env.clock, () => config.get(options.nameDirs));
-  const view = viewOf(namenode, activity);
+  const started: StartedFeature[] = [];
+  const view = viewOf(namenode, activity, () => started.reduce<FeatureStatus>((all, each) => Object.assign(all, each.status?.()), {}));
   const authenticator = authenticatorOf(namenode);
   const askPeer = peerRequests(config, env, authenticator);
   const nameservices = new Nameservices({ gatherer: running.services.federation.gatherer, clock: env.clock, askPeer });
-  const pages = env.consoleDirectory === undefined ? undefined : await Pages.load(env.consoleDirectory);
-  const { plugin, paths, readTopReport } = consoleOf(namenode, { view, askPeer, nameservices, pages });
-  const fsck = openFsck(namenode, dataProcess);
+  const { api, readTopReport, complete } = adminApiOf(namenode, { view, askPeer, nameservices });
+  const serving = servingNamenode(namenode, api, lifecycle);
+  for (const feature of features) started.push((await feature.start?.(serving)) ?? {});
+  const { plugin, paths, overviewAt } = complete(started);
+  const fsck = openFsck(namenode, lifecycle);
   const plugins = [
     plugin,
-    hadoopPages(view, () => settingsOf(config, options)),
+    hadoopPages(view, () => settingsOf(config, { ...options, ...env.featureSettings })),
     fsckEndpoint({ start: (request, output) => fsck.start(request, output), nameservices }),
     webHdfs(config, env, {
       service: running.services.service,
@@ -58,7 +63,8 @@ export async function openHttpServer(
         view,
         beans: callQueueBeans(running.services.routing.callQueue, rpc.port),
         readTopReport,
-        overviewAt: pages === undefined ? '/' : '/plain',
+        overviewAt,
+        routeAccess: features.flatMap((each) => each.routeAccess ?? []),
         metrics: core.metrics,
         logger: env.log,
         sites: sitePolicyOf(config, httpHosts(config), consoles),
@@ -80,4 +86,39 @@ function authenticatorOf({ config, env, core, running }: Namenode): HttpAuthenti
     tokens: running.services.tokens,
     cookieKeyOf: (interval) => core.secret.deriveKey('http cookie', interval),
   });
+}
+
+function servingNamenode(
+  { config, env, core, running, rpc }: Namenode,
+  api: AdminApi,
+  lifecycle: Lifecycle,
+): ServingNamenode {
+  const { machine, blocks, group, metrics, state } = core;
+  const {
+    service,
+    runtime: { proposer, scheduler, scans },
+    federation,
+  } = running.services;
+  return {
+    config,
+    env,
+    lifecycle,
+    metrics,
+    machine,
+    service,
+    rpcAddress: formatAddress(rpc),
+    proposer,
+    group,
+    blocks,
+    scheduler,
+    scans,
+    api,
+    state: {
+      location: () => state.location,
+      whenDurable: (done) => state.store.whenDurable(done),
+      backups: federation.backups,
+      directories: () => core.directories.working,
+      auditDenial: (operation, denial) => running.callers.gate?.auditDenial(operation, denial),
+    },
+  };
 }

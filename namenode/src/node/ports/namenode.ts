@@ -4,10 +4,11 @@ import { type Config, isSecure, namenodeOptions as options, withoutPassword } fr
 import type { ProcessActivity } from '@rfs/base/metrics';
 import { SharedCorruptList } from '../../admin/index.js';
 import { HDFS_VERSION } from '../../datanodes/index.js';
-import { type BackupStatus, MachineView, type PolicyStatus } from '../../endpoints/index.js';
+import { MachineView } from '../../endpoints/index.js';
 import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
+import type { FeatureStatus } from '../feature.js';
 import type { NamenodeServices } from '../open-services.js';
 import type { RpcEndpoint } from './rpc-server.js';
 
@@ -18,14 +19,13 @@ export interface Namenode {
   readonly core: NamenodeCore;
   readonly running: NamenodeServices;
   readonly rpc: RpcEndpoint;
-  readonly backupStatus: () => BackupStatus | undefined;
-  readonly policyStatus: () => PolicyStatus | undefined;
 }
 
 /** What the JMX beans and the pages show of a namenode. */
 export function viewOf(
-  { config, env: { clock }, core, running, rpc, backupStatus, policyStatus }: Namenode,
+  { config, env: { clock }, core, running, rpc }: Namenode,
   process: ProcessActivity,
+  status: () => FeatureStatus,
 ): MachineView {
   const { machine, blocks, replicator, nodeMetrics, directories } = core;
   const startedMs = clock.nowMs();
@@ -46,8 +46,8 @@ export function viewOf(
     fault: () => core.group.fault,
     store: () =>
       core.state.remote && { ...core.state.remote.status(), url: withoutPassword(config.get(options.store)) },
-    backups: backupStatus,
-    policies: policyStatus,
+    backups: () => status().backups,
+    policies: () => status().policies,
     lastTransitionMs: () => lastTransitionMs,
     deletesFromMs: startedMs + config.get(options.deletionDelayMs),
     process,

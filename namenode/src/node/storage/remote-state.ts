@@ -2,14 +2,9 @@ import { type Config, namenodeOptions as options, storeWarning } from '@rfs/base
 import { StartRefused } from '@rfs/base/failure';
 import { memoryShare } from '@rfs/base/system';
 import { RESIDENT_ROWS } from '../../namespace/index.js';
-import {
-  type Connection,
-  type EngineSettings,
-  RemoteStore,
-  startHeartbeat,
-  ThreadConnection,
-} from '../../store/index.js';
-import type { NamenodeEnv } from '../env.js';
+import type { EngineSettings, StoreDriver } from '../../store/index.js';
+import { type Connection, RemoteStore, startHeartbeat, ThreadConnection } from '../../store/index.js';
+import type { NamenodeEnv, OfflineEnv } from '../env.js';
 import { nodeConfigOf } from '../node-config.js';
 import { PrefetchingLog } from './prefetching-log.js';
 import { RemoteApplier } from './remote-applier.js';
@@ -36,11 +31,17 @@ export function engineSettings(config: Config): EngineSettings {
   };
 }
 
+/** Throws StartRefused in a build without remote stores. */
+export function storeDriverOf({ storeDriver }: OfflineEnv): StoreDriver {
+  if (storeDriver !== undefined) return storeDriver;
+  throw new StartRefused(`${options.store.key} needs the feature "remote-store", which this build lacks`);
+}
+
 /** Opens the namespace at the newest checkpoint of the remote store. Throws StartRefused. */
 export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
   const { config, env, listener, lifecycle } = deps;
   const { clock, defer, log, fatal } = env;
-  const location = engineSettings(config);
+  const location = { ...engineSettings(config), thread: storeDriverOf(env).thread };
   const warning = storeWarning(location.url);
   if (warning !== undefined) log.warn(warning);
   const connection = await lifecycle.open(

@@ -3,7 +3,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
 import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
-import type { EngineSettings, RemoteStore } from '../../store/index.js';
+import type { RemoteStore, StoreLocation } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
 import type { RaftMember, RaftMemberDeps } from '../group.js';
 import type { NameDirectories } from './directories/name-directories.js';
@@ -34,7 +34,7 @@ export interface NamenodeState {
   /** The same store, if it is a remote one. */
   readonly remote?: RemoteStore;
   /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
-  readonly location: string | EngineSettings;
+  readonly location: StoreLocation;
   /** The free space inside the file of a local store. */
   readonly reusableBytes?: () => number;
   readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;

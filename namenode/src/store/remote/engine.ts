@@ -1,3 +1,5 @@
+import type { Logger } from '@rfs/base/log';
+
 /** A key and its value. Keys have 1 to 511 bytes and are compared as unsigned bytes. A value may be empty. */
 export interface Row {
   readonly key: Uint8Array;
@@ -57,3 +59,24 @@ export interface RemoteEngine {
   commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly Write[]): Promise<boolean>;
   close(): Promise<void>;
 }
+
+/** Plain data, so that it can be sent to a thread. */
+export interface EngineSettings {
+  /** A valid value of `rfs.store`. It may contain a password. */
+  readonly url: string;
+  /** The deadline of each call. */
+  readonly timeoutMs: number;
+  /** A further nameservice of a federation has its namespace beside the one that the URL names. */
+  readonly nameservice?: string | undefined;
+}
+
+/** Connects to remote stores. An optional feature supplies it. */
+export interface StoreDriver {
+  /** The URL of a thread's program that calls `serveEngine`. */
+  readonly thread: string;
+  /** Opens the engine that the settings name, in the caller's thread. It does not connect yet. */
+  open(settings: EngineSettings, log: Logger): Promise<RemoteEngine>;
+}
+
+/** Everything that a thread needs to connect to a remote store. */
+export type RemoteLocation = EngineSettings & Pick<StoreDriver, 'thread'>;

@@ -1,7 +1,7 @@
 import { silentLogger } from '@rfs/base/log';
 import type { StoreSnapshot } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
-import type { EngineSettings } from './engines/open-engine.js';
+import type { RemoteLocation } from './engine.js';
 import { RemoteStore } from './remote-store.js';
 import { ThreadConnection } from './thread-connection.js';
 
@@ -17,7 +17,7 @@ function fatal(error: Error): never {
 export class RemoteViews {
   private readonly connection: ThreadConnection;
 
-  constructor(settings: EngineSettings) {
+  constructor(settings: RemoteLocation) {
     this.connection = new ThreadConnection(settings, silentLogger, fatal);
   }
 
@@ -38,10 +38,4 @@ export class RemoteViews {
   close(): void {
     void this.connection.close();
   }
-}
-
-/** One view of a remote store, with a connection of its own. */
-export function openRemoteView(settings: EngineSettings): StoreSnapshot {
-  const views = new RemoteViews(settings);
-  return { ...views.open(), close: () => views.close() };
 }

@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Logger } from '@rfs/base/log';
 import type { Commit, Connection, Query, QueryResult } from './connection.js';
-import type { EngineSettings } from './engines/open-engine.js';
+import type { EngineSettings, RemoteLocation } from './engine.js';
 
 /** What the thread is started with. It posts the answers to blocking reads to `port`, and counts them in `answered`. */
 export interface ThreadStart extends EngineSettings {
@@ -22,8 +22,6 @@ export interface Answer {
 
 export type FromThread = Answer | { readonly warning: Parameters<Logger['warn']> };
 
-const THREAD = new URL('./engine-thread.js', import.meta.url);
-
 /** Runs the engine in a thread of its own. So this thread can block on a read, and does not parse the engine's protocol. */
 export class ThreadConnection implements Connection {
   private readonly worker: Worker;
@@ -33,11 +31,11 @@ export class ThreadConnection implements Connection {
   private lastId = 0;
 
   /** @param fatal called if the thread ends by an error */
-  constructor(settings: EngineSettings, log: Pick<Logger, 'warn'>, fatal: (error: Error) => void) {
+  constructor({ thread, ...settings }: RemoteLocation, log: Pick<Logger, 'warn'>, fatal: (error: Error) => void) {
     const { port1, port2 } = new MessageChannel();
     const workerData: ThreadStart = { ...settings, port: port2, answered: this.answered };
     this.port = port1;
-    this.worker = new Worker(THREAD, { workerData, transferList: [port2] });
+    this.worker = new Worker(new URL(thread), { workerData, transferList: [port2] });
     this.worker.on('error', fatal);
     this.worker.on('message', (message: FromThread) => {
       if ('warning' in message) return log.warn(...message.warning);

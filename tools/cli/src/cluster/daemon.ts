@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { DaemonPlan } from './plan.js';
 
-const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
 /** How long to wait before a daemon that has ended is restarted. */
 const RESTART_AFTER_MS = 1000;
 /** The number of log lines that are shown when a daemon ends before it was ready. */

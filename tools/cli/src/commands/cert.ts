@@ -3,7 +3,7 @@ import { CertificateAuthority } from '@rfs/base/certificates';
 import { systemClock } from '@rfs/base/system';
 import yargs from 'yargs';
 import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
-import type { Command } from '../terminal/index.js';
+import type { Command } from '../contract/index.js';
 
 const HELP = `rfs cert DIRECTORY MEMBER...
 

@@ -1,7 +1,7 @@
 import { startDatanode } from '@rfs/datanode/node';
 import { withFlight } from '@rfs/flight/listener';
 import { configure, DATANODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
-import type { Command } from '../terminal/index.js';
+import type { Command } from '../contract/index.js';
 
 const TABLE = DATANODE.table;
 /** The default of libuv, when bin/rfs.js has not started this process. */
@@ -13,7 +13,7 @@ export const datanode: Command = {
     const configured = await configure(DATANODE, args, context);
     if (typeof configured === 'number') return configured;
     const { config, reread } = configured;
-    const env = await systemEnv(config, 'datanode');
+    const env = await systemEnv(config, 'datanode', context.features);
     const threads = Number(context.environment.UV_THREADPOOL_SIZE ?? USUAL_THREADS);
     const code = await runInForeground(
       (end) =>

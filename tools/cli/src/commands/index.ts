@@ -1,13 +1,7 @@
-import type { Command } from '../terminal/index.js';
+import type { CommandEntry, Feature } from '../contract/index.js';
 
-/** A subcommand in the overview, and how to load its code. */
-export interface CommandEntry {
-  readonly summary: string;
-  readonly load: () => Promise<Command>;
-}
-
-/** All subcommands of rfs, in the order of the overview, with HDFS's spelling. */
-export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
+/** The subcommands of the core, in the order of the overview, with HDFS's spelling. */
+const CORE_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   up: {
     summary: 'run a whole cluster on this machine',
     load: async () => (await import('./up.js')).up,
@@ -48,10 +42,6 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'move replicas from full datanodes to emptier ones',
     load: async () => (await import('./balancer/index.js')).balancer,
   },
-  storage: {
-    summary: 'compress and deduplicate the files below a path, and show what it saves',
-    load: async () => (await import('./storage/storage.js')).storage,
-  },
   placement: {
     summary: 'compare the policies that place replicas, on a simulated cluster',
     load: async () => (await import('./placement.js')).placement,
@@ -63,22 +53,6 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   federation: {
     summary: 'divide the namespace among several groups of namenodes: status, add, move, merge, spread',
     load: async () => (await import('./federation/index.js')).federation,
-  },
-  backup: {
-    summary: 'write the namespace of a running cluster to a file, or check such a file',
-    load: async () => (await import('./backup/backup.js')).backup,
-  },
-  restore: {
-    summary: 'prepare a stopped namenode from a backup, or after the others are lost, and show what is lost',
-    load: async () => (await import('./backup/restore.js')).restore,
-  },
-  adopt: {
-    summary: 'move in from Apache HDFS: check, prepare, end the trial',
-    load: async () => (await import('./adopt/index.js')).adopt,
-  },
-  mirror: {
-    summary: 'keep a copy of a directory in another cluster, verify it, promote it, or go back',
-    load: async () => (await import('./mirror/index.js')).mirror,
   },
   fsck: {
     summary: 'check the files under a path and list those that lost blocks',
@@ -104,10 +78,6 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'measure your cluster in a minute, and compare it with what is usual',
     load: async () => (await import('./bench/index.js')).bench,
   },
-  meta: {
-    summary: 'the namespace as a table: export it to a file, or ask questions in SQL',
-    load: async () => (await import('./meta/index.js')).meta,
-  },
   events: {
     summary: 'show the changes of the namespace, and follow them',
     load: async () => (await import('./events/index.js')).events,
@@ -132,21 +102,9 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'show the groups of users, as the namenode sees them',
     load: async () => (await import('./groups.js')).groups,
   },
-  storagepolicies: {
-    summary: 'show and set the storage types for files, and tiering rules',
-    load: async () => (await import('./storage/storagepolicies.js')).storagepolicies,
-  },
-  lifecycle: {
-    summary: 'show and set the rules that expire old files and abandoned uploads',
-    load: async () => (await import('./storage/lifecycle.js')).lifecycle,
-  },
-  mover: {
-    summary: 'move replicas to the storage types of their policies',
-    load: async () => (await import('./storage/mover.js')).mover,
-  },
   ec: {
     summary: 'erasure coding: show and set policies, convert files in place',
-    load: async () => (await import('./storage/ec.js')).ec,
+    load: async () => (await import('./ec/index.js')).ec,
   },
   cacheadmin: {
     summary: 'keep files in the memory of datanodes: cache pools and directives',
@@ -180,18 +138,21 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'log in at the OIDC provider of a secure cluster, and save a delegation token',
     load: async () => (await import('./login.js')).login,
   },
-  completion: {
-    summary: 'print a script that completes commands and paths in bash, zsh or fish',
-    load: async () => (await import('./completion/index.js')).completionOf(COMMANDS),
-  },
-  version: {
-    summary: 'print the version of rfs and of the HDFS that it is compatible with',
-    load: async () => (await import('./version.js')).version,
-  },
 };
 
-/** The subcommand with this name. Upper and lower case do not matter. */
-export function commandNamed(name: string): CommandEntry | undefined {
-  const key = Object.keys(COMMANDS).find((candidate) => candidate.toLowerCase() === name.toLowerCase());
-  return key === undefined ? undefined : COMMANDS[key];
+/** All subcommands of a build with these features, in the order of the overview. */
+export function commandsOf(features: readonly Feature[]): Readonly<Record<string, CommandEntry>> {
+  const all: Readonly<Record<string, CommandEntry>> = {
+    ...CORE_COMMANDS,
+    ...Object.fromEntries(features.flatMap(({ commands = {} }) => Object.entries(commands))),
+    completion: {
+      summary: 'print a script that completes commands and paths in bash, zsh or fish',
+      load: async () => (await import('./completion/index.js')).completionOf(all),
+    },
+    version: {
+      summary: 'print the version of rfs and of the HDFS that it is compatible with',
+      load: async () => (await import('./version.js')).version,
+    },
+  };
+  return all;
 }

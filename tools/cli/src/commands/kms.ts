@@ -1,6 +1,6 @@
 import { startKms } from '@rfs/kms/server';
 import { configure, KMS, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
-import type { Command } from '../terminal/index.js';
+import type { Command } from '../contract/index.js';
 
 /** `rfs kms`: runs the key management server in the foreground. */
 export const kms: Command = {
@@ -8,7 +8,7 @@ export const kms: Command = {
     const configured = await configure(KMS, args, context);
     if (typeof configured === 'number') return configured;
     const { config } = configured;
-    const env = await systemEnv(config, 'kms');
+    const env = await systemEnv(config, 'kms', context.features);
     const explain = (error: unknown): string => `rfs kms: ${reasonOf(error, KMS.table, config)}`;
     const code = await runInForeground(() => startKms(config, env), explain, env.clock, context.terminal);
     await env.tracer?.close();

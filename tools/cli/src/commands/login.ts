@@ -7,7 +7,7 @@ import { delegationTokenOf, tokenFromUrlString } from '@rfs/protocol/tokens';
 import yargs from 'yargs';
 import { clientConfig, locate, takeGeneric } from '../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
-import type { Command } from '../terminal/index.js';
+import type { Command } from '../contract/index.js';
 import { saveToken } from './token/save.js';
 
 const HELP = `rfs login [--out FILE] [--renewer USER]

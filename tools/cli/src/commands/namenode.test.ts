@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CommandContext } from '../terminal/index.js';
+import type { CommandContext } from '../contract/command.js';
 import { namenode } from './namenode.js';
 import { told as run } from './told.fixture.js';
 
@@ -11,7 +11,7 @@ async function refusalWith(nn1: string, nn2: string, more: Record<string, string
     told += text;
   };
   const terminal = { out: take, err: take, taken: async () => {}, interactive: false, columns: 80 };
-  const context: CommandContext = { terminal, environment: {}, workingDirectory: '/' };
+  const context: CommandContext = { terminal, environment: {}, features: [], workingDirectory: '/' };
   const settings = {
     'dfs.nameservices': 'ns',
     'dfs.ha.namenodes.ns': 'nn1,nn2',
@@ -53,18 +53,3 @@ test("HDFS's -format is refused with what to do instead", async () => {
   assert.match(err, /There is no -format.*--bootstrap/);
 });
 
-test('a command line whose part would be ignored is refused before anything is changed', async () => {
-  const refusals = {
-    '--export --dry-run=yes': /--dry-run=yes: the value must be true or false/,
-    '--export dry-run': /Unknown argument: dry-run/,
-    '--migrate-store local --dry-run': /--dry-run needs --export/,
-    '--migrate-store local --export': /--export cannot be combined with --migrate-store/,
-    '--adopt --export': /--export cannot be combined with --adopt/,
-    '--export --dry-run=false --layout=67': /--layout must be from/,
-  };
-  for (const [line, message] of Object.entries(refusals)) {
-    const { code, err } = await run(namenode, ...line.split(' '));
-    assert.equal(code, 2, line);
-    assert.match(err, message);
-  }
-});

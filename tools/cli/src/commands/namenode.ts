@@ -1,23 +1,19 @@
-import { fileURLToPath } from 'node:url';
+import { namenodeOptions } from '@rfs/base/config';
 import { withFlight } from '@rfs/flight/listener';
-import { type NamenodeEnv, startJournalNode, startNamenode } from '@rfs/namenode/node';
-import { type Configured, configure, NAMENODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
+import { startJournalNode, startNamenode } from '@rfs/namenode/node';
+import type { NamenodeFlag } from '../contract/index.js';
+import { settingsOfFeatures } from '../contract/index.js';
+import { configure, namenodeSettings, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 import { refuse, UsageError } from '../options/index.js';
-import type { Command } from '../terminal/index.js';
-import { spawnBalancer } from './balancer/background.js';
-import { exportCommand } from './export-namespace.js';
-import { migrateStoreCommand } from './migrate-store.js';
-import { scopeOf } from './namenode-scope.js';
+import type { Command } from '../contract/index.js';
 
-const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
-/** The web page for administering the cluster, as its build creates it. */
-const CONSOLE = fileURLToPath(new URL('../../../console/dist/web', import.meta.url));
+const CORE_FLAGS: Readonly<Record<string, NamenodeFlag>> = {
+  bootstrap: {
+    help: 'create a new filesystem in an empty directory; a single namenode does this unless datanodes have one',
+  },
+};
 
-const TABLE = NAMENODE.table;
-const EXPORT_OPTIONS = ['force', 'dry-run', 'json', 'layout'];
-/** These run instead of the namenode. */
-const OFFLINE_TASKS = ['export', 'migrate-store'];
-const START_OPTIONS = ['adopt', 'bootstrap'];
+type Flags = readonly (readonly [name: string, flag: NamenodeFlag])[];
 
 /** `hdfs namenode -format` is the first command that an operator of HDFS tries. */
 const NO_FORMAT =
@@ -28,31 +24,40 @@ const NO_FORMAT =
 export const namenode: Command = {
   async run(args, context) {
     if (args.includes('-format')) return refuse('rfs namenode', new UsageError(NO_FORMAT), context.terminal);
-    const configured = await configure({ ...NAMENODE, scope: scopeOf }, args, context);
+    const { features, terminal } = context;
+    const flags = [...features.map((each) => each.namenodeFlags ?? {}), CORE_FLAGS].flatMap((each) =>
+      Object.entries(each),
+    );
+    const settings = namenodeSettings(features);
+    const configured = await configure({ name: 'namenode', ...settings, ...helpTextsOf(flags) }, args, context);
     if (typeof configured === 'number') return configured;
     const { config, reread, switches, parameters } = configured;
-    const conflict = conflictIn(configured);
-    if (conflict !== undefined) return refuse('rfs namenode', new UsageError(conflict), context.terminal);
-    const system = await systemEnv(config, 'namenode');
-    const runBalancer: NamenodeEnv['runBalancer'] = (authority, threshold, listener) =>
-      spawnBalancer(PROGRAM, config, authority, threshold, listener);
-    const env = { ...system, reread, runBalancer, consoleDirectory: CONSOLE };
-    const newStore = parameters['migrate-store'];
-    if (newStore !== undefined) return migrateStoreCommand(config, env, newStore, context.terminal);
-    if (switches.has('export')) return exportCommand(config, env, switches, parameters.layout, context.terminal);
-    const refusal = (error: unknown): string => `rfs namenode: ${reasonOf(error, TABLE, config)}`;
+    const given = flags.filter(([name]) => switches.has(name) || parameters[name] !== undefined);
+    const conflict = conflictIn(given);
+    if (conflict !== undefined) return refuse('rfs namenode', new UsageError(conflict), terminal);
+    const env = {
+      ...(await systemEnv(config, 'namenode', features)),
+      reread,
+      featureSettings: settingsOfFeatures(features),
+    };
+    const invocation = { config, env, switches, parameters, terminal };
+    for (const [, { instead }] of given) if (instead) return instead(invocation);
+    const refusal = (error: unknown): string => `rfs namenode: ${reasonOf(error, settings.table, config)}`;
     try {
-      if (switches.has('adopt')) await (await import('./adopt/index.js')).adoptBeforeStart(config, system);
+      for (const [, { before }] of given) await before?.(invocation);
     } catch (error) {
       env.flush();
-      context.terminal.err(`${refusal(error)}\n`);
+      terminal.err(`${refusal(error)}\n`);
       return 1;
     }
+    const loaded = await Promise.all(features.flatMap((each) => each.namenode?.() ?? []));
     const start = (_end: unknown, roleChanged: () => void) =>
-      config.get(TABLE.role) === 'journal'
+      config.get(namenodeOptions.role) === 'journal'
         ? startJournalNode(config, env)
-        : withFlight(config, env.log, () => startNamenode(config, { ...env, roleChanged }, switches.has('bootstrap')));
-    const code = await runInForeground(start, refusal, env.clock, context.terminal);
+        : withFlight(config, env.log, () =>
+            startNamenode(config, { ...env, roleChanged }, loaded, switches.has('bootstrap')),
+          );
+    const code = await runInForeground(start, refusal, env.clock, terminal);
     await env.tracer?.close();
     env.flush();
     env.endIfHeld();
@@ -61,12 +66,20 @@ export const namenode: Command = {
 };
 
 /** Names an option that would be ignored because of the others. */
-function conflictIn({ switches, parameters }: Configured): string | undefined {
-  const isGiven = (name: string): boolean => switches.has(name) || parameters[name] !== undefined;
-  const [first, second] = [...OFFLINE_TASKS, ...START_OPTIONS].filter(isGiven);
-  if (second !== undefined && OFFLINE_TASKS.some(isGiven)) return `--${first} cannot be combined with --${second}`;
-  const misplaced = isGiven('export') ? undefined : EXPORT_OPTIONS.find(isGiven);
-  return misplaced && `--${misplaced} needs --export`;
+function conflictIn(given: Flags): string | undefined {
+  const offline = given.filter(([, { instead }]) => instead);
+  const [first, second] = [...offline, ...given.filter(([, { instead, needs }]) => !instead && !needs)];
+  if (offline.length > 0 && first && second) return `--${first[0]} cannot be combined with --${second[0]}`;
+  const misplaced = given.find(([, { needs }]) => needs && !given.some(([name]) => name === needs));
+  return misplaced && `--${misplaced[0]} needs --${misplaced[1].needs}`;
+}
+
+function helpTextsOf(flags: Flags) {
+  const texts = { switches: {} as Record<string, string>, parameters: {} as Record<string, string> };
+  for (const [name, { help, needs, takesValue }] of flags) {
+    texts[takesValue ? 'parameters' : 'switches'][name] = needs ? `with --${needs}: ${help}` : help;
+  }
+  return texts;
 }
 
 /** `rfs journalnode`: a namenode that only votes and keeps the journal. */

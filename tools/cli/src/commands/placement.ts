@@ -2,7 +2,7 @@ import { seededRandom } from '@rfs/base/system';
 import { type PlacementOutcome, simulatePlacement } from '@rfs/namenode/blocks';
 import yargs from 'yargs';
 import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
-import type { Command } from '../terminal/index.js';
+import type { Command } from '../contract/index.js';
 
 const HELP = `rfs placement simulate [options]
 

@@ -1,4 +1,5 @@
-import type { Command } from '../terminal/index.js';
+import type { Feature } from '../contract/command.js';
+import type { Command } from '../contract/command.js';
 
 export interface Told {
   readonly code: number;
@@ -7,7 +8,12 @@ export interface Told {
 }
 
 /** Runs a command that needs no cluster. Returns its exit code and output. */
-export async function told(command: Command, ...args: readonly string[]): Promise<Told> {
+export function told(command: Command, ...args: readonly string[]): Promise<Told> {
+  return toldWith([], command, ...args);
+}
+
+/** The same in a build with these features. */
+export async function toldWith(features: readonly Feature[], command: Command, ...args: readonly string[]): Promise<Told> {
   let [out, err] = ['', ''];
   const terminal = {
     out: (text: string) => {
@@ -20,6 +26,6 @@ export async function told(command: Command, ...args: readonly string[]): Promis
     interactive: false,
     columns: 80,
   };
-  const code = await command.run(args, { terminal, environment: {}, workingDirectory: '/' });
+  const code = await command.run(args, { terminal, environment: {}, workingDirectory: '/', features });
   return { code, out, err };
 }

@@ -2,9 +2,9 @@ import { fetchJson } from '@rfs/client/http';
 import yargs from 'yargs';
 import { takeGeneric } from '../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
-import type { Command } from '../terminal/index.js';
 import { tableLines } from '../text/index.js';
 import { Admin } from './dfsadmin/index.js';
+import type { Command } from '../contract/index.js';
 
 const USAGE = `$0 [options]
 

@@ -14,9 +14,10 @@ import {
   sparesIn,
   wasSecure,
 } from '../cluster/index.js';
+import type { CommandContext } from '../contract/index.js';
 import { notifyStarted } from '../daemon/index.js';
 import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
-import type { Command, CommandContext } from '../terminal/index.js';
+import type { Command } from '../contract/index.js';
 
 interface UpOptions {
   readonly dir?: string | undefined;
@@ -233,7 +234,7 @@ function runProgram(
 ): Promise<number> {
   const programs = [
     join(workingDirectory, 'node_modules', '.bin'),
-    dirname(fileURLToPath(new URL('../../bin/rfs.js', import.meta.url))),
+    dirname(fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url))),
   ];
   const child = spawn(parsed[0] as string, parsed.slice(1), {
     stdio: 'inherit',

@@ -1,5 +1,5 @@
 import { RFS_VERSION } from '@rfs/base/metrics';
-import type { Command } from '../terminal/index.js';
+import type { Command } from '../contract/index.js';
 
 /** rfs follows the protocols, file layouts and answers of this release. */
 const HDFS_VERSION = '3.4.1';

@@ -11,8 +11,8 @@ import {
   readConfigDirectory,
 } from '@rfs/base/config';
 import yargs, { type Options } from 'yargs';
+import type { CommandContext } from '../contract/index.js';
 import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
-import type { CommandContext } from '../terminal/index.js';
 
 /** The result of a daemon's command line. */
 export interface Configured {

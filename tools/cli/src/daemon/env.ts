@@ -6,6 +6,9 @@ import type { Clock, Disk, Random } from '@rfs/base/env';
 import { type Logger, openLog } from '@rfs/base/log';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { openTracer, type Tracer } from '@rfs/base/tracing';
+import type { StoreDriver } from '@rfs/namenode/store';
+import type { Feature } from '../contract/index.js';
+import { settingsOfFeatures } from '../contract/index.js';
 import { warnAboutSettings } from './setting-warnings.js';
 
 /** The parts of the outside world that every daemon needs. */
@@ -13,6 +16,7 @@ export interface Env {
   readonly clock: Clock;
   readonly random: Random;
   readonly disk: Disk;
+  readonly storeDriver: StoreDriver | undefined;
   readonly log: Logger;
   /** Undefined when traces are off. */
   readonly tracer: Tracer | undefined;
@@ -56,7 +60,7 @@ function openLogFile(config: Config, file: string | undefined, tracer: Tracer | 
  * The real outside world: clock, disk, random numbers, and the log and the traces from the configuration.
  * @param name the name of the daemon
  */
-export async function systemEnv(config: Config, name: string): Promise<Env> {
+export async function systemEnv(config: Config, name: string, features: readonly Feature[]): Promise<Env> {
   const random = systemRandom();
   const tracer = openTracer(config, {
     service: `rfs-${name}`,
@@ -66,7 +70,7 @@ export async function systemEnv(config: Config, name: string): Promise<Env> {
   });
   const file = config.get(namenodeOptions.logFile);
   const { logger: log, flush, hangs } = openLogFile(config, file, tracer);
-  warnAboutSettings(config, log);
+  warnAboutSettings(config, settingsOfFeatures(features), log);
   const fatal = (error: Error): void => {
     log.error('the daemon cannot go on', { error });
     flush();
@@ -82,6 +86,7 @@ export async function systemEnv(config: Config, name: string): Promise<Env> {
     clock: systemClock,
     random,
     disk: nodeDisk,
+    storeDriver: features.find(({ storeDriver }) => storeDriver)?.storeDriver,
     log,
     tracer,
     defer: (action) => setImmediate(action),

@@ -1,4 +1,4 @@
-import { constants, fstatSync, openSync } from 'node:fs';
+import { constants, fchmodSync, fstatSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 
@@ -56,4 +56,9 @@ function openedAnew(descriptor: number, access: number): Socket | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** If standard output is a file, only its owner may read it from now on. The shell has made it with the usual permissions. */
+export function closeOutputToOthers(): void {
+  if (fstatSync(1).isFile()) fchmodSync(1, 0o600);
 }

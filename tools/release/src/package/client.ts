@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { ROOT, readManifest } from '../project.js';
 import { type Contents, packedFiles } from './pack.js';
 
-const WORKSPACE = 'gateways/node';
+const WORKSPACE = 'client';
 
 /** The package of the client: the files that its workspace names. */
 export function clientContents(): Contents {

@@ -1,15 +1,15 @@
-import { COMMANDS } from '@rfs/cli/commands';
-import { helpOf } from '@rfs/cli/terminal';
+import { helpOf } from '@rfs/cli/contract';
+import { COMMANDS, FEATURES } from '@rfs/program/features';
 import { readManifest, readText, run } from '../project.js';
 import { locked } from '../third-party/index.js';
 import { manualPage, type Page, pageName } from './manual-page.js';
 import { type Contents, readLock } from './pack.js';
 
-const PROGRAM = 'tools/cli/bin/rfs.js';
+const PROGRAM = 'tools/rfs/bin/rfs.js';
 const MANUAL_COLUMNS = 80;
 
 /** The README of the clone is for those who have one. This one is shown by npm. */
-const README = 'tools/cli/README.md';
+const README = 'tools/rfs/npm-readme.md';
 
 /** These keep their paths: the program finds its files relative to its bundle, and its messages name pages of `docs`. */
 const FILES = [
@@ -25,9 +25,9 @@ const FILES = [
   'docs/pictures',
   'docs/reference',
   'docs/tutorials',
-  'tools/cli/bin',
-  'tools/cli/dist/bundle',
-  'tools/console/dist/web',
+  'tools/rfs/bin',
+  'tools/rfs/dist/bundle',
+  'features/console/dist/web',
 ];
 
 /** The package of the program `rfs`. Its name, version and description are those of the clone's package.json. */
@@ -53,14 +53,14 @@ export async function programContents(): Promise<Contents> {
     },
     copied: { ...Object.fromEntries(FILES.map((path) => [path, path])), 'README.md': README },
     generated: manual,
-    bundles: ['tools/cli', 'tools/console'],
+    bundles: ['tools/rfs', 'features/console'],
   };
 }
 
-/** The packages that tools/cli/bundle.js leaves out of the bundle, at exactly the versions that were tested. */
+/** The packages that tools/rfs/bundle.js leaves out of the bundle, at exactly the versions that were tested. */
 function externalPackages({ optional }: { optional: boolean }): Record<string, string> {
   const lock = readLock();
-  const names: string[] = JSON.parse(readText('tools/cli/external.json'));
+  const names: string[] = JSON.parse(readText('tools/rfs/external.json'));
   return Object.fromEntries(
     names.sort().flatMap((name) => {
       const entry = locked(lock, `node_modules/${name}`);
@@ -81,7 +81,7 @@ async function manualPages(): Promise<Page[]> {
   ];
   for (const [name, { summary, load }] of Object.entries(COMMANDS)) {
     // Hadoop's shell describes its verbs only with -help, and writes to the standard output itself.
-    const text = name === 'fs' ? rfs('fs', '-help') : await helpOf((await load()).run, MANUAL_COLUMNS);
+    const text = name === 'fs' ? rfs('fs', '-help') : await helpOf((await load()).run, MANUAL_COLUMNS, FEATURES);
     pages.push({ command: `rfs ${name}`, summary, text, seeAlso: ['rfs'] });
   }
   return pages;

@@ -6,7 +6,7 @@ printf '%s\n' log4j.rootLogger=WARN,out log4j.appender.out=org.apache.log4j.Cons
 # use_hadoop VERSION [GROUP:NAME:VERSION...]: `apache` runs this version from now on instead of 3.4.1, with these further jars
 apache_jars=
 use_hadoop() {
-  # tools/compat has this version, with the Jackson that it needs.
+  # tools/testing/compat has this version, with the Jackson that it needs.
   [ "$*" != 3.4.1 ] || return 0
   # The jars of some versions lack the pages that their daemons look for.
   mkdir -p "$work"/pages/webapps/{hdfs,datanode,journal,static}

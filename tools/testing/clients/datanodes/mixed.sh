@@ -95,7 +95,7 @@ writing() {
 mkfifo "$work/rfs.pipe" "$work/hadoop.pipe"
 feed never > "$work/rfs.pipe" & feeders=$!
 feed never > "$work/hadoop.pipe" & feeders="$feeders $!"
-node "$project/tools/cli/dist/main.js" fs "${all[@]}" -put - /cut-rfs < "$work/rfs.pipe" & one=$!
+node "$project/tools/rfs/dist/main.js" fs "${all[@]}" -put - /cut-rfs < "$work/rfs.pipe" & one=$!
 java -Xmx256m -XX:TieredStopAtLevel=1 -cp "$(jars)" org.apache.hadoop.fs.FsShell "${all[@]}" -put - /cut-hadoop < "$work/hadoop.pipe" & two=$!
 writers="$one $two $feeders"
 writing 2 rfs1 rfs2 apache1 apache2

@@ -6,7 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 mkdir -p "$work/conf"
 rpc=127.0.0.1:$(free_port); http=127.0.0.1:$(free_port)
 strace -f -qq -tt -yy -xx -s 4000000 -e trace=openat,fdatasync,fsync,write,writev,pwrite64,pwritev,pwritev2,sendto,sendmsg -o "$work/trace" \
-  node "$project/tools/cli/bin/rfs.js" namenode --bootstrap --rpc-address "$rpc" --http-address "$http" --name-dir "file://$work/name" > "$work/nn.log" 2>&1 &
+  node "$project/tools/rfs/bin/rfs.js" namenode --bootstrap --rpc-address "$rpc" --http-address "$http" --name-dir "file://$work/name" > "$work/nn.log" 2>&1 &
 tracer=$!
 cleanup() { kill -TERM "${namenode:-$tracer}" 2>/dev/null; wait "$tracer"; }
 wait_for curl -s -o /dev/null "http://$http/jmx" || { cat "$work/nn.log" >&2; wrong "the namenode does not serve"; }

@@ -32,7 +32,7 @@ def kill(cluster, load, single, count):
 def store_killed(cluster, load, single, count):
     """With STORE=postgres: PostgreSQL is killed with -9 and starts again, alone and together with the leader."""
     def postgres(command):
-        script = os.path.join(os.path.dirname(__file__), "../../../compat/postgres.sh")
+        script = os.path.join(os.path.dirname(__file__), "../../compat/postgres.sh")
         subprocess.run([script, command, os.environ["POSTGRES_DIRECTORY"]], check=True, stdout=subprocess.DEVNULL)
 
     for _ in range(count):

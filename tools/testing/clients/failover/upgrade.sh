@@ -26,7 +26,7 @@ install old "$old"
 
 # The cluster can show which build a daemon runs only if their numbers differ.
 if [ "$(release_of old)" = "$(release_of new)" ]; then
-  sed -i -E 's/(RFS_VERSION = "[^"]+)"/\1+next"/' "$work"/new/lib/node_modules/rfs-hdfs/tools/cli/dist/bundle/*js
+  sed -i -E 's/(RFS_VERSION = "[^"]+)"/\1+next"/' "$work"/new/lib/node_modules/rfs-hdfs/tools/rfs/dist/bundle/*js
 fi
 [ "$(release_of old)" != "$(release_of new)" ] || wrong "both packages call themselves $(release_of old)"
 ok "$(release_of old) and $(release_of new) are installed"

@@ -16,7 +16,7 @@ import sys
 
 PROJECT = os.path.abspath(os.path.join(os.path.dirname(__file__), '../../../..'))
 PAGE = os.path.join(PROJECT, 'docs/reference/compatibility.md')
-COMPAT = os.path.join(PROJECT, 'tools/compat')
+COMPAT = os.path.join(PROJECT, 'tools/testing/compat')
 # Some tests give the daemons a Java class that invents groups. Their configuration also lists these groups.
 GROUPS = '-D hadoop.security.group.mapping=org.apache.hadoop.security.ShellBasedUnixGroupsMapping'
 os.environ.setdefault('RFS_NAMENODE', f'{PROJECT}/node_modules/.bin/rfs namenode {GROUPS}')

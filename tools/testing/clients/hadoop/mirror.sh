@@ -13,6 +13,6 @@ if [[ $directions = *apache* ]]; then
 fi
 
 for direction in $directions; do
-  node "$project/tools/testing/dist/mirror/main.js" "${authority[${direction%-*}]}" "${authority[${direction#*-}]}" "/$direction" "${SEED:-1}" ||
+  node "$project/features/mirror/dist/tests/main.js" "${authority[${direction%-*}]}" "${authority[${direction#*-}]}" "/$direction" "${SEED:-1}" ||
     wrong "SEED=${SEED:-1} $0 $direction"
 done

@@ -7,7 +7,7 @@ libraries=$(from_npm isomorphic-git@1.45.16 tar-fs@3.1.5 fast-glob@3.3.3)
 start_cluster 1 dfs.replication=1 rfs.namenode.symlinks.enabled=true
 git init -q -b main "$work/origin"
 cd "$work/origin"
-cp -r "$project/gateways/node/src" .
+cp -r "$project/client/src" .
 random_bytes 3 > large
 install -m 755 /dev/null tool
 ln -s src/index.ts link

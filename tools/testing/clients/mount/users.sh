@@ -31,7 +31,7 @@ eval "unmount_all() $(declare -f cleanup | tail -n +2)"
 cleanup() { unmount_all; umount -l "$work/open"; }
 own=$work/own
 install -d -o daemon "$own" "$work/own-spool"; cd /
-HADOOP_CONF_DIR=$work/open/conf as daemon "$work/open/node" "$work/open/project/tools/cli/bin/rfs.js" mount --spool-dir "$work/own-spool" /home "$own" > "$work/own.out" 2> "$work/own.log" &
+HADOOP_CONF_DIR=$work/open/conf as daemon "$work/open/node" "$work/open/project/tools/rfs/bin/rfs.js" mount --spool-dir "$work/own-spool" /home "$own" > "$work/own.out" 2> "$work/own.log" &
 pid=$!
 wait_for test -s "$work/own.out" -o -s "$work/own.log"
 [ -s "$work/own.out" ] || wrong "the mount of an ordinary user: $(cat "$work/own.log")"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# node.sh rfs|apache simple|kerberos: the tests of the published client (gateways/node) on such a cluster.
+# node.sh rfs|apache simple|kerberos: the tests of the published client (client) on such a cluster.
 TARGET=$1
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 export CLIENT_TESTS=environment
@@ -11,7 +11,7 @@ if [ "$2" = kerberos ]; then
 else
   start_cluster 1 dfs.heartbeat.interval=1
 fi
-run_tests "$1, $2" gateways/node/dist/tests/client.it
+run_tests "$1, $2" client/dist/tests/client.it
 [ "$2" = kerberos ] || exit 0
 
 # client OPTIONS: connects, writes and reads a file in the home directory, and prints its owner and its text

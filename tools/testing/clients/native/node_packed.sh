@@ -8,7 +8,7 @@ cd "$work/app"
 echo '{ "private": true, "type": "module" }' > package.json
 # Without --legacy-peer-deps, npm would ask the registry about the optional rfs-hdfs.
 npm install --silent --legacy-peer-deps "$tarball" "@types/node@${1:-20}"
-cp "$project"/gateways/node/src/examples/{copy,errors,log,watch,cluster}.ts .
+cp "$project"/client/src/examples/{copy,errors,log,watch,cluster}.ts .
 cat > tsconfig.json <<'END'
 { "compilerOptions": { "target": "es2022", "module": "nodenext", "strict": true, "skipLibCheck": false,
   "exactOptionalPropertyTypes": true, "noUncheckedIndexedAccess": true } }

@@ -19,15 +19,15 @@ install_packages() {
   same "$("${as_user[@]}" npm run --silent --prefix $program postinstall)" "there is no C compiler, so datanodes will be slower" \
     "$node: both packages are installed without a compiler"
   same "$(grep -cE '^(fastify|lucide-preact) [0-9.]+ \(' $program/THIRD-PARTY-NOTICES.txt)" 2 "$node: the notices cover the daemons and the console"
-  for page in $(grep -ohE 'docs/[a-z/-]+\.md' $program/README.md node_modules/rfs-hdfs-client/README.md $program/tools/cli/dist/bundle/rfs.cjs); do
+  for page in $(grep -ohE 'docs/[a-z/-]+\.md' $program/README.md node_modules/rfs-hdfs-client/README.md $program/tools/rfs/dist/bundle/rfs.cjs); do
     [ -f "$program/$page" ] || wrong "a README or a message names $page, which is not in the package"
   done
   grep -q copyFromLocal $program/man/rfs-fs.1 || wrong "no manual page for rfs fs"
 }
 
 use_client() {
-  cp "$project"/gateways/node/dist/examples/copy.js copy.mjs
-  cp "$project"/gateways/node/dist/examples/cluster.js cluster.mjs
+  cp "$project"/client/dist/examples/copy.js copy.mjs
+  cp "$project"/client/dist/examples/cluster.js cluster.mjs
   echo a,b > a.csv
   same "$("${as_user[@]}" node copy.mjs)" "a.csv 4" "$node: the client's first example runs"
   stop_cluster

@@ -1,4 +1,4 @@
-// Answers requests with Ranger's own engine. Each line of the input is a case of tools/testing/src/ranger/random-cases.ts.
+// Answers requests with Ranger's own engine. Each line of the input is a case of features/ranger/src/tests/random-cases.ts.
 // Each line of the output has a letter for each of its requests: Allowed, Denied or Undecided.
 import com.fasterxml.jackson.databind.*;
 import java.io.*;

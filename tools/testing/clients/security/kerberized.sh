@@ -1,7 +1,7 @@
 # What the scripts with a KDC share. They source this file after lib.sh.
 need krb5kdc kadmin.local kinit
 
-# start_secure apache|rfs DATANODES [NAME=VALUE...]: see tools/compat/secure.sh, also for what this defines.
+# start_secure apache|rfs DATANODES [NAME=VALUE...]: see tools/testing/compat/secure.sh, also for what this defines.
 # Datanodes have their own principal, which is no superuser. alice gets a home directory.
 start_secure() {
   secure=$work/secure

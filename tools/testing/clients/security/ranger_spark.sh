@@ -15,7 +15,7 @@ policy() {
 policy 1 alice > "$work/policies.json"
 policy 2 bob > "$work/next.json"
 port=$(free_port)
-node "$project/tools/testing/dist/ranger-admin/main.js" "$work" "$port" > /dev/null &
+node "$project/features/ranger/dist/tests/admin/main.js" "$work" "$port" > /dev/null &
 admin=$!
 cleanup() { kill $admin; }
 UP_OPTIONS="--namenodes 3" start_s3 1 xasecure.add-hadoop-authorization=true \

@@ -15,7 +15,7 @@ project, work, described, rfs = Path(sys.argv[1]), Path(sys.argv[2]), json.loads
 
 
 def postgres(command):
-    subprocess.run([project / "tools/compat/postgres.sh", command, os.environ["POSTGRES_DIRECTORY"]], check=True,
+    subprocess.run([project / "tools/testing/compat/postgres.sh", command, os.environ["POSTGRES_DIRECTORY"]], check=True,
                    stdout=subprocess.DEVNULL)
 
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { until } from './process-cluster.js';
 
-const RFS = fileURLToPath(new URL('../../../cli/bin/rfs.js', import.meta.url));
+const RFS = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
 
 /** The running daemons. They are killed when this process ends before it has stopped them. */
 const running = new Set<ChildProcess>();

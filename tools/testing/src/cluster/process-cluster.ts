@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { UpProcess } from '@rfs/client/local-cluster';
 
 /** The rfs command. */
-export const PROGRAM = fileURLToPath(new URL('../../../cli/bin/rfs.js', import.meta.url));
+export const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
 const POLL_MS = 20;
 /** What rfs up says about a daemon that has ended in a way that no test asks for. */
 const CRASH = /^(\S+) ended (?!by SIGKILL|by SIGTERM|with code 0).*/m;

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const SCRIPT = join(import.meta.dirname, '../../../compat/postgres.sh');
+const SCRIPT = join(import.meta.dirname, '../../compat/postgres.sh');
 
 /** In the directory of the cluster. */
 export const DUMP_FILE = 'postgres.sql';

@@ -46,8 +46,7 @@ async function start(directory: string): Promise<string> {
       process.stderr.write(`${error.stack}\n`);
       process.exit(1);
     },
-    runBalancer: () => () => undefined,
-  });
+  }, []);
   running = { namenode, directory };
   return `127.0.0.1:${namenode.rpc.port}`;
 }

@@ -5,11 +5,11 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { commandsOfGuide } from './guide.fixture.js';
 
-const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
+const DIRECTORIES = ['../../src', '../../../../features'].map((path) => fileURLToPath(new URL(path, import.meta.url)));
 
 test('a test runs each section of docs/guides/emergencies/disaster-recovery.md that has commands, with `new GuideSection(heading)`', () => {
-  const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
-  const code = files.map((path) => readFileSync(join(SOURCES, path), 'utf8')).join('');
+  const files = DIRECTORIES.flatMap((directory) => readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name)));
+  const code = files.flatMap((path) => (path.endsWith('.ts') ? readFileSync(path, 'utf8') : [])).join('');
   const untested = [...commandsOfGuide()].filter(
     ([heading, commands]) => commands.length > 0 && !code.includes(`new GuideSection('${heading}'`),
   );

@@ -1,5 +1,5 @@
 import type { Config } from '../config.js';
-import type { Option } from '../option.js';
+import type { Option, OptionTable } from '../option.js';
 import { balancerOptions } from '../options/balancer.js';
 import { PORT_IN_KEY } from '../options/call-queue.js';
 import { clientOptions } from '../options/client.js';
@@ -34,9 +34,12 @@ export interface Survey {
   readonly misspelt: ReadonlyMap<string, string>;
 }
 
-/** Checks all keys that are set. */
-export function surveySettings(config: Config): Survey {
-  const known = new KnownKeys();
+/**
+ * Checks all keys that are set.
+ * @param additional the settings of optional features
+ */
+export function surveySettings(config: Config, additional: OptionTable = {}): Survey {
+  const known = new KnownKeys(additional);
   const missing = new Map<string, string[]>();
   const needless: string[] = [];
   const misspelt = new Map<string, string>();
@@ -57,8 +60,16 @@ class KnownKeys {
   readonly names: ReadonlySet<string>;
   private readonly options: ReadonlyMap<string, Option<unknown>>;
 
-  constructor() {
-    const tables = [namenodeOptions, datanodeOptions, clientOptions, balancerOptions, kmsOptions, s3Options];
+  constructor(additional: OptionTable) {
+    const tables = [
+      namenodeOptions,
+      datanodeOptions,
+      clientOptions,
+      balancerOptions,
+      kmsOptions,
+      s3Options,
+      additional,
+    ];
     this.options = new Map(tables.flatMap((table) => Object.values(table).map((option) => [option.key, option])));
     this.names = new Set([...this.options.keys(), ...Object.keys(HDFS_DEFAULTS), ...Object.keys(UNLISTED_KEYS)]);
   }

@@ -7,15 +7,11 @@ import { callQueueOptions } from './call-queue.js';
 import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
 import { attributeOptions } from './namespace/attributes.js';
-import { backupOptions } from './namespace/backups.js';
 import { cachingOptions } from './namespace/caching.js';
-import { controllerOptions } from './namespace/controller.js';
 import { eventOptions } from './namespace/events.js';
 import { nameDirectoryOptions } from './namespace/name-directories.js';
-import { queryOptions } from './namespace/queries.js';
 import { snapshotOptions } from './namespace/snapshots.js';
 import { storeOptions } from './namespace/store.js';
-import { tieringOptions } from './namespace/tiering.js';
 import { treeRuleOptions } from './namespace/tree-rules.js';
 import { undeleteOptions } from './namespace/undelete.js';
 import { replicatorOptions } from './replicator.js';
@@ -25,8 +21,8 @@ import { encryptionZoneOptions, keyProviderIsKms } from './security/encryption.j
 import { halfSecureRules } from './security/half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
 import { ldapIsComplete } from './security/ldap.js';
+import { policyOptions } from './security/policies.js';
 import { auxiliaryPortOptions, auxiliaryPortRules, portProtectionOptions } from './security/port-protection.js';
-import { rangerOptions, rangerRules } from './security/ranger.js';
 import { tokenOptions } from './security/security.js';
 import { userOptions } from './security/users.js';
 import { topologyOptions } from './topology.js';
@@ -36,27 +32,23 @@ import { webOptions } from './web.js';
 export const namenodeOptions = {
   ...attributeOptions,
   ...auditOptions,
-  ...backupOptions,
   ...callQueueOptions,
   ...commonOptions,
-  ...controllerOptions,
   ...encryptionZoneOptions,
   ...dataPortOptions,
   ...portProtectionOptions,
   ...auxiliaryPortOptions,
   ...eventOptions,
-  ...queryOptions,
   ...tokenOptions,
   ...topologyOptions,
   ...treeRuleOptions,
-  ...tieringOptions,
   ...cachingOptions,
   ...undeleteOptions,
   ...replicatorOptions,
   ...storeOptions,
   ...nameDirectoryOptions,
   ...userOptions,
-  ...rangerOptions,
+  ...policyOptions,
   ...webOptions,
   ...httpSecurityOptions,
   ...flightOptions,
@@ -406,6 +398,18 @@ export const namenodeOptions = {
     help: 'A journal node votes and stores the journal, but has no namespace.',
     flag: 'role',
   }),
+  isSpare: option({
+    key: 'rfs.federation.spare',
+    type: boolean(),
+    default: 'false',
+    help: 'This namenode waits until the controller at rfs.federation.root gives it to a nameservice.',
+  }),
+  conversionGraceMs: option({
+    key: 'rfs.conversion.grace',
+    type: duration('ms'),
+    default: '1h',
+    help: 'How long the former blocks of a converted file are kept for readers that opened it before.',
+  }),
 };
 
 /** Conditions that these settings must meet together. */
@@ -414,7 +418,6 @@ export const namenodeRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
   keyProviderIsKms,
   ...halfSecureRules,
-  ...rangerRules,
   ...dataPortRules,
   ...auxiliaryPortRules,
   ldapIsComplete,

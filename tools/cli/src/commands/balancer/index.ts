@@ -6,9 +6,11 @@ import { systemClock, systemRandom } from '@rfs/base/system';
 import { NamenodeConnector } from '@rfs/client/moving';
 import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
 import { Credentials } from '@rfs/protocol/rpc';
+import type { CommandContext } from '../../contract/index.js';
 import { type ClientConfig, clientConfig, type GenericOptions, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
-import { type Command, type CommandContext, interruptible } from '../../terminal/index.js';
+import { interruptible } from '../../terminal/index.js';
+import type { Command } from '../../contract/index.js';
 import { ArgumentError, BALANCER_USAGE, type BalancerArgs, parseBalancerArgs } from './args.js';
 import { namedNodes } from './host-args.js';
 import { BalancerLock } from './lock.js';
@@ -94,3 +96,7 @@ function withKeytab(client: ClientConfig): ClientConfig {
   const credentials = Credentials.ofKeytab(config, withHost(name, ''), path);
   return { ...client, user: credentials.shortName(name), credentials };
 }
+
+export { Progress } from './progress.js';
+export type { StatusName } from './statuses.js';
+export { exitCodeOf } from './statuses.js';

@@ -1,4 +1,5 @@
-import { helpOf } from '../../terminal/index.js';
+import type { Command, Feature } from '../../contract/index.js';
+import { helpOf } from '../../contract/index.js';
 import { commands } from '../fs/commands/index.js';
 
 /** An option or a verb: one or two dashes, and a name that begins with a letter. */
@@ -10,8 +11,8 @@ function optionsIn(text: string): string[] {
 }
 
 /** The options that a command names in its `--help`. `run` is the command, or as much of it as prints the help. */
-export async function optionsOf(run: Parameters<typeof helpOf>[0]): Promise<string[]> {
-  return optionsIn(await helpOf(run, 1000));
+export async function optionsOf(run: Command['run'], features: readonly Feature[]): Promise<string[]> {
+  return optionsIn(await helpOf(run, 1000, features));
 }
 
 /** The options of each verb of `rfs fs`, by the verb with its dash. In the help, an option begins a line. */

@@ -1,5 +1,5 @@
-import { configure, DATANODE, KMS, NAMENODE, RESTORE, S3 } from '../../daemon/index.js';
-import type { Command } from '../../terminal/index.js';
+import type { Feature } from '../../contract/index.js';
+import type { Command } from '../../contract/index.js';
 import { optionsOf, verbsOfShell } from './candidates.js';
 import { bashScript, type Completions, fishScript, zshScript } from './scripts.js';
 
@@ -18,21 +18,16 @@ Prints a script that lets the shell complete the commands, options and paths of 
   fish   add to ~/.config/fish/config.fish:  rfs completion fish | source
 `;
 
-/** The code of the daemons is not in the bundle of this command (tools/cli/bundle.js). Their command lines are. */
-const DAEMONS = new Map(
-  Object.entries({ namenode: NAMENODE, journalnode: NAMENODE, restore: RESTORE, datanode: DATANODE, kms: KMS, s3: S3 }),
-);
-
 /** The subcommands of rfs by name. */
 type Commands = Readonly<Record<string, { readonly summary: string; readonly load: () => Promise<Command> }>>;
 
 /** `rfs completion`: the scripts contain the words of the help texts, so that pressing Tab starts no program. */
 export function completionOf(commands: Commands): Command {
   return {
-    async run([shell = ''], { terminal }) {
+    async run([shell = ''], { terminal, features }) {
       const script = Object.hasOwn(SCRIPTS, shell) ? SCRIPTS[shell] : undefined;
       if (script !== undefined) {
-        terminal.out(script(await allCompletions(commands)));
+        terminal.out(script(await allCompletions(commands, features)));
         return 0;
       }
       if (['-h', '-help', '--help'].includes(shell)) {
@@ -45,14 +40,12 @@ export function completionOf(commands: Commands): Command {
   };
 }
 
-async function allCompletions(commands: Commands): Promise<Completions> {
+async function allCompletions(commands: Commands, features: readonly Feature[]): Promise<Completions> {
   const summaries = new Map(Object.entries(commands).map(([name, { summary }]) => [name, summary]));
   const options = new Map<string, readonly string[]>();
   for (const [name, { load }] of Object.entries(commands)) {
-    const daemon = DAEMONS.get(name);
     if (name === 'completion') options.set(name, Object.keys(SCRIPTS));
-    else if (daemon !== undefined) options.set(name, await optionsOf((...asked) => configure(daemon, ...asked)));
-    else if (name !== 'fs') options.set(name, await optionsOf((await load()).run));
+    else if (name !== 'fs') options.set(name, await optionsOf((await load()).run, features));
   }
   return { summaries, options, verbs: verbsOfShell() };
 }

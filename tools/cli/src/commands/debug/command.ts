@@ -1,5 +1,5 @@
+import type { CommandContext } from '../../contract/index.js';
 import type { GenericOptions } from '../../hadoop/index.js';
-import type { CommandContext } from '../../terminal/index.js';
 
 /** One command of `rfs debug`. */
 export interface DebugCommand {

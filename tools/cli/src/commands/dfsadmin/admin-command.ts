@@ -1,7 +1,8 @@
 import yargs, { type Argv } from 'yargs';
+import type { CommandContext } from '../../contract/index.js';
 import { takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import type { Command, CommandContext } from '../../terminal/index.js';
+import type { Command } from '../../contract/index.js';
 import { Admin } from './connection.js';
 
 /** What a command has to say: as JSON, and as text. */

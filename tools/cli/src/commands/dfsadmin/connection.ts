@@ -17,9 +17,9 @@ import {
   protocols,
   ReconnectingRpcClient,
 } from '@rfs/protocol/rpc';
+import type { CommandContext } from '../../contract/index.js';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import { UsageError, waitingFor } from '../../options/index.js';
-import type { CommandContext } from '../../terminal/index.js';
 import { Environment } from '../fs/environment.js';
 import type { FileSystems } from '../fs/files/registry.js';
 import { absolute, parseName } from '../fs/model/name.js';

@@ -1,6 +1,7 @@
 import { takeGeneric } from '../../hadoop/index.js';
 import { messageOf, refuse, UsageError } from '../../options/index.js';
-import type { Command, Terminal } from '../../terminal/index.js';
+import type { Terminal } from '../../terminal/index.js';
+import type { Command } from '../../contract/index.js';
 import { isExpected } from '../fs/command/errors.js';
 import { commandNamed, helpText } from './commands.js';
 import { Admin } from './connection.js';
@@ -53,4 +54,8 @@ function explain(name: string, command: Subcommand | undefined, error: unknown, 
   return EXIT_REFUSED;
 }
 
+export { adminCommand } from './admin-command.js';
 export { reasonsText, stopVerdictOf, waitUntilSafe } from './stop-verdict.js';
+export { popFlag, popValue } from './text/args.js';
+export type { Output, Verb } from './verbs.js';
+export { Mistake, required, requiredPath, verbCommand } from './verbs.js';

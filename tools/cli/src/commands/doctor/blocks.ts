@@ -3,8 +3,8 @@ import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
+import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
 import type { ListedDatanode } from './cluster.js';
-import { advice, type Finding, failed, fine, unknown } from './finding.js';
 import { firstLine, withinLimit } from './probes.js';
 
 /** In a larger cluster, a random sample of this size is checked. */

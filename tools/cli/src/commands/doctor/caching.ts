@@ -2,9 +2,9 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { binaryPrefix } from '@rfs/base/java-text';
 import { type CachePoolEntryProto, DatanodeReportTypeProto } from '@rfs/protocol/messages';
+import { advice, type Finding, fine, unknown } from '../../contract/index.js';
 import { allCachePools } from '../caching/index.js';
 import type { Admin } from '../dfsadmin/index.js';
-import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { type Address, formatAddress } from '@rfs/base/address';
 import { connectTls } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
-import { advice, type Finding, failed, fine } from './finding.js';
+import { advice, type Finding, failed, fine } from '../../contract/index.js';
 
 const DAY_MS = 86_400_000;
 const WARN_DAYS = 30;

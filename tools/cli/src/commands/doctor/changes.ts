@@ -2,8 +2,8 @@ import { type Address, formatAddress } from '@rfs/base/address';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { openClient } from '@rfs/client/environment';
+import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
-import { advice, type Finding, failed, fine, unknown } from './finding.js';
 import { firstLine, withinLimit } from './probes.js';
 
 /** On a local network, a change takes a few milliseconds. The first call also connects and logs in. */

@@ -3,10 +3,10 @@ import { pushAll } from '@rfs/base/collections';
 import { storeWarning } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { everyHttpAddress, type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
+import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
+import { ageText } from '../../text/index.js';
 import { bytes as sizeText } from '../dfsadmin/text/datanode-text.js';
-import { ageText } from '../storage/ages.js';
 import type { HttpsPort } from './certificate.js';
-import { advice, type Finding, failed, fine, unknown } from './finding.js';
 import { REMEDIES } from './remedies.js';
 
 const TIMEOUT_MS = 3000;

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { loadConfig } from '@rfs/base/config';
 import { systemClock, VirtualClock } from '@rfs/base/system';
+import type { CommandContext } from '../../contract/command.js';
+import type { Finding } from '../../contract/finding.js';
 import { takeGeneric } from '../../hadoop/index.js';
-import type { CommandContext } from '../../terminal/index.js';
 import {
   backupsOf,
   clockOf,
@@ -14,7 +15,6 @@ import {
   unreachableFinding,
 } from './cluster.js';
 import { policyFinding } from './erasure-coding.js';
-import type { Finding } from './finding.js';
 import { doctor } from './index.js';
 import { checkMachine, DIRECTORIES, openFiles } from './machine.js';
 import { checkNames, type Network } from './names.js';
@@ -30,7 +30,7 @@ async function run(...args: readonly string[]): Promise<{ readonly code: number;
     out += text;
   };
   const terminal = { out: take, err: take, taken: async () => {}, interactive: false, columns: 80 };
-  const context: CommandContext = { terminal, environment: {}, workingDirectory: '/' };
+  const context: CommandContext = { terminal, environment: {}, features: [], workingDirectory: '/' };
   return { code: await doctor.run(args, context), out };
 }
 

@@ -3,8 +3,8 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { policyFromMessage } from '@rfs/protocol/erasure-coding';
 import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import { advice, type Finding, fine, unknown } from '../../contract/index.js';
 import type { Admin } from '../dfsadmin/index.js';
-import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 

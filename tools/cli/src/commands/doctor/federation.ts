@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { RfsMoveStateProto, type RfsFederationStatusResponseProto as Status } from '@rfs/protocol/messages';
+import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
 import type { Admin } from '../dfsadmin/index.js';
-import { advice, type Finding, failed, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 6000;
 /** A freeze or an old mount table is usual for a moment. The root group asks the others once a second. */

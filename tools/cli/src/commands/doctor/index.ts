@@ -5,10 +5,11 @@ import { systemClock, systemRandom } from '@rfs/base/system';
 import { openClient } from '@rfs/client/environment';
 import { HttpClient } from '@rfs/client/http';
 import { namenodesOf } from '@rfs/client/namenodes';
+import { type Finding, unknown } from '../../contract/index.js';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
+import type { Command } from '../../contract/index.js';
 import { GroupAdmin } from '../haadmin/index.js';
 import { checkBlocks } from './blocks.js';
 import { checkCaching } from './caching.js';
@@ -17,11 +18,9 @@ import { checkChanges } from './changes.js';
 import { checkCluster, datanodesOf, httpsPortsOf } from './cluster.js';
 import { checkErasureCoding, EC_OPTIONS } from './erasure-coding.js';
 import { checkFederation } from './federation.js';
-import { type Finding, unknown } from './finding.js';
 import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
-import { checkMirrors } from './mirrors.js';
 import { checkNames, systemNetwork } from './names.js';
 import { checkRaftGroups } from './raft-groups.js';
 import { checkReleases } from './releases.js';
@@ -93,7 +92,11 @@ export const doctor: Command = {
           ...(await checkErasureCoding(new Admin(generic, context), config, systemClock)),
           ...(await checkCaching(new Admin(generic, context), systemClock)),
           ...(await checkKms(new Admin(generic, context), client, systemClock)),
-          ...(await checkMirrors(authority, client, systemClock)),
+          ...(
+            await Promise.all(
+              context.features.map(({ check }) => check?.(openClient(client, { authority }), systemClock) ?? []),
+            )
+          ).flat(),
           ...(await checkThrottles({ authority, http })),
           ...(await checkWorkers(authority, http, systemClock.nowMs())),
         ];

@@ -12,8 +12,8 @@ import {
   usesKerberos,
 } from '@rfs/protocol/kerberos';
 import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { type Finding, failed, fine } from '../../contract/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
-import { type Finding, failed, fine } from './finding.js';
 
 const TIMEOUT_MS = 5000;
 const SEE_GUIDE = 'See docs/guides/security/kerberos.md.';

@@ -3,9 +3,9 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { KmsClient } from '@rfs/client/kms';
 import type { EncryptionZoneProto } from '@rfs/protocol/messages';
+import { type Finding, failed, fine, unknown } from '../../contract/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
 import type { Admin } from '../dfsadmin/index.js';
-import { type Finding, failed, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 5000;
 const PATH = clientOptions.keyProviderPath.key;

@@ -5,7 +5,7 @@ import { pushAll } from '@rfs/base/collections';
 import { type Config, datanodeOptions, namenodeOptions } from '@rfs/base/config';
 import { socketPathProblem } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
-import { advice, type Finding, failed, fine } from './finding.js';
+import { advice, type Finding, failed, fine } from '../../contract/index.js';
 
 /** A datanode with many readers and writers needs a descriptor for each connection and two for each block. */
 const ENOUGH_FILES = 65_536;

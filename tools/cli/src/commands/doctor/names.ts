@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type Address, formatAddress, isIpAddress, isLoopback } from '@rfs/base/address';
 import type { Clock } from '@rfs/base/env';
 import { connectTcp, resolveUncached } from '@rfs/base/network';
-import { advice, type Finding, failed, fine } from './finding.js';
+import { advice, type Finding, failed, fine } from '../../contract/index.js';
 
 /** A name server answers in milliseconds. The C library waits for a dead one for at least a second, and by default for five. */
 const SLOW_MS = 900;

@@ -1,7 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
 import { describeIncarnation } from '@rfs/namenode/consensus/peers';
+import { type Finding, failed, fine, unknown } from '../../contract/index.js';
 import type { GroupAdmin, GroupDescription } from '../haadmin/index.js';
-import { type Finding, failed, fine, unknown } from './finding.js';
 
 const REJOIN =
   'Choose the group to keep, and stop the members of the others now. Move their name directories away except for the cluster ' +

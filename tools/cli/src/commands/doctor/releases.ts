@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { advice, type Finding, fine, unknown } from '../../contract/index.js';
 import type { Admin } from '../dfsadmin/index.js';
 import { type GroupAdmin, type RunningDaemons, readStatus, releasesOf } from '../haadmin/index.js';
-import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 6000;
 

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { advice, type Finding, fine, unknown } from '../../contract/index.js';
 import { type Admin, askForTrash, type TrashAnswer } from '../dfsadmin/index.js';
-import { advice, type Finding, fine, unknown } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 const SEE_STATUS = 'See rfs dfsadmin -replicaTrash status';

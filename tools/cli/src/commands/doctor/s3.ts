@@ -1,7 +1,7 @@
 import { formatAddress, isWildcard } from '@rfs/base/address';
 import { type Config, s3Options } from '@rfs/base/config';
 import { type HttpClient, reasonOf } from '@rfs/client/http';
-import { type Finding, failed, fine } from './finding.js';
+import { type Finding, failed, fine } from '../../contract/index.js';
 import { askWorkers, summaryOf } from './workers.js';
 
 const TIMEOUT_MS = 5000;

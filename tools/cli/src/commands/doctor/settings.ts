@@ -9,15 +9,15 @@ import {
   datanodeRules,
   kerberosOptions,
   namenodeOptions,
-  namenodeRules,
   type Option,
   type OptionTable,
   securityOptions,
   surveySettings,
 } from '@rfs/base/config';
+import type { CommandContext, Feature } from '../../contract/index.js';
+import { advice, type Finding, failed, fine, settingsOfFeatures } from '../../contract/index.js';
+import { namenodeSettings } from '../../daemon/index.js';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
-import type { CommandContext } from '../../terminal/index.js';
-import { advice, type Finding, failed, fine } from './finding.js';
 import { isReadable } from './kerberos.js';
 
 /**
@@ -25,11 +25,14 @@ import { isReadable } from './kerberos.js';
  * configuration for clients lacks the keys and certificates of daemons, so their rules about
  * security apply only where they have a directory, and not to a user with a token.
  */
-const READERS: readonly (readonly [OptionTable, readonly ConfigRule[]])[] = [
-  [{}, clientRules],
-  [namenodeOptions, namenodeRules.map((rule) => ifDaemon(rule, namenodeOptions.nameDirs))],
-  [datanodeOptions, datanodeRules.map((rule) => ifDaemon(rule, datanodeOptions.dataDirs))],
-];
+function readersOf(features: readonly Feature[]): readonly (readonly [OptionTable, readonly ConfigRule[]])[] {
+  const { table, rules } = namenodeSettings(features);
+  return [
+    [{}, clientRules],
+    [table, rules.map((rule) => ifDaemon(rule, namenodeOptions.nameDirs))],
+    [datanodeOptions, datanodeRules.map((rule) => ifDaemon(rule, datanodeOptions.dataDirs))],
+  ];
+}
 
 function ifDaemon(rule: ConfigRule, directories: Option<unknown>): ConfigRule {
   const isAboutSecurity = rule.options.some((option) => Object.values<unknown>(securityOptions).includes(option));
@@ -56,7 +59,7 @@ export function checkSettings(
     'ssl-server.xml',
   );
   const confFiles = isReadable(keystores) ? [keystores, ...generic.confFiles] : generic.confFiles;
-  for (const [table, rules] of READERS) {
+  for (const [table, rules] of readersOf(context.features)) {
     try {
       config = clientConfig({ ...generic, confFiles }, context, table, rules).config;
     } catch (error) {
@@ -69,7 +72,7 @@ export function checkSettings(
     const next = 'Programs refuse to start like this. Correct it; then run rfs doctor again for the other checks.';
     return { found: [...wrong].map((line) => failed(line, next)), usable: false };
   }
-  const { misspelt, missing } = surveySettings(config);
+  const { misspelt, missing } = surveySettings(config, settingsOfFeatures(context.features));
   for (const [key, meant] of misspelt) {
     found.push(failed(`${key} is unknown, so it does nothing.`, `Did you mean ${meant}?`));
   }

@@ -1,6 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { type ExportClient, fetchJson } from '@rfs/client/http';
-import { advice, type Finding, unknown } from './finding.js';
+import { advice, type Finding, unknown } from '../../contract/index.js';
 
 interface Throttles {
   readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];

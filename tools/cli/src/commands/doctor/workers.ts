@@ -1,6 +1,6 @@
 import { type HttpClient, reasonOf } from '@rfs/client/http';
+import { advice, type Finding, fine } from '../../contract/index.js';
 import { liveDatanodesOf } from './cluster.js';
-import { advice, type Finding, fine } from './finding.js';
 
 const TIMEOUT_MS = 3000;
 const MAX_DATANODES = 200;

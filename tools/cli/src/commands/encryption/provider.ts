@@ -1,8 +1,8 @@
 import { clientOptions } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { KmsClient } from '@rfs/client/kms';
+import type { CommandContext } from '../../contract/index.js';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
-import type { CommandContext } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/connection.js';
 
 /** A client of the KMS: the named one, the configured one, or that of the namenode. Undefined when there is none. */

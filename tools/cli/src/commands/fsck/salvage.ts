@@ -1,8 +1,8 @@
 import { formatLossReport } from '@rfs/base/losses';
 import { printable } from '@rfs/base/text';
 import { salvage } from '@rfs/client/moving';
+import type { CommandContext } from '../../contract/index.js';
 import type { GenericOptions } from '../../hadoop/index.js';
-import type { CommandContext } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/connection.js';
 import type { FsckArgs } from './args.js';
 

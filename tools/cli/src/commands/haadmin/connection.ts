@@ -16,9 +16,9 @@ import {
   protocols,
   ReconnectingRpcClient,
 } from '@rfs/protocol/rpc';
+import type { CommandContext } from '../../contract/index.js';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import { UsageError } from '../../options/index.js';
-import type { CommandContext } from '../../terminal/index.js';
 
 /** A namenode in the configuration. */
 export interface Service {

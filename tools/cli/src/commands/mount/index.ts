@@ -4,11 +4,12 @@ import { HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import { type Mount, startMount } from '@rfs/mount/mount';
 import yargs from 'yargs';
+import type { CommandContext } from '../../contract/index.js';
 import { type Env, systemEnv } from '../../daemon/index.js';
 import { clientConfig, type GenericOptions, locate, takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
-import type { Command, CommandContext } from '../../terminal/index.js';
 import { localGroups, localUsers } from '../../users/index.js';
+import type { Command } from '../../contract/index.js';
 import { Clients, OWN_UID } from './clients.js';
 import { followChanges } from './feed.js';
 
@@ -95,7 +96,7 @@ async function serve(args: Arguments, generic: GenericOptions, context: CommandC
   const { authority, path } = locate(word, caller.defaultFs, `${clientSettings(config).homePrefix}/${user}`);
   const directory = resolve(context.workingDirectory, local);
   const spool = spoolOptions(args, directory, context);
-  const env = await systemEnv(config, 'mount');
+  const env = await systemEnv(config, 'mount', context.features);
   const clients = new Clients(authority, caller, env);
   try {
     const root = await clients.of(OWN_UID).getFileInfo(path);

@@ -1,6 +1,6 @@
 import { startS3Gateway } from '@rfs/s3/server';
 import { configure, reasonOf, runInForeground, S3, systemEnv } from '../../daemon/index.js';
-import type { Command } from '../../terminal/index.js';
+import type { Command } from '../../contract/index.js';
 import { s3Key } from './key.js';
 import { s3Tenant } from './tenant.js';
 
@@ -12,7 +12,7 @@ export const s3: Command = {
     const configured = await configure(S3, args, context);
     if (typeof configured === 'number') return configured;
     const { config } = configured;
-    const env = await systemEnv(config, 's3');
+    const env = await systemEnv(config, 's3', context.features);
     const explain = (error: unknown): string => `rfs s3: ${reasonOf(error, S3.table, config)}`;
     const code = await runInForeground(() => startS3Gateway(config, env), explain, env.clock, context.terminal);
     await env.tracer?.close();

@@ -11,8 +11,8 @@ import {
   readTokenFile,
   tokenUrlString,
 } from '@rfs/protocol/tokens';
+import type { CommandContext } from '../../contract/index.js';
 import { UsageError } from '../../options/index.js';
-import type { CommandContext } from '../../terminal/index.js';
 import { tableLines } from '../../text/index.js';
 import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
 import type { Admin } from '../dfsadmin/connection.js';

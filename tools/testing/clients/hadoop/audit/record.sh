@@ -3,7 +3,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 project=$(cd "$here/../../../../.." && pwd)
-compat=$project/tools/compat
+compat=$project/tools/testing/compat
 work=$(mktemp -d)
 trap 'cd /; "$compat/apache.sh" down "$work" || true; rm -rf "$work"' EXIT
 mkdir "$work/conf"

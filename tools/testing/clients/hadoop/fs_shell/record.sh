@@ -4,7 +4,7 @@
 # replace text that differs from run to run, or for which rfs has its own wording.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-compat=$here/../../../../compat
+compat=$here/../../../compat
 work=$(mktemp -d)
 trap '"$compat/apache.sh" down "$work/apache" || true; rm -rf "$work"' EXIT
 hdfs=$("$compat/apache.sh" up "$work/apache" 1 | grep -o 'hdfs=[^ ]*' | cut -d= -f2)

@@ -1,5 +1,5 @@
 import type { CommandKind, CommandMessage } from '@rfs/namenode/namespace';
-import type { PolicySet } from '@rfs/ranger/policies';
+import type { PolicySet } from '@rfs/namenode/policy-engine';
 import { POLICY_VERSIONS } from '../model/model-policies.js';
 
 const NOBODY = { users: [], groups: [], roles: [] };

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import { humanSize } from '../format/size.js';
+import { humanSize } from '../../../text/index.js';
 import type { Output } from './output.js';
 
 const REDRAW_MS = 100;

@@ -1,10 +1,10 @@
 import { longOfNumber } from '@rfs/base/bytes';
 import type { ContentSummary, QuotaUsage, StorageKind } from '@rfs/client/dfs';
+import { formatSize } from '../../../text/index.js';
 import { Command, type CommandInfo } from '../command/command.js';
 import { UsageError } from '../command/errors.js';
 import { JsonArray } from '../command/json.js';
 import { type Options, takeOptions } from '../command/options.js';
-import { formatSize } from '../format/size.js';
 import type { Item } from '../model/item.js';
 
 export const countInfo: CommandInfo = {

@@ -1,9 +1,9 @@
 import type { FileStatus } from '@rfs/client/dfs';
+import { formatSize } from '../../../text/index.js';
 import { Command, type CommandInfo } from '../command/command.js';
 import { JsonArray, statusJson } from '../command/json.js';
 import { type Options, takeOptions } from '../command/options.js';
 import { showMode } from '../format/mode.js';
-import { formatSize } from '../format/size.js';
 import { printable } from '../format/text.js';
 import { localMinute } from '../format/time.js';
 import { byPath, type Item } from '../model/item.js';

@@ -18,7 +18,7 @@ export class Text extends Cat {
     // These load native libraries, which no other command needs.
     const { avroFileLines } = await import('../records/avro-file.js');
     const { sequenceFileLines } = await import('../records/sequence-file.js');
-    const { ChunkReader, codecOfName, gunzip } = await import('@rfs/apache/compression');
+    const { ChunkReader, codecOfName, gunzip } = await import('@rfs/client/compression');
     const input = new ChunkReader(source);
     try {
       const head = Buffer.from(await input.peek(3)).toString('latin1');

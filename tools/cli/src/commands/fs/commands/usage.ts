@@ -1,7 +1,7 @@
+import { formatSize } from '../../../text/index.js';
 import { Command, type CommandInfo } from '../command/command.js';
 import { JsonArray } from '../command/json.js';
 import { type Options, takeOptions } from '../command/options.js';
-import { formatSize } from '../format/size.js';
 import { Table } from '../format/table.js';
 import { type Item, qualify } from '../model/item.js';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkpointName, checkpointTime } from '@rfs/base/java-text';
 import type { FileStatus } from '@rfs/client/dfs';
+import { humanSize } from '../../../text/size.js';
 import { ModeChange, octalMode, showMode } from './mode.js';
-import { humanSize } from './size.js';
 import { Table } from './table.js';
 import { parseTouchTime, utcSecond } from './time.js';
 

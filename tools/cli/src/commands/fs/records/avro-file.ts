@@ -1,6 +1,6 @@
 import { inflateRawSync } from 'node:zlib';
-import { bunzip, type ChunkReader, decompressAll, decompressSnappy } from '@rfs/apache/compression';
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
+import { bunzip, type ChunkReader, decompressAll, decompressSnappy } from '@rfs/client/compression';
 import { avroRecords, avroType } from './avro-json.js';
 
 const MAGIC_BYTES = 4;

@@ -1,5 +1,5 @@
-import { type ChunkReader, type Codec, codecOfClass, decompressAll } from '@rfs/apache/compression';
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
+import { type ChunkReader, type Codec, codecOfClass, decompressAll } from '@rfs/client/compression';
 import { readVint, type Writable, writableOf } from './writables.js';
 
 /** The first version that names classes in the present way, and the newest version. */

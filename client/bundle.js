@@ -1,0 +1,52 @@
+// Part of `npm run build`: bundles the published client into dist/bundle, with what it needs of the private packages.
+// dist/metafile.json says what that is. The licence notices and a test are made from it.
+import { execFile } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { build } from 'esbuild';
+
+const DIST = join(import.meta.dirname, 'dist');
+const TSC = join(import.meta.dirname, '../node_modules/.bin/tsc');
+
+/** The package has none of the project's compiled C files, and must not look for them outside of its directory. */
+const withoutCompiledFiles = {
+  name: 'without compiled files',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /base.dist.system.compiled\.js$/ }, () => ({
+      contents: 'export const compiledFunctions = () => ({});',
+    })),
+};
+
+/** CommonJS has no shared chunks. A second copy of the client would have its own HdfsError. */
+const withSharedClient = {
+  name: 'with shared client',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\.\/connect\.js$/ }, () => ({ path: './index.cjs', external: true })),
+};
+
+const common = {
+  absWorkingDir: join(import.meta.dirname, '..'),
+  entryPoints: { index: join(DIST, 'index.js'), testing: join(DIST, 'testing/index.js') },
+  outdir: join(DIST, 'bundle'),
+  bundle: true,
+  platform: 'node',
+  target: 'node20',
+  logLevel: 'warning',
+};
+
+rmSync(join(DIST, 'bundle'), { recursive: true, force: true });
+const [{ metafile }] = await Promise.all([
+  build({ ...common, format: 'esm', splitting: true, plugins: [withoutCompiledFiles], metafile: true }),
+  // For loaders that cannot require an ES module, such as that of Jest.
+  build({
+    ...common,
+    format: 'cjs',
+    outExtension: { '.js': '.cjs' },
+    define: { 'import.meta.url': '__filename' },
+    plugins: [withoutCompiledFiles, withSharedClient],
+  }),
+  // The declaration files.
+  promisify(execFile)(TSC, ['--project', join(import.meta.dirname, 'tsconfig.declarations.json')]),
+]);
+writeFileSync(join(DIST, 'metafile.json'), JSON.stringify(metafile));

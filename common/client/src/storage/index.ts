@@ -1,7 +1,0 @@
-// Compression and deduplication of existing files: what they save, and the pass that asks the datanodes for them.
-
-export { SavingsEstimate } from './estimate.js';
-export { type OptimizerCounts, StorageOptimizer } from './optimizer.js';
-export { InheritedSettings, ownSettings } from './settings.js';
-export { StoredBlocks } from './stored-blocks.js';
-export { addUsage, noUsage, type StorageUsage } from './usage.js';

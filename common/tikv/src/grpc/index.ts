@@ -1,1 +1,0 @@
-export { GrpcTransport, type Method, type TlsPaths, type Transport } from './transport.js';

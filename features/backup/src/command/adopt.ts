@@ -1,0 +1,67 @@
+import { FailureError } from '@rfs/base/failure';
+import type { Loss } from '@rfs/base/losses';
+import { systemClock } from '@rfs/base/system';
+import type { Admin } from '@rfs/cli/commands/dfsadmin';
+import { adminCommand } from '@rfs/cli/commands/dfsadmin';
+import { failure } from '@rfs/protocol/exceptions';
+import { SafeModeActionProto } from '@rfs/protocol/messages';
+import { restoredFiles } from './losses.js';
+
+const HELP = `rfs restore --adopt [PATH...]
+
+Gives the files that "rfs restore --report" lists with newer replicas the content of these replicas; by default all of them.
+Each file then is the beginning of what it was when the namenodes were lost. If it was only appended to, it has its old bytes
+and more. If it was truncated, it has what was written afterwards, and nothing can tell the two cases apart.
+It needs a superuser, all datanodes, and the end of safe mode.`;
+
+const POLL_MS = 200;
+/** A recovery begins with the next heartbeat, and a failed one is repeated after 30 of them. */
+const TIMEOUT_MS = 180_000;
+
+/** `rfs restore --adopt`: recovers the files that were appended to or truncated after the restored state. */
+export const adoptReplicas = adminCommand({
+  name: 'rfs restore',
+  help: HELP,
+  options: (parser) => parser,
+  parse:
+    (words) =>
+    async (admin, { terminal }) => {
+      // Otherwise each call would wait for the end of safe mode.
+      if ((await admin.namenodes.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_GET })).result)
+        throw new FailureError(failure('IOException', 'The cluster is in safe mode. See "rfs restore --report" first'));
+      const { adoptable } = await restoredFiles(admin.web);
+      const changes = new Map(adoptable.map((file) => [file.path, describeChange(file)]));
+      // A snapshot has the block of its file.
+      const paths = words.length > 0 ? words : [...changes.keys()].filter((path) => !path.includes('/.snapshot/'));
+      const adopted: string[] = [];
+      for (const src of paths) {
+        try {
+          await admin.namenodes.call('recoverLease', { src, clientName: 'rfs-restore', rfsAdoptsNewer: true });
+          adopted.push(src);
+          // The namespace forgets the old length, so it is printed at once.
+          terminal.err(`${changes.get(src) ?? src}\n`);
+        } catch (error) {
+          if (!(error instanceof FailureError)) throw error;
+          terminal.err(`${error.message}\n`);
+        }
+      }
+      for (const src of adopted) await untilClosed(admin, src);
+      const text = `Files that have adopted their newer replicas: ${adopted.length} of ${paths.length}.`;
+      if (adopted.length < paths.length) throw new FailureError(failure('IOException', text));
+      return [{ adopted }, text];
+    },
+});
+
+function describeChange({ path, originalBytes, recoveredBytes }: Loss): string {
+  return `${path}: ${originalBytes} bytes in the restored state, ${recoveredBytes} on the datanodes`;
+}
+
+async function untilClosed({ namenodes }: Admin, src: string): Promise<void> {
+  for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += POLL_MS) {
+    if ((await namenodes.call('isFileClosed', { src })).result) return;
+    await new Promise<void>((resolve) => systemClock.setTimer(POLL_MS, resolve));
+  }
+  throw new FailureError(
+    failure('IOException', `The recovery of ${src} goes on. "rfs fsck -openforwrite -explain" says what it waits for`),
+  );
+}

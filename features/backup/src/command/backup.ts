@@ -1,0 +1,72 @@
+import { resolve } from 'node:path';
+import { isatty } from 'node:tty';
+import type { CommandContext } from '@rfs/cli/contract';
+import { takeGeneric } from '@rfs/cli/generic';
+import { exportClient } from '@rfs/cli/hadoop';
+import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import { closeOutputToOthers, StandardInput } from '@rfs/cli/terminal';
+import { fetchBackup } from '@rfs/client/http';
+import type { Command } from '@rfs/cli/contract';
+import { checkBackup, readBackup } from '@rfs/namenode/node';
+import yargs from 'yargs';
+import { saveBackup } from '../save.js';
+import { describeBackup, explain } from './text.js';
+
+const USAGE = `$0 FILE | --verify FILE
+
+Writes one consistent state of the namespace of a running cluster to a file, with all nameservices. It needs a superuser.
+FILE may be "-" for standard output, or with --verify for standard input.
+
+The file has no blocks, no cluster secret and no keys of the KMS. "rfs restore" prepares a namenode from it, and
+"rfs meta query --backup" reads it. With rfs.backup.dir the namenodes take backups by themselves.`;
+
+const STANDARD_STREAM = '-';
+
+/** `rfs backup`: takes a backup, or checks one. */
+export const backup: Command = {
+  run: (args, context) => run(args, context).catch((error) => explain('rfs backup', error, context.terminal)),
+};
+
+async function run(args: readonly string[], context: CommandContext): Promise<number> {
+  const { terminal, workingDirectory } = context;
+  const generic = takeGeneric(args);
+  const parser = yargs([])
+    .parserConfiguration({ 'parse-positional-numbers': false })
+    .usage(paragraphs(USAGE))
+    .option('verify', { type: 'boolean', describe: 'read FILE without a cluster, and check all of it' })
+    .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
+  const found = await parseOptions('rfs backup', parser, generic.rest, terminal);
+  if (typeof found === 'number') return found;
+  const [file, ...more] = (found as unknown as { readonly _: readonly string[] })._;
+  if (file === undefined || more.length > 0) throw new UsageError('one file is expected; see rfs backup --help');
+  const isStream = file === STANDARD_STREAM;
+  const path = resolve(workingDirectory, file);
+  const fetch = () => fetchBackup(exportClient(generic, context, '/').client);
+  const work = found.verify
+    ? () => (isStream ? verifyInput() : readBackup(path))
+    : async () => (isStream ? toOutput(fetch) : saveBackup(path, await fetch()));
+  const summary = await work();
+  const text = found.json
+    ? JSON.stringify(summary)
+    : `${isStream ? 'It' : file} is a complete ${describeBackup(summary)}`;
+  terminal[isStream && !found.verify ? 'err' : 'out'](`${text}\n`);
+  return 0;
+}
+
+function verifyInput() {
+  const input = new StandardInput();
+  return checkBackup('standard input', input).finally(() => input.close());
+}
+
+async function toOutput(fetch: () => Promise<AsyncIterable<Uint8Array>>) {
+  if (isatty(1)) throw new UsageError('a backup is not text: name a file, or redirect standard output');
+  closeOutputToOthers();
+  return checkBackup('the answer of the namenode', await fetch(), write);
+}
+
+function write(piece: Uint8Array): Promise<void> {
+  const { stdout } = process;
+  // The callback gets the error too.
+  if (stdout.listenerCount('error') === 0) stdout.on('error', () => undefined);
+  return new Promise((resolve, reject) => stdout.write(piece, (error) => (error ? reject(error) : resolve())));
+}

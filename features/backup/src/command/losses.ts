@@ -1,0 +1,115 @@
+import { resolve } from 'node:path';
+import { maxOf, minOf } from '@rfs/base/collections';
+import { FailureError } from '@rfs/base/failure';
+import { formatLossReport, type Loss, lossReport } from '@rfs/base/losses';
+import { adminCommand } from '@rfs/cli/commands/dfsadmin';
+import { activeHttpAddress, type ExportClient, noAnswer, refusalIn } from '@rfs/client/http';
+import { inodePath } from '@rfs/client/moving';
+import type { NamenodeCalls } from '@rfs/client/namenodes';
+import { type LossLine, UnpackedBackup } from '@rfs/namenode/node';
+import { failure } from '@rfs/protocol/exceptions';
+import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
+
+const HELP = `rfs restore --report [FILE]
+
+Asks a restored cluster for its recovery point, the files that are lost, changed or open, and the number of blocks on the datanodes
+that are newer than the namespace. It changes nothing, and needs a superuser.
+
+With the backup FILE, it also lists the files of the backup that no nameservice has. Use that after restoring only some nameservices:
+files that were moved to these after the backup have no other record.`;
+
+/** What the namenodes know about the files of a restored cluster. */
+interface RestoredFiles {
+  readonly recoveryPointMs: number | undefined;
+  readonly losses: Loss[];
+  /** The subset that was appended to or truncated, and has only newer replicas of that block. */
+  readonly adoptable: Loss[];
+}
+
+/** `rfs restore --report`: what `-safemode forceExit` would give up. */
+export const reportLosses = adminCommand({
+  name: 'rfs restore',
+  help: HELP,
+  options: (parser) => parser,
+  parse([file, ...more]) {
+    if (more.length > 0) return undefined;
+    return async ({ namenodes, web }, { workingDirectory }) => {
+      const { di } = await namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
+      const { recoveryPointMs, losses, adoptable } = await restoredFiles(web);
+      const vanished = file === undefined ? [] : await vanishedFiles(namenodes, resolve(workingDirectory, file));
+      const stats = await namenodes.call('getFsStats', {});
+      const { rfsFutureBlocks: newerBlocks = 0, blocks_in_future: newerBytes = 0 } = stats;
+      const report = lossReport(
+        recoveryPointMs,
+        [...losses, ...vanished],
+        [
+          `Live datanodes: ${di.length}. If these are not all, start the others and run this again.`,
+          `Blocks that are newer than the restored state: ${newerBlocks}, with ${newerBytes} bytes in all replicas. Files that were ` +
+            'created later have no path here, and blocks that were added to a file do not show which.',
+        ],
+      );
+      const next =
+        '"rfs dfsadmin -safemode forceExit" ends safe mode, and gives up the newer blocks. ' +
+        `Files whose newer replicas stay for "rfs restore --adopt": ${adoptable.length}.`;
+      const facts = { liveDatanodes: di.length, newerBlocks, newerBytes, adoptable: adoptable.map(({ path }) => path) };
+      return [{ ...report, ...facts }, `${formatLossReport(report)}\n${next}`];
+    };
+  },
+});
+
+/** Snapshots and open files count too. Throws FailureError unless the whole tree was checked. */
+export async function restoredFiles(web: ExportClient): Promise<RestoredFiles> {
+  const lines = await lossLines(web);
+  const files = lines.filter((line) => line.kind === 'file');
+  const restored = lines.filter((line) => line.kind === 'nameservice').filter((each) => each.recoveryPointMs > 0);
+  // A nameservice that has left safe mode may have its recovery point from an earlier restore.
+  const pending = restored.filter(({ isInSafeMode }) => isInSafeMode).map((each) => each.recoveryPointMs);
+  const latest = restored.length === 0 ? undefined : maxOf(restored.map((each) => each.recoveryPointMs));
+  return {
+    recoveryPointMs: pending.length > 0 ? minOf(pending) : latest,
+    losses: files.map(({ loss }) => loss),
+    adoptable: files.filter(({ isAdoptable }) => isAdoptable).map(({ loss }) => loss),
+  };
+}
+
+async function lossLines({ authority, http }: ExportClient): Promise<LossLine[]> {
+  const url = http.urlOf(await activeHttpAddress(authority, http), '/fsck?path=/&includeSnapshots=1&rfslosses=1');
+  const { ok, text } = await http
+    .fetch(url)
+    .then(async (response) => ({ ok: response.ok, text: await response.text() }))
+    .catch((error) => Promise.reject(new FailureError(noAnswer(error, url.host))));
+  if (!ok) throw new FailureError(refusalIn(text, `${url.host} refuses the check`));
+  // Only complete lines are parsed.
+  const lines: LossLine[] = text
+    .split('\n')
+    .slice(0, -1)
+    .flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
+  const last = lines.at(-1);
+  if (last?.kind === 'walked') return lines;
+  const reason = last?.kind === 'failed' ? last.message : 'the response is incomplete';
+  throw new FailureError(failure('IOException', `The check of the files has failed: ${reason}`));
+}
+
+/** The files of a backup whose inodes no nameservice has. */
+async function vanishedFiles(namenodes: NamenodeCalls, file: string): Promise<Loss[]> {
+  const exists = (id: number): Promise<boolean> =>
+    namenodes.call('getFileLinkInfo', { src: inodePath(id) }).then(
+      ({ fs }) => fs !== undefined,
+      (error) =>
+        error instanceof FailureError && error.failure.code === 'FileNotFoundException' ? false : Promise.reject(error),
+    );
+  const reason =
+    'in the backup, but in no nameservice: it was later deleted, or moved to a nameservice that was restored';
+  const losses: Loss[] = [];
+  const backup = await UnpackedBackup.open(file);
+  try {
+    for (const batch of backup.files()) {
+      const found = await Promise.all(batch.map(({ id }) => exists(id)));
+      for (const { path, lengthBytes } of batch.filter((_, at) => !found[at]))
+        losses.push({ kind: 'lost', path, reason, originalBytes: lengthBytes });
+    }
+    return losses;
+  } finally {
+    await backup.close();
+  }
+}

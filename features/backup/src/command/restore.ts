@@ -1,0 +1,106 @@
+import { resolve } from 'node:path';
+import { formatLossReport } from '@rfs/base/losses';
+import type { CommandContext } from '@rfs/cli/contract';
+import { configure, namenodeSettings, systemEnv } from '@rfs/cli/daemon';
+import { UsageError } from '@rfs/cli/options';
+import type { Command } from '@rfs/cli/contract';
+import { overwriteLosses } from '../restore/losses.js';
+import { type Restored, restoreBackup, restoreInPlace } from '../restore/restore.js';
+import { adoptReplicas } from './adopt.js';
+import { reportLosses } from './losses.js';
+import { describeBackup, explain } from './text.js';
+
+const RESTORE = {
+  name: 'restore',
+  takesWords: true,
+  usage: `$0 FILE | --in-place | --report [FILE] | --adopt [PATH...] [options]
+
+Prepares a stopped namenode from a file of "rfs backup". It becomes the only member of its group, with the addresses, the name
+and the store in its settings, and starts in safe mode. The other members then join, with empty directories or with the same
+backup restored.
+
+Run it as the user of the namenode, and with its settings. In a federation, run it on one namenode of each nameservice.`,
+  switches: {
+    overwrite: 'delete the file system that the name directories or the remote store have now, and list what is lost',
+    'dry-run': 'only list the changes that this namenode has and the backup lacks',
+    json: 'print the loss report as one line of JSON',
+    'in-place': 'use no file, but go on from what this namenode has, after a majority is lost for good',
+    report: 'ask the running cluster which files are lost, changed or open, and how many blocks are newer',
+    adopt: 'in the running cluster, give files that were appended to or truncated the content of their newer replicas',
+  },
+};
+
+const SECRET_LINES = {
+  kept: () => '',
+  new: (path: string) =>
+    `${path} is a new cluster secret, so all earlier tokens and S3 keys are invalid. To keep them, put the old secret there.\n`,
+  missing: (path: string) => `${path} is missing. Copy the cluster secret of the root group there.\n`,
+};
+
+const NEXT_STEPS = `Next:
+  1. Start this namenode. Start the other members with the same cluster secret, and empty name directories or this backup restored.
+  2. Restart the datanodes. The cluster stays in safe mode and deletes nothing.
+  3. See what is lost:          rfs restore --report
+  4. Accept it:                 rfs dfsadmin -safemode forceExit
+  5. Keep what was appended to: rfs restore --adopt
+`;
+
+/** `rfs restore`: prepares a stopped namenode, tells what a restored cluster has lost, or adopts its newer replicas. */
+export const restore: Command = {
+  run(args, context) {
+    const refused = (error: unknown) => explain('rfs restore', error, context.terminal);
+    for (const [flag, command] of Object.entries({ '--report': reportLosses, '--adopt': adoptReplicas })) {
+      if (args.includes(flag)) return command.run(args.toSpliced(args.indexOf(flag), 1), context).catch(refused);
+    }
+    return prepare(args, context).catch(refused);
+  },
+};
+
+async function prepare(args: readonly string[], context: CommandContext): Promise<number> {
+  const settings = namenodeSettings(context.features);
+  const configured = await configure({ ...RESTORE, ...settings }, args, context);
+  if (typeof configured === 'number') return configured;
+  const { config, switches, words } = configured;
+  const [file] = words;
+  const [overwrites, isDryRun, isJson] = ['overwrite', 'dry-run', 'json'].map((name) => switches.has(name));
+  if (words.length !== (switches.has('in-place') ? 0 : 1))
+    throw new UsageError('either one file or --in-place is expected; see rfs restore --help');
+  if (file === undefined && (overwrites || isDryRun || isJson))
+    throw new UsageError('--overwrite, --dry-run and --json need a file; see rfs restore --help');
+  const { terminal } = context;
+  const env = await systemEnv(config, 'namenode', context.features);
+  try {
+    if (file === undefined) {
+      terminal.out(textOf(await restoreInPlace(config, env)));
+      return 0;
+    }
+    const path = resolve(context.workingDirectory, file);
+    if (overwrites || isDryRun || isJson) {
+      const report = await overwriteLosses(config, env, path);
+      terminal.out(`${isJson ? JSON.stringify(report) : formatLossReport(report)}\n`);
+    }
+    if (isDryRun) return 0;
+    const text = textOf(await restoreBackup(config, env, path, overwrites === true));
+    // With --json, standard output has only the report.
+    if (isJson) terminal.err(text);
+    else terminal.out(text);
+    return 0;
+  } finally {
+    await env.flush();
+  }
+}
+
+function textOf({ self, lost, lastIndex, from, secret }: Restored): string {
+  const others = from?.backup.nameservices.filter((state) => state !== from.state).map(({ name }) => name) ?? [];
+  return [
+    from === undefined ? '' : `Restored the ${describeBackup(from.backup)}\n`,
+    `${self.name} is now the only member of ${from?.state.name ?? 'its group'} and has all entries up to ${lastIndex}.\n`,
+    lost.length === 0 ? '' : `Removed members: ${lost.map(({ name, rpc }) => `${name} (${rpc})`).join(', ')}.\n`,
+    others.length === 0
+      ? ''
+      : `If the other nameservices are lost too, restore the same file on one namenode of each: ${others.join(', ')}.\n` +
+        'Leave alone any that still has its directories, and run "rfs federation recover" after step 2.\n',
+    SECRET_LINES[secret.is](secret.path),
+    NEXT_STEPS,
+  ].join('');
+}

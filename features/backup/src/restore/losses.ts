@@ -1,0 +1,76 @@
+import { join } from 'node:path';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { lockDirectory } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import { Lifecycle } from '@rfs/base/lifecycle';
+import { type LossReport, lossReport } from '@rfs/base/losses';
+import { compareNamespaces, openStored, type StoredNamespace } from '@rfs/namenode/namespace';
+import type { OfflineEnv } from '@rfs/namenode/node';
+import {
+  clusterOfStore,
+  lockNameDirectories,
+  nameDirectoriesOf,
+  openCopy,
+  openFinalState,
+  openNameDirectories,
+  openRemote,
+  readBackup,
+  remoteSource,
+  STATE_FILES,
+  UnpackedBackup,
+} from '@rfs/namenode/node';
+import { nameserviceIn } from './refusals.js';
+
+const BLOCKS = 'Which files have lost blocks is known when the datanodes have reported: see "rfs restore --report".';
+
+/**
+ * What a restore of this backup deletes on the stopped namenode of this configuration: the changes that its namespace has and
+ * the backup lacks. The namespace is not changed. Throws StartRefused or NewerRelease if the backup cannot be used,
+ * or the namenode is running.
+ */
+export async function overwriteLosses(config: Config, env: OfflineEnv, file: string): Promise<LossReport> {
+  const backup = await readBackup(file);
+  const number = nameserviceIn(backup, config, file);
+  // A running namenode is refused here, because below it would count as a damaged namespace with nothing to list.
+  for (const path of nameDirectoriesOf(config).filter((each) => env.disk.exists(each)))
+    await (await lockDirectory(join(path, 'in_use.lock'))).release();
+  const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
+  try {
+    const latest = await openLatest(config, env, lifecycle);
+    if (latest === undefined)
+      return lossReport(backup.timeMs, [], ['This namenode has no namespace that would show later changes.', BLOCKS]);
+    const tables = await lifecycle.open(
+      'backup',
+      () => UnpackedBackup.open(file),
+      (opened) => opened.close(),
+    );
+    const restored = tables.namespace(number);
+    if (latest.groupId !== restored.groupId) throw new StartRefused(`it belongs to cluster ${latest.groupId}`);
+    const losses = compareNamespaces(latest.tree, restored.tree);
+    return lossReport(backup.timeMs, losses, [
+      'Later snapshots and retained files are lost too, but not listed.',
+      BLOCKS,
+    ]);
+  } catch (error) {
+    // A damaged namespace is the usual reason for a restore, so it must not prevent one.
+    const reason = `The namespace of this namenode cannot be compared, so its later changes are not listed: ${(error as Error).message}`;
+    return lossReport(backup.timeMs, [], [reason, BLOCKS]);
+  } finally {
+    await lifecycle.close();
+  }
+}
+
+/** The namespace in the name directories, or in a remote store whose namenodes have lost theirs. Undefined if there is none. */
+async function openLatest(config: Config, env: OfflineEnv, lifecycle: Lifecycle): Promise<StoredNamespace | undefined> {
+  const { disk } = env;
+  if (
+    nameDirectoriesOf(config).some(
+      (path) => disk.exists(path) && disk.list(path).some((name) => STATE_FILES.test(name)),
+    )
+  )
+    return (await openFinalState(config, env, await openNameDirectories(config, env, lifecycle), lifecycle)).namespace;
+  const engine = await openRemote(config, env, lifecycle);
+  if (engine === undefined || (await clusterOfStore(engine)) === undefined) return undefined;
+  const [first] = await lockNameDirectories(config, env, lifecycle);
+  return openStored(await openCopy(await remoteSource(engine), env, first as string, lifecycle));
+}

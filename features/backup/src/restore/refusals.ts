@@ -1,0 +1,115 @@
+// What a restore checks before it writes anything. Each function throws StartRefused.
+
+import { join } from 'node:path';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { diskSpace } from '@rfs/base/disk';
+import type { Disk } from '@rfs/base/env';
+import { isFailure, StartRefused } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
+import { inspectJournal, JournalCorruption } from '@rfs/namenode/consensus/journal';
+import { describeAll } from '@rfs/namenode/consensus/peers';
+import { rosterIn } from '@rfs/namenode/consensus/replicator';
+import type { BackupHeader } from '@rfs/namenode/generated/backup';
+import type { OfflineEnv } from '@rfs/namenode/node';
+import {
+  clusterOfStore,
+  JOURNAL,
+  nodeConfigOf,
+  openSecret,
+  RESTORING,
+  STATE_FILES,
+  secretPath,
+} from '@rfs/namenode/node';
+import { type RemoteEngine } from '@rfs/namenode/store';
+import { ClientIdentity } from '@rfs/protocol/rpc';
+
+/** LMDB maps its lock file into memory. Without room for that, the process ends with SIGBUS and no message. */
+const MIN_FREE_BYTES = 1 << 20;
+
+/** What is to be restored. */
+interface Wanted {
+  /** See `groupIdOf`. */
+  readonly clusterId: string;
+  readonly file: string;
+  readonly overwrites: boolean;
+}
+
+/** The number of the nameservice in a backup that the namenode of this configuration belongs to. */
+export function nameserviceIn({ nameservices }: BackupHeader, config: Config, file: string): number {
+  if (config.get(options.isSpare)) throw new StartRefused('a spare belongs to no group. Run this on a namenode');
+  const { further } = nodeConfigOf(config);
+  const own = config.get(options.nameserviceId);
+  const number = nameservices.findIndex(({ name }, at) => at !== ROOT_GROUP && name === own);
+  if (further === undefined && number < 0) return ROOT_GROUP;
+  if (further !== undefined && number >= 0) return number;
+  const names = nameservices.slice(1).map(({ name }) => name);
+  throw new StartRefused(
+    further === undefined
+      ? `${own} is not the root group in ${file}. Give ${options.federationRoot.key} the addresses of the root group`
+      : `${file} has no nameservice ${own}. Besides the root group it has ${names.join(', ') || 'none'}. Correct ` +
+          `${options.nameserviceId.key}, or use another backup`,
+  );
+}
+
+/** A leader among the members of the settings proves that the group is not lost. */
+export async function checkNobodyLeads(
+  config: Config,
+  { clock, disk, random, user }: OfflineEnv,
+  directory: string,
+): Promise<void> {
+  // Members answer only a node that has their secret.
+  if (!disk.exists(secretPath(config, directory))) return;
+  const secret = openSecret(config, directory, false);
+  const caller = { user, secret, identity: new ClientIdentity(random.fork('members')), clock };
+  const others = await describeAll(caller, nodeConfigOf(config).contacts);
+  const leader = others.find(({ answer }) => !isFailure(answer) && answer.leading);
+  if (leader === undefined) return;
+  throw new StartRefused(
+    `the group is running, with its leader at ${leader.address}, and a second group would use the same datanodes. Just start ` +
+      'this namenode, or stop the others first',
+  );
+}
+
+/** What an interrupted restore has left is no file system. */
+export function checkDirectory(disk: Disk, directory: string, wanted: Wanted): void {
+  const names = disk.list(directory);
+  if (names.includes(RESTORING) || !names.some((name) => STATE_FILES.test(name))) return;
+  checkReplaceable(directory, clusterOfJournal(disk, join(directory, JOURNAL)), wanted);
+}
+
+export async function checkStore(engine: RemoteEngine, wanted: Wanted): Promise<void> {
+  const found = await clusterOfStore(engine);
+  if (found !== undefined) checkReplaceable('the remote store', found, wanted);
+}
+
+/** @param found the cluster that the place has now; undefined if that cannot be told */
+function checkReplaceable(place: string, found: string | undefined, { clusterId, file, overwrites }: Wanted): void {
+  if (found !== undefined && found !== clusterId) {
+    throw new StartRefused(
+      `${file} is a backup of cluster ${clusterId}, but ${place} has cluster ${found}. Use another backup, or an empty place`,
+    );
+  }
+  if (overwrites) return;
+  throw new StartRefused(
+    `${place} has a file system, or what is left of one, and it may be newer than ${file}. "rfs restore --in-place" goes on ` +
+      'from it. To delete it, add --overwrite',
+  );
+}
+
+/** Undefined for an empty or a damaged journal. */
+function clusterOfJournal(disk: Disk, directory: string): string | undefined {
+  try {
+    const journal = inspectJournal(disk, directory);
+    return (journal && rosterIn(journal.log)?.clusterId) || undefined;
+  } catch (error) {
+    if (error instanceof JournalCorruption) return undefined;
+    throw error;
+  }
+}
+
+/** Throws StartRefused if the disk of a name directory has no room even for an empty store. */
+export async function checkRoom(directory: string): Promise<void> {
+  const { availableBytes } = await diskSpace(directory);
+  if (availableBytes < MIN_FREE_BYTES)
+    throw new StartRefused(`The disk of ${directory} is full. Make room, and run this again`);
+}

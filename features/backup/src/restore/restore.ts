@@ -1,0 +1,107 @@
+import { type Config } from '@rfs/base/config';
+import type { LogIndex, Term } from '@rfs/base/ids';
+import { ROOT_GROUP } from '@rfs/base/ids';
+import { type BackupSummary } from '@rfs/namenode/admin';
+import type { BackedUpState } from '@rfs/namenode/generated/backup';
+import { groupIdOf } from '@rfs/namenode/namespace';
+import type { OfflineEnv } from '@rfs/namenode/node';
+import {
+  becomeSoleMember,
+  copyRows,
+  emptyDirectories,
+  localTarget,
+  lockNameDirectories,
+  markRemote,
+  markSecure,
+  type NewLog,
+  openNameDirectories,
+  openRemote,
+  openStateDirectory,
+  RESTORING,
+  readBackup,
+  remoteTarget,
+  removeDurably,
+  type SoleMember,
+  whileStopped,
+} from '@rfs/namenode/node';
+import { parseHead, readHead } from '@rfs/namenode/store';
+import { checkDirectory, checkNobodyLeads, checkRoom, checkStore, nameserviceIn } from './refusals.js';
+
+/** What a restore has prepared. */
+export interface Restored extends SoleMember {
+  /** Undefined for a restore in place. */
+  readonly from?: { readonly backup: BackupSummary; readonly state: BackedUpState };
+}
+
+/**
+ * Prepares the stopped namenode of this configuration from a backup, as the only member of its group. The whole file is
+ * checked before anything is written. After any later failure the namenode does not start, and this can be run again. Throws
+ * StartRefused, NewerRelease, or the error of a store.
+ * @param overwrites a namespace of the same cluster in the name directories or the remote store is deleted
+ */
+export async function restoreBackup(
+  config: Config,
+  env: OfflineEnv,
+  file: string,
+  overwrites: boolean,
+): Promise<Restored> {
+  const { disk } = env;
+  const backup = await readBackup(file);
+  const number = nameserviceIn(backup, config, file);
+  const state = backup.nameservices[number] as BackedUpState;
+  const clusterId = groupIdOf(backup.clusterId, number === ROOT_GROUP ? undefined : state.name);
+  const position = { clusterId, index: state.index as LogIndex, term: state.term as Term };
+  return whileStopped(config, env, async (lifecycle) => {
+    const directories = await lockNameDirectories(config, env, lifecycle);
+    const first = directories[0] as string;
+    await checkNobodyLeads(config, env, first);
+    for (const directory of directories) checkDirectory(disk, directory, { clusterId, file, overwrites });
+    const engine = await openRemote(config, env, lifecycle);
+    if (engine !== undefined) await checkStore(engine, { clusterId, file, overwrites });
+
+    await emptyDirectories(directories);
+    await checkRoom(first);
+    const target = await (engine === undefined ? localTarget(disk, first) : remoteTarget(engine, true));
+    await copyRows(file, backup, number, target);
+    await target.finish({ ...position, checksum: 0 });
+    if (engine !== undefined) markRemote(first);
+    if (backup.isSecure) markSecure(first);
+    // The next start fills the other name directories.
+    const checkpoint = { ...position, lastMemberId: state.lastMemberId };
+    const restored = await goOnAlone(config, env, { disk, directory: first, checkpoint }, backup.timeMs);
+    for (const directory of directories) removeDurably(disk, directory, RESTORING);
+    return { ...restored, from: { backup, state } };
+  });
+}
+
+/**
+ * Makes the stopped namenode of this configuration the only member of its group, with the namespace that it has: after the
+ * other members are lost for good, or a remote store has lost its newest changes. Throws StartRefused or JournalCorruption.
+ */
+export function restoreInPlace(config: Config, env: OfflineEnv): Promise<Restored> {
+  return whileStopped(config, env, async (lifecycle) => {
+    const { first, disk } = await openNameDirectories(config, env, lifecycle);
+    await checkNobodyLeads(config, env, first);
+    const engine = await openRemote(config, env, lifecycle);
+    // First finish the installation of another member's state if a crash interrupted it: the journal may start after that state.
+    if (engine === undefined) await openStateDirectory(env.disk, first, env);
+    const head = engine && (await readHead(engine));
+    if (head === undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: undefined });
+    const { clusterId, index, term } = parseHead(head);
+    const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
+    return goOnAlone(config, env, { disk, directory: first, checkpoint });
+  });
+}
+
+/**
+ * The new log begins by turning safe mode on. So no replica is deleted before an operator has seen what is lost.
+ * @param backupMs undefined for a restore in place
+ */
+function goOnAlone(
+  config: Config,
+  env: OfflineEnv,
+  log: Omit<NewLog, 'safeMode'>,
+  backupMs?: number,
+): Promise<Restored> {
+  return becomeSoleMember(config, env, { ...log, safeMode: { on: true, restore: { backupMs } } });
+}

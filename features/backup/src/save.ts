@@ -1,0 +1,44 @@
+import { open, realpath, rename, rm, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { unlessAbsent } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import type { BackupSummary } from '@rfs/namenode/admin';
+import { checkBackup } from '@rfs/namenode/node';
+
+const OWNER_ONLY = 0o600;
+
+/** A sync of more bytes at once would hold up a journal on the same disk. */
+const SYNC_BYTES = 4 << 20;
+
+/** The end of the name of a backup that is being written. */
+export const UNFINISHED = '.part';
+
+/**
+ * Writes a backup into a file that only its owner may read. The file gets its name when it is complete, checked and durable, so
+ * a failure leaves an earlier backup of this name as it is. A symbolic link stays.
+ */
+export async function saveBackup(path: string, bytes: AsyncIterable<Uint8Array>): Promise<BackupSummary> {
+  if ((await unlessAbsent(stat(path), undefined))?.isFile() === false)
+    throw new StartRefused(`${path} is not a regular file. Name a file, or "-" for standard output`);
+  const place = await unlessAbsent(realpath(path), path);
+  const unfinished = `${place}.${process.pid}${UNFINISHED}`;
+  const file = await open(unfinished, 'wx', OWNER_ONLY);
+  try {
+    let unsyncedBytes = 0;
+    const summary = await checkBackup('the answer of the namenode', bytes, async (piece) => {
+      await file.appendFile(piece);
+      unsyncedBytes += piece.length;
+      if (unsyncedBytes < SYNC_BYTES) return;
+      unsyncedBytes = 0;
+      await file.datasync();
+    });
+    await file.sync();
+    await rename(unfinished, place);
+    const directory = await open(dirname(place));
+    await directory.sync().finally(() => directory.close());
+    return summary;
+  } finally {
+    await file.close();
+    await rm(unfinished, { force: true });
+  }
+}

@@ -1,0 +1,135 @@
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { Clock, Timer } from '@rfs/base/env';
+import type { Logger } from '@rfs/base/log';
+import type { BackupStatus } from '@rfs/namenode/endpoints';
+import { saveBackup, UNFINISHED } from '../save.js';
+
+/** How often the directory is listed. */
+const CHECK_MS = 5000;
+/** The pause after a failure. */
+const RETRY_MS = 60_000;
+const OWNER_ONLY = 0o700;
+
+/** Such as `CID-…-20261229T013509Z.backup`. */
+const NAME = /^(.+)-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.backup(.*)$/;
+
+export interface ScheduleDeps {
+  readonly clock: Clock;
+  readonly log: Pick<Logger, 'info' | 'error'>;
+  /** Undefined while there is no filesystem. */
+  readonly clusterId: () => string | undefined;
+  /** True while this namenode is the one that takes the backups, and the namespace is one worth keeping. */
+  readonly mayTake: () => boolean;
+  readonly open: () => Promise<Readable>;
+}
+
+/** rfs.backup.* */
+export interface ScheduleSettings {
+  readonly directory: string;
+  readonly intervalMs: number;
+  readonly keptCount: number;
+}
+
+/** A file of this cluster in the directory. */
+interface Listed {
+  readonly path: string;
+  readonly timeMs: number;
+  /** What follows `.backup` in its name. */
+  readonly suffix: string;
+}
+
+/**
+ * Takes backups at an interval, and removes old ones. All that it knows is in the names of the files, so the members may share
+ * one directory or each have their own. It never touches a file of another cluster, or one with another kind of name.
+ */
+export class BackupSchedule {
+  private readonly deps: ScheduleDeps;
+  private readonly settings: ScheduleSettings;
+  private lastMs: number | undefined;
+  private error: string | undefined;
+  private hasListed = false;
+  private timer: Timer | undefined;
+  private round: Promise<void> = Promise.resolve();
+  private stream: Readable | undefined;
+  private isClosed = false;
+
+  constructor(deps: ScheduleDeps, settings: ScheduleSettings) {
+    this.deps = deps;
+    this.settings = settings;
+  }
+
+  /** Undefined until the directory was looked at. */
+  get status(): BackupStatus | undefined {
+    const { directory, intervalMs } = this.settings;
+    const { lastMs, error } = this;
+    return this.hasListed || error !== undefined ? { directory, intervalMs, lastMs, error } : undefined;
+  }
+
+  /** Does one round now, and more of them until it is closed. Resolves when the first has ended. */
+  run(): Promise<void> {
+    const { clock, log } = this.deps;
+    const { directory, intervalMs } = this.settings;
+    this.round = this.catchUp()
+      .then(
+        () => undefined,
+        (error: Error) => error.message,
+      )
+      .then((reason) => {
+        if (this.isClosed) return;
+        this.error = reason;
+        if (reason !== undefined) log.error('a scheduled backup has failed, and is tried again', { directory, reason });
+        const pauseMs = Math.min(intervalMs, reason === undefined ? CHECK_MS : RETRY_MS);
+        this.timer = clock.setTimer(pauseMs, () => void this.run());
+      });
+    return this.round;
+  }
+
+  /** Gives up a running backup. */
+  close(): Promise<void> {
+    this.isClosed = true;
+    this.timer?.cancel();
+    this.stream?.destroy();
+    return this.round;
+  }
+
+  private async catchUp(): Promise<void> {
+    const { clock, log, mayTake, open } = this.deps;
+    const { directory, intervalMs, keptCount } = this.settings;
+    const clusterId = this.deps.clusterId();
+    if (clusterId === undefined) return;
+    await mkdir(directory, { recursive: true, mode: OWNER_ONLY });
+    const timeMs = clock.nowMs();
+    // A backup from a clock that was ahead must neither delay the next one nor displace it.
+    const listed = (await filesIn(directory, clusterId)).filter((each) => each.timeMs <= timeMs);
+    const complete = listed.filter(({ suffix }) => suffix === '');
+    this.lastMs = complete[0]?.timeMs;
+    this.hasListed = true;
+    if (!mayTake() || timeMs - (this.lastMs ?? Number.NEGATIVE_INFINITY) < intervalMs) return;
+    await removeAll(listed.filter(({ suffix }) => suffix.endsWith(UNFINISHED)));
+    const stamp = new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '');
+    const path = join(directory, `${clusterId}-${stamp}.backup`);
+    const stream = await open();
+    this.stream = stream;
+    if (this.isClosed) stream.destroy();
+    const { lengthBytes } = await saveBackup(path, stream).finally(() => stream.destroy());
+    this.lastMs = timeMs;
+    log.info('took a backup', { path, lengthBytes, tookMs: clock.nowMs() - timeMs });
+    await removeAll(complete.slice(keptCount - 1));
+  }
+}
+
+/** The newest first. */
+async function filesIn(directory: string, clusterId: string): Promise<Listed[]> {
+  const listed = (await readdir(directory)).flatMap((name) => {
+    const [, cluster, year, month, day, hour, minute, second, suffix = ''] = NAME.exec(name) ?? [];
+    const timeMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
+    return cluster === clusterId ? [{ path: join(directory, name), timeMs, suffix }] : [];
+  });
+  return listed.sort((a, b) => b.timeMs - a.timeMs);
+}
+
+async function removeAll(files: readonly Listed[]): Promise<void> {
+  for (const { path } of files) await rm(path, { force: true });
+}

@@ -1,0 +1,41 @@
+import { once } from 'node:events';
+import { PassThrough, type Readable } from 'node:stream';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import type { Backups } from '@rfs/namenode/federation';
+import { run, type Task, wait } from '@rfs/namenode/runtime';
+import { failure } from '@rfs/protocol/exceptions';
+
+/** So much is read ahead of a slow reader. */
+const BUFFER_BYTES = 2 << 20;
+
+const UNWANTED = failure('InterruptedIOException', 'Nobody reads the backup any more');
+
+/**
+ * Begins a backup, and resolves to its bytes when the states of all nameservices are pinned. They are made as fast as they are
+ * read, and `destroy` ends that. Rejects with FailureError. A later failure is an error of the stream.
+ */
+export async function openBackupStream(backups: Pick<Backups, 'take'>, isSecure: boolean): Promise<Readable> {
+  const stream = new PassThrough({ highWaterMark: BUFFER_BYTES });
+  const begun = once(stream, 'readable');
+  let resume: (() => void) | undefined;
+  const wake = (): void => {
+    const waiting = resume;
+    resume = undefined;
+    waiting?.();
+  };
+  // Without a listener, a failure before somebody reads would end the namenode. The reader still gets the error.
+  stream.on('drain', wake).on('close', wake).on('error', wake);
+  function* write(bytes: Uint8Array): Task<void> {
+    if (stream.destroyed) throw new FailureError(UNWANTED);
+    if (stream.write(bytes)) return;
+    yield* wait<void>((done) => {
+      resume = done;
+    });
+  }
+  run(backups.take(isSecure, write), (result) => {
+    if (isFailure(result)) stream.destroy(new FailureError(result));
+    else stream.end();
+  });
+  await begun;
+  return stream;
+}

@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { NamenodeProcess, PROGRAM, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+import { NamenodeCaller } from '@rfs/testing/load';
+import { GuideSection } from '@rfs/testing/recovery/guide.fixture';
+
+const root = mkdtempSync(join(tmpdir(), 'rfs-restore-'));
+const [backup, scheduled] = [join(root, 'namespace.backup'), join(root, 'scheduled')];
+const settingsFor = (name: string): string[] => [
+  ...['--name-dir', name.replace(/\w+/g, (each) => join(root, each))],
+  ...['--rpc-address', '127.0.0.1:0', '--http-address', '127.0.0.1:0'],
+];
+const restore = (file: string, name: string, ...more: string[]) =>
+  runRfs(['restore', file, ...settingsFor(name), ...more]);
+let cluster: ProcessCluster;
+let environment: Record<string, string>;
+
+before(async () => {
+  const schedule = ['-D', `rfs.backup.dir=${scheduled}`];
+  cluster = await ProcessCluster.start('--dir', join(root, 'up'), '--datanodes', '0', '--no-flight', ...schedule);
+  environment = { HADOOP_CONF_DIR: cluster.description.conf };
+  const caller = new NamenodeCaller(cluster.rpc);
+  await caller.mkdirs('/precious');
+  caller.close();
+  const command = 'umask 022; "$0" "$1" backup - > "$2" 2> /dev/null';
+  execFileSync('sh', ['-c', command, process.execPath, PROGRAM, backup], { env: { ...process.env, ...environment } });
+});
+
+after(async () => {
+  await cluster.stop();
+  rmSync(root, { recursive: true });
+});
+
+test('standard output that is a file is closed to others', () => {
+  assert.equal(statSync(backup).mode & 0o777, 0o600);
+});
+
+test('with a directory in the settings there is a backup, and doctor and a metric show its age', async () => {
+  await until(
+    'there is one',
+    () => existsSync(scheduled) && readdirSync(scheduled).some((name) => name.endsWith('.backup')),
+  );
+  const ageOf = async () =>
+    /^rfs_backup_age_seconds (.*)$/m.exec(await (await fetch(`${cluster.description.webhdfs}/metrics`)).text());
+  await until('the metric has it', async () => Number((await ageOf())?.[1]) < 3600);
+  const guide = new GuideSection('Backups by themselves');
+  assert.match(await guide.run('rfs doctor', environment), /The last good backup in \S+ is \d+ min old/);
+  guide.checkAllRan();
+});
+
+test('a damaged backup, and one without this nameservice, are refused before anything is written', async () => {
+  const damaged = join(root, 'damaged.backup');
+  const bytes = readFileSync(backup);
+  writeFileSync(damaged, bytes.with(-20, ~bytes.at(-20)!));
+  assert.match((await restore(damaged, 'never')).err, /damaged\.backup is damaged/);
+  const further = ['-D', 'dfs.nameservice.id=ns2', '-D', 'rfs.federation.root=127.0.0.1:1'];
+  assert.match((await restore(backup, 'never', ...further)).err, /namespace\.backup has no nameservice ns2/);
+  assert.ok(!existsSync(join(root, 'never')));
+});
+
+test('the file system of another cluster is never overwritten', async (t) => {
+  const other = new NamenodeProcess(settingsFor('other'));
+  t.after(() => other.end('SIGKILL'));
+  await other.rpc();
+  assert.match((await restore(backup, 'other', '--overwrite')).err, /is locked by/);
+  await other.end('SIGTERM');
+  assert.match((await restore(backup, 'other', '--overwrite')).err, /is a backup of cluster CID-.* has cluster CID-/);
+});
+
+test('its own is overwritten only on demand, and a namenode does not start from half a restore', async (t) => {
+  assert.match((await restore(backup, 'one,two')).out, /is a new cluster secret/);
+  assert.match((await restore(backup, 'one,two')).err, /has a file system.*--overwrite/);
+  assert.equal((await restore(backup, 'one,two', '--overwrite')).code, 0);
+
+  writeFileSync(join(root, 'one', 'restoring'), '');
+  assert.match((await runRfs(['namenode', ...settingsFor('one,two')])).err, /a restore into .* has not ended/);
+  assert.equal((await restore(backup, 'one,two')).code, 0);
+  const namenode = new NamenodeProcess(settingsFor('one,two'));
+  t.after(() => namenode.end('SIGKILL'));
+  const caller = new NamenodeCaller(await namenode.rpc());
+  t.after(() => caller.close());
+  assert.equal(await caller.exists('/precious'), true);
+  assert.ok(existsSync(join(root, 'two', 'journal')));
+});

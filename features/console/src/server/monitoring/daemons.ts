@@ -1,0 +1,80 @@
+import type { PeerEndpoints, RelayedAnswer } from '@rfs/namenode/endpoints';
+import { count, list, text } from '@rfs/namenode/endpoints';
+import { Type } from '@sinclair/typebox';
+import { Check } from '@sinclair/typebox/value';
+import type { NodeJson } from '../contract/node.js';
+
+/** A namenode, journal node or datanode. */
+export interface Daemon {
+  readonly name: string;
+  readonly role: 'namenode' | 'journal' | 'datanode';
+  /** host:port of its HTTP port. */
+  readonly http: string;
+}
+
+const DATANODE_BEAN = '/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo';
+const beans = Type.Object({ beans: list(Type.Object({ DNStartedTimeInMillis: count, VolumeInfo: text })) });
+const volumes = Type.Record(text, Type.Object({ usedSpace: count, freeSpace: count, storageType: text }));
+
+/** Asks a daemon about itself. Apache's datanodes have only /jmx. */
+export async function describeDaemon(others: PeerEndpoints, daemon: Daemon): Promise<Omit<NodeJson, 'atMs'>> {
+  const [metrics, jmx] = await Promise.all([
+    read(others, daemon, '/metrics'),
+    daemon.role === 'datanode' ? read(others, daemon, DATANODE_BEAN) : undefined,
+  ]);
+  const lines = metrics?.status === 200 ? metrics.body : '';
+  const gauge = (name: string): number | null => {
+    const value = Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(lines)?.[1]);
+    return Number.isFinite(value) ? value : null;
+  };
+  const datanode = jmx?.status === 200 ? datanodeOf(jmx.body) : undefined;
+  const startSeconds = gauge('process_start_time_seconds');
+  return {
+    failure: failureOf(daemon.role === 'datanode' ? jmx : metrics) ?? null,
+    release: /^rfs_build_info\{version="([^"]{1,64})"\}/m.exec(lines)?.[1] ?? null,
+    startedMs: startSeconds === null ? (datanode?.startedMs ?? null) : Math.round(startSeconds * 1000),
+    memoryBytes: gauge('process_resident_memory_bytes'),
+    openFiles: gauge('process_open_fds'),
+    term: gauge('rfs_raft_term'),
+    disks: datanode?.disks ?? [],
+  };
+}
+
+/** The metrics and the settings of a daemon, or why they are missing. The daemon hides the secrets in its settings. */
+export async function reportOf(others: PeerEndpoints, daemon: Daemon): Promise<object> {
+  const page = async (path: string): Promise<readonly string[] | string | undefined> => {
+    const answer = await read(others, daemon, path);
+    return failureOf(answer) ?? answer?.body.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
+  };
+  const [metrics, settings] = await Promise.all([page('/metrics'), daemon.role === 'journal' ? [] : page('/conf')]);
+  return { ...daemon, metrics, settings };
+}
+
+function read(others: PeerEndpoints, { role, http }: Daemon, path: string): Promise<RelayedAnswer | undefined> {
+  return others.read(http, path, role === 'namenode' ? undefined : 'own credentials');
+}
+
+function failureOf(answer: RelayedAnswer | undefined): string | undefined {
+  if (answer === undefined) return 'It does not answer.';
+  if (answer.status === 401 || answer.status === 403) return 'It does not accept the login of this namenode.';
+  return answer.status === 200 ? undefined : `It answers with status ${answer.status}.`;
+}
+
+/** Undefined for an answer of another shape. */
+function datanodeOf(body: string): (Pick<NodeJson, 'disks'> & { readonly startedMs: number }) | undefined {
+  try {
+    const answer: unknown = JSON.parse(body);
+    const bean = Check(beans, answer) ? answer.beans[0] : undefined;
+    const found: unknown = bean && JSON.parse(bean.VolumeInfo);
+    if (bean === undefined || !Check(volumes, found)) return undefined;
+    const disks = Object.entries(found).map(([path, { usedSpace, freeSpace, storageType }]) => ({
+      path,
+      type: storageType,
+      usedBytes: usedSpace,
+      remainingBytes: freeSpace,
+    }));
+    return { startedMs: bean.DNStartedTimeInMillis, disks };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,102 @@
+import { NORMAL, subjectOf, type TimelineEvent } from '@rfs/namenode/admin';
+import type { DatanodeFacts, NamenodeSnapshot, Overview } from '@rfs/namenode/endpoints';
+import { datanodeLabel, datanodeName, isFull, named } from '@rfs/namenode/endpoints';
+
+/** The present state of a subject, with the event that tells that it has begun. */
+export type State = Omit<TimelineEvent, 'atMs' | 'user'> & { readonly subject: string; readonly state: string };
+
+/** The name of a state, and its level and text. */
+type Description = readonly [state: string, level: State['level'], text: string];
+
+const ADMIN_STATES: Readonly<Record<DatanodeFacts['adminState'], Description>> = {
+  NORMAL: [NORMAL, 'ok', 'is back in service'],
+  DECOMMISSION_INPROGRESS: ['decommissioning', 'healing', 'is being decommissioned'],
+  DECOMMISSIONED: ['decommissioned', 'ok', 'is decommissioned'],
+  ENTERING_MAINTENANCE: ['entering-maintenance', 'healing', 'is entering maintenance'],
+  IN_MAINTENANCE: ['in-maintenance', 'ok', 'is in maintenance'],
+};
+
+/** The states that this namenode is responsible for: its own, and on the leader those of the whole cluster. */
+export function statesOf(overview: Overview, snapshot: NamenodeSnapshot): State[] {
+  const own = ownStates(overview, snapshot);
+  if (snapshot.role !== 'active') return own;
+  const members = overview.namenodes.map(({ name, state }) =>
+    stateOf(
+      'namenode',
+      'contact',
+      name,
+      state === 'unreachable'
+        ? ['unreachable', 'warning', `${name} does not answer.`]
+        : [NORMAL, 'ok', `${name} answers again.`],
+    ),
+  );
+  return [...own, ...members, ...clusterStates(overview, snapshot), ...snapshot.datanodes.flatMap(datanodeStates)];
+}
+
+function stateOf(kind: State['kind'], what: string, node: string | null, [state, level, text]: Description): State {
+  return { kind, subject: node === null ? what : subjectOf(what, node), node, state, level, text };
+}
+
+function ownStates({ answeredBy: name, leader, namenodes }: Overview, { fault }: NamenodeSnapshot): State[] {
+  const absent = namenodes.filter(({ state }) => state === 'unreachable').map((member) => member.name);
+  const why = absent.length === 0 ? '' : ` It gets no answer from ${named(absent)}.`;
+  return [
+    stateOf(
+      'namenode',
+      'quorum',
+      name,
+      leader === null
+        ? ['lost', 'danger', `${name} finds no quorum, so there is no leader.${why}`]
+        : [NORMAL, 'ok', `${name} is part of a quorum again.`],
+    ),
+    stateOf(
+      'disk',
+      'health',
+      name,
+      fault === undefined
+        ? [NORMAL, 'ok', `${name} can do its work again.`]
+        : ['faulty', 'danger', `${name} cannot do its work: ${fault}.`],
+    ),
+  ];
+}
+
+function clusterStates({ safeMode, blocksKnown, state }: Overview, { stats }: NamenodeSnapshot): State[] {
+  const found = (...kinds: readonly string[]): Description | undefined => {
+    const sentence = state.sentences.find(({ kind }) => kinds.includes(kind));
+    return sentence && [sentence.kind, sentence.level, sentence.text];
+  };
+  const why = safeMode?.manual ? 'an operator has turned it on' : 'the namenode waits for block reports';
+  const mode: Description =
+    safeMode === null ? [NORMAL, 'ok', 'Safe mode is off.'] : ['on', 'warning', `Safe mode is on: ${why}.`];
+  // No state is better than a wrong "all is well" from a leader that does not know yet.
+  const blocks = found('blocks-missing') ?? (blocksKnown ? [NORMAL, 'ok', 'No block is missing any more.'] : undefined);
+  const hasSpace = stats.remainingBytes > 0;
+  const space = found('full', 'nearly-full') ?? (hasSpace ? [NORMAL, 'ok', 'There is enough space again.'] : undefined);
+  return [
+    stateOf('safe-mode', 'safe mode', null, mode),
+    ...(blocks === undefined ? [] : [stateOf('data', 'blocks', null, blocks)]),
+    ...(space === undefined ? [] : [stateOf('disk', 'space', null, space)]),
+  ];
+}
+
+function datanodeStates(node: DatanodeFacts): State[] {
+  const of = (kind: State['kind'], what: string, [state, level, text]: Description): State =>
+    stateOf(kind, what, datanodeName(node), [state, level, `The datanode ${datanodeLabel(node)} ${text}.`]);
+  const admin = of('datanode', 'admin state', ADMIN_STATES[node.adminState]);
+  if (!node.alive) return [admin, of('datanode', 'contact', ['dead', 'danger', 'is dead'])];
+  if (node.stale) return [admin, of('datanode', 'contact', ['stale', 'warning', 'is stale: it sends no heartbeats'])];
+  const contact = of('datanode', 'contact', [NORMAL, 'ok', 'is back']);
+  // A datanode that shuts down reports no space.
+  if (node.stops) return [admin, contact];
+  const failed = named(node.failures?.directories ?? []) || String(node.failedVolumes);
+  const disks: Description =
+    node.failedVolumes === 0
+      ? [NORMAL, 'ok', 'has no failed disk any more']
+      : [
+          `${node.failedVolumes} failed`,
+          'warning',
+          `has lost ${node.failedVolumes === 1 ? 'a disk' : 'disks'}: ${failed}`,
+        ];
+  const space: Description = isFull(node) ? ['full', 'warning', 'is full'] : [NORMAL, 'ok', 'has space again'];
+  return [admin, contact, of('disk', 'disks', disks), of('disk', 'space', space)];
+}

@@ -1,0 +1,143 @@
+import type { Activity } from '@rfs/namenode/admin';
+import type { PeerEndpoints, Watcher } from '@rfs/namenode/endpoints';
+import { API, get, history, oneOf, type Route, updates } from '@rfs/namenode/endpoints';
+import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
+import { Type } from '@sinclair/typebox';
+import { node, nodeHistory } from '../contract/node.js';
+import { monitoring, timeline } from '../contract/timeline.js';
+import { type Daemon, describeDaemon, reportOf } from '../monitoring/daemons.js';
+import type { Monitor } from '../monitoring/monitor.js';
+
+export interface MonitoringOptions {
+  readonly watcher: Watcher;
+  readonly activity: Activity;
+  readonly monitor: Monitor;
+  readonly others: PeerEndpoints;
+}
+
+/** A support bundle has the metrics and settings of all members, and of this many datanodes. */
+const BUNDLE_DATANODES = 10;
+const BUNDLE_POINTS = 360;
+const MAX_POINTS = 1800;
+const NO_HISTORY = { stepMs: 0, startMs: 0, series: {} };
+
+const name = Type.String({ description: 'The name of a member, or ip:port of a datanode.' });
+
+/** Routes for what has happened, and for single nodes. */
+export function monitoringRoutes({ watcher, activity, monitor, others }: MonitoringOptions): readonly Route[] {
+  return [
+    get('/updates', {
+      summary: 'The content of /events, for clients that cannot receive events.',
+      by: 'leader if any',
+      query: {},
+      reply: updates,
+      run: () => watcher.updates(),
+    }),
+    get('/history', {
+      summary: 'The last hour, day or month in numbers.',
+      by: 'leader if any',
+      query: {
+        range: oneOf(['hour', 'day', 'month'], {
+          default: 'hour',
+          description: 'Values for every 2 s, minute or hour.',
+        }),
+        points: Type.Integer({
+          minimum: 1,
+          default: MAX_POINTS,
+          description: 'The most points; neighbouring values are joined.',
+        }),
+      },
+      reply: history,
+      run: ({ query: { range, points } }) => activity.history.columns(range, watcher.nowMs, points),
+    }),
+    get('/timeline', {
+      summary: "Elections, failures and operators' actions, the newest first.",
+      by: 'leader if any',
+      query: {
+        node: Type.String({ default: '', description: 'Only the events of this node.' }),
+        limit: Type.Integer({ minimum: 0, default: 1000, description: 'The most events.' }),
+      },
+      reply: timeline,
+      run: ({ query }) => ({
+        events: activity.timeline.events
+          .filter((event) => query.node === '' || event.node === query.node)
+          .slice(0, query.limit),
+      }),
+    }),
+    get('/monitoring', {
+      summary: 'The timeline and the charts of this namenode, as the other namenodes pull them.',
+      by: 'here',
+      query: {
+        sinceMs: Type.Integer({ minimum: 0, default: 0, description: 'Older samples are left out.' }),
+        mark: Type.String({ default: '', description: 'The checksum of the events that the caller has.' }),
+      },
+      reply: monitoring,
+      run: ({ query: { sinceMs, mark } }) => monitor.archive.export(sinceMs, mark),
+    }),
+    get('/node', {
+      summary: 'What a daemon says about itself: release, start, memory, Raft term and disks.',
+      by: 'leader if any',
+      query: { name },
+      reply: node,
+      run: async ({ query }) => {
+        const daemon = daemons().find((each) => each.name === query.name);
+        if (daemon === undefined) return unknown(query.name);
+        return { ...(await describeDaemon(others, daemon)), atMs: watcher.nowMs };
+      },
+    }),
+    get('/node/history', {
+      summary: 'The last hour or day of a namenode or datanode in numbers. There are no series when none are known.',
+      by: 'here',
+      query: { name, range: oneOf(['hour', 'day'], { default: 'hour' }) },
+      reply: nodeHistory,
+      run: async ({ query: { name, range }, isForwarded }) => {
+        const daemon = daemons().find((each) => each.name === name);
+        if (daemon === undefined) return unknown(name);
+        if (daemon.role !== 'namenode') return monitor.charts.ofDatanode(name, range, watcher.nowMs) ?? NO_HISTORY;
+        if (name === watcher.overview().answeredBy) return monitor.charts.ofNamenode(range, watcher.nowMs);
+        const path = `${API}/node/history?${new URLSearchParams({ name, range })}`;
+        const answer = isForwarded ? undefined : await others.read(daemon.http, path);
+        return answer?.status === 200 ? JSON.parse(answer.body) : NO_HISTORY;
+      },
+    }),
+    get('/support-bundle', {
+      summary:
+        'For superusers: the state, timeline and charts of the cluster, with the metrics and settings of all members ' +
+        `and of ${BUNDLE_DATANODES} datanodes, unhealthy ones first. It has no secrets, logs or names of files.`,
+      by: 'here',
+      query: { node: Type.String({ default: '', description: 'A datanode that must be among them.' }) },
+      reply: Type.Object({}, { additionalProperties: Type.Unknown() }),
+      run: async ({ caller, query }) => {
+        if (!caller.superuserByRight) return superuserRefusal(caller.user);
+        const { datanodes } = watcher.datanodes();
+        const unhealthy = datanodes.filter((each) => each.state !== 'live' || each.failedVolumes > 0 || each.slow);
+        const names = new Set([query.node, ...[...unhealthy, ...datanodes].map((each) => each.name)]);
+        names.delete('');
+        const chosen = [...names].slice(0, BUNDLE_DATANODES);
+        const asked = daemons().filter((each) => each.role !== 'datanode' || chosen.includes(each.name));
+        const chart = (range: 'hour' | 'day' | 'month') =>
+          activity.history.columns(range, watcher.nowMs, BUNDLE_POINTS);
+        return {
+          overview: (await others.updates())?.overview ?? watcher.overview(),
+          timeline: activity.timeline.events,
+          datanodes,
+          history: { hour: chart('hour'), day: chart('day'), month: chart('month') },
+          daemons: await Promise.all(asked.map((daemon) => reportOf(others, daemon))),
+        };
+      },
+    }),
+  ];
+
+  function daemons(): Daemon[] {
+    const datanodes = watcher.datanodes().datanodes.map(({ name, url }) => ({ name, url, role: 'datanode' as const }));
+    return [...watcher.overview().namenodes, ...datanodes].map(({ name, role, url }) => ({
+      name,
+      role,
+      http: url.replace(/^https?:\/\//, ''),
+    }));
+  }
+}
+
+function unknown(name: string) {
+  return failure('IllegalArgumentException', `There is no namenode, journal node or datanode ${name}`);
+}

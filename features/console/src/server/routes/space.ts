@@ -1,0 +1,125 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Usage, UsageQuery } from '@rfs/namenode/admin';
+import { absolutePath, get, oneOf, type Route } from '@rfs/namenode/endpoints';
+import { type Caller, type Directory, InodeKind, pathOf, type Space, spaceOfInode } from '@rfs/namenode/namespace';
+import { type Static, Type } from '@sinclair/typebox';
+import { MAX_DEPTH, quotas, type SpaceJson, space } from '../contract/space.js';
+import { joinSpace } from './joins.js';
+
+const KINDS = { [InodeKind.DIRECTORY]: 'directory', [InodeKind.FILE]: 'file', [InodeKind.SYMLINK]: 'symlink' } as const;
+
+const MAX_TOP = 1000;
+const TOP = 100;
+
+export type ReadUsage = (caller: Caller, question: UsageQuery, done: (found: Usage | Failure) => void) => void;
+
+export type FindQuotas = (caller: Caller, path: string, done: (found: readonly Directory[] | Failure) => void) => void;
+
+const MAX_QUOTAS = 200;
+
+/** Routes that show how the space is used. */
+export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly Route[] {
+  return [
+    get('/quotas', {
+      summary: `Directories with quotas below a path that the caller may see. The fullest first; at most ${MAX_QUOTAS}.`,
+      by: 'here',
+      query: { path: absolutePath },
+      reply: quotas,
+      parts: { path: ({ path }) => path, join: (parts) => ({ quotas: fullest(parts.flatMap((part) => part.quotas)) }) },
+      run: ({ caller, query: { path } }) =>
+        new Promise((resolve) => {
+          findQuotas(caller, path, (found) =>
+            resolve(isFailure(found) ? found : { quotas: fullest(found.flatMap(quotaAt)) }),
+          );
+        }),
+    }),
+    get('/space', {
+      summary:
+        'The space that a file or directory uses, its largest entries, and the sum of the others. The content of directories that the caller may not read is left out (partial).',
+      by: 'here',
+      query: {
+        path: absolutePath,
+        by: oneOf(['bytes', 'files'], {
+          default: 'bytes',
+          description: 'The value by which the largest entries are chosen.',
+        }),
+        top: Type.Integer({
+          minimum: 1,
+          maximum: MAX_TOP,
+          default: TOP,
+          description: 'How many entries of a directory are listed.',
+        }),
+        depth: Type.Integer({
+          minimum: 0,
+          maximum: MAX_DEPTH,
+          default: 1,
+          description:
+            'Levels of directories to list. Below the first, only the largest directories with up to 1,000 entries, and 20 entries of each.',
+        }),
+      },
+      reply: space,
+      parts: { path: ({ path }) => path, join: (parts, { path, by, top }) => ({ path, ...joinSpace(parts, by, top) }) },
+      run: ({ caller, query: { path, by, top, depth } }) =>
+        new Promise<Static<typeof space> | Failure>((resolve) => {
+          read(caller, { path, order: by, top, depth }, (found) => {
+            resolve(isFailure(found) ? found : { path, ...jsonOf(found) });
+          });
+        }),
+    }),
+  ];
+}
+
+function jsonOf({ inode, owner, group, space, isPartial, largest }: Usage): SpaceJson {
+  return {
+    name: inode.name,
+    kind: KINDS[inode.kind],
+    lengthBytes: space?.lengthBytes ?? null,
+    spaceBytes: space?.spaceBytes ?? null,
+    files: space?.files ?? null,
+    directories: space?.directories ?? null,
+    partial: isPartial,
+    owner,
+    group,
+    modifiedMs: inode.mtimeMs,
+    // As in getQuotaUsage, whoever may read a directory with a quota may know how much of it is used.
+    quota: inode.kind === InodeKind.DIRECTORY && space !== undefined ? quotaOf(inode, spaceOfInode(inode)) : null,
+    ...(largest === undefined || space === undefined ? {} : partsOf(inode as Directory, space, largest)),
+  };
+}
+
+type QuotaJson = Static<typeof quotas>['quotas'][number];
+
+function quotaAt(directory: Directory): QuotaJson[] {
+  const quota = quotaOf(directory, spaceOfInode(directory));
+  return quota === null ? [] : [{ path: pathOf(directory), ...quota }];
+}
+
+function fullest(found: QuotaJson[]): QuotaJson[] {
+  const share = ({ names, namesUsed, spaceBytes, spaceUsedBytes }: QuotaJson): number =>
+    Math.max(names === null ? 0 : namesUsed / names, spaceBytes === null ? 0 : spaceUsedBytes / spaceBytes);
+  return found.sort((a, b) => share(b) - share(a)).slice(0, MAX_QUOTAS);
+}
+
+/** Quotas count the directory itself, so it is included. */
+function quotaOf({ namespaceQuota, spaceQuota }: Directory, { files, directories, spaceBytes }: Space) {
+  if (namespaceQuota < 0 && spaceQuota < 0) return null;
+  return {
+    names: namespaceQuota < 0 ? null : namespaceQuota,
+    namesUsed: files + directories + 1,
+    spaceBytes: spaceQuota < 0 ? null : spaceQuota,
+    spaceUsedBytes: spaceBytes,
+  };
+}
+
+/** The largest entries, and the usage of the directory without them. */
+function partsOf(directory: Directory, all: Space, largest: readonly Usage[]) {
+  const rest = { count: directory.childCount - largest.length, ...all };
+  for (const { inode, space } of largest) {
+    if (space === undefined) continue;
+    rest.lengthBytes -= space.lengthBytes;
+    rest.spaceBytes -= space.spaceBytes;
+    rest.files -= space.files;
+    rest.directories -= space.directories + (inode.kind === InodeKind.DIRECTORY ? 1 : 0);
+  }
+  return { children: largest.map(jsonOf), rest };
+}

@@ -1,0 +1,46 @@
+import type { Move } from '@rfs/namenode/generated/mounts';
+import type { Federation } from '@rfs/namenode/namespace';
+import type { RfsAdviceProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
+
+/** The settings `rfs.federation.controller.*`. */
+export interface ControllerSettings {
+  readonly acts: 'never' | 'members' | 'always';
+  readonly maxCalls: number;
+  readonly maxEntries: number;
+  /** How long a load must last before it counts. All other times of the controller are multiples of it. */
+  readonly stabilizationWindowMs: number;
+  readonly deadMemberMs: number;
+}
+
+export type PastMove = Pick<Move, 'kind' | 'path' | 'user' | 'state' | 'endedMs'>;
+
+/** Everything that advice depends on. */
+export interface ClusterState {
+  readonly settings: ControllerSettings;
+  /** On the wall clock, like the times of moves. */
+  readonly nowMs: number;
+  readonly federation: Federation;
+  /** By nameservice. */
+  readonly loads: readonly RfsNameserviceLoadProto[];
+  /** The moves of the table, and those that were refused before they got there. */
+  readonly moves: readonly PastMove[];
+  /** That of the last round. */
+  readonly advice: readonly RfsAdviceProto[];
+  /** The number of spares that wait. */
+  readonly spares: number;
+  /** The nameservices that were just given a spare, and may not have reported it yet. */
+  readonly expecting: ReadonlySet<string>;
+}
+
+/** What would be right if the present load lasted. */
+export interface Proposal extends Omit<RfsAdviceProto, 'id'> {
+  /** The problem. It stays the same when another move becomes the best one. */
+  readonly topic: string;
+  /** How long the problem must last. */
+  readonly holdMs: number;
+}
+
+/** "95 %" */
+export function percent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}

@@ -1,0 +1,37 @@
+import { CONTROLLER } from '@rfs/namenode/federation';
+import { MoveKind, MoveState } from '@rfs/namenode/generated/mounts';
+import type { ClusterState, PastMove } from './cluster-state.js';
+
+// Multiples of the stabilization window, which is a minute by default. These times count from the end of a move in the mount table, so
+// they hold across a failover.
+/** After any move, until the load reports show its effect. */
+const COOL_DOWN = 4;
+/** Until the controller touches again what it has moved. */
+const REST = 60;
+/** Until it touches what an operator has moved, or what has failed or was cancelled. */
+export const DAY = 1440;
+
+export function isCoolingDown({ moves, settings, nowMs }: ClusterState): boolean {
+  return moves.some(({ endedMs = nowMs }) => nowMs - endedMs < COOL_DOWN * settings.stabilizationWindowMs);
+}
+
+/** False for an operator's mount point, and while an earlier move protects the path. */
+export function mayTouch({ federation, moves, settings, nowMs }: ClusterState, components: readonly string[]): boolean {
+  const shared = federation.sharedAt(components);
+  if (shared?.isMountPoint && !shared.isAutomatic) return false;
+  const path = `/${components.join('/')}`;
+  return moves.every(
+    (move) => nowMs - (move.endedMs ?? nowMs) >= protectionBy(move, path) * settings.stabilizationWindowMs,
+  );
+}
+
+function protectionBy({ kind, path: moved, user, state }: PastMove, path: string): number {
+  if (state !== MoveState.DONE) return path === moved ? DAY : 0;
+  const isUndone = isWithin(moved, path) || (kind === MoveKind.MERGE && isWithin(path, moved));
+  if (!isUndone) return 0;
+  return user === CONTROLLER ? REST : DAY;
+}
+
+function isWithin(path: string, top: string): boolean {
+  return `${path}/`.startsWith(top.endsWith('/') ? top : `${top}/`);
+}

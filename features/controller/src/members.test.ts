@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Federation } from '@rfs/namenode/namespace';
+import type { RfsMemberLoadProto } from '@rfs/protocol/messages';
+import { SETTINGS } from './loop.fixture.js';
+import { proposeMembers } from './members.js';
+
+const DEAD = { deadMs: SETTINGS.deadMemberMs };
+const READER = { votes: false, isReader: true };
+
+/** What is proposed for a group whose members nn1, nn2 ... differ like this from idle voters. */
+function proposed(changed: Partial<RfsMemberLoadProto>[], { spares = 1, changes = 0, expecting = '' } = {}): string[] {
+  const idle = { isJournal: false, isLeader: false, votes: true, isReader: false, cpu: 0 };
+  const members = changed.map((member, at) => ({ ...idle, name: `nn${at + 1}`, ...member }));
+  const counts = { term: 1, directories: 0, files: 0, blocks: 0, missingBlocks: 0, changes };
+  const facts = { ...counts, areBlocksKnown: true, isInSafeMode: false, members };
+  const loads = [{ name: 'ns1', calls: 100, facts, subtrees: [] }];
+  const clusterState = { settings: SETTINGS, nowMs: 0, federation: Federation.empty('ns1'), loads, moves: [], spares };
+  return proposeMembers({ ...clusterState, advice: [], expecting: new Set([expecting]) }).map(({ action }) => action);
+}
+
+test('a member that has been dead for long enough gets one substitute', () => {
+  assert.deepEqual(proposed([{}, {}, { deadMs: DEAD.deadMs - 1 }]), []);
+  assert.deepEqual(proposed([{}, {}, DEAD]), ['Replace nn3 of ns1 by a spare.']);
+  assert.deepEqual(proposed([{}, {}, DEAD], { expecting: 'ns1' }), []);
+  const substitute = { votes: false, replaces: 'nn3' };
+  assert.deepEqual(proposed([{}, {}, DEAD, substitute]), []);
+  assert.deepEqual(proposed([{}, {}, DEAD, { ...substitute, ...DEAD }]), ['Take the spare nn4 out of ns1.']);
+});
+
+test('without a spare, a busy reader makes room for a vote', () => {
+  const busy = { cpu: 1 };
+  assert.deepEqual(proposed([busy, busy, DEAD, { ...READER, ...busy }], { spares: 0 }), [
+    'Start nn3 of ns1 again, or start a spare.',
+    'Take the spare nn4 out of ns1.',
+  ]);
+});
+
+test('no load both adds a reader and takes it away, and changes add none', () => {
+  for (let total = 0; total <= 300; total++) {
+    const voters = (count: number) => Array.from({ length: 3 }, () => ({ cpu: total / 100 / count }));
+    const adds = proposed(voters(3)).length > 0;
+    const removes = proposed([...voters(4), { ...READER, cpu: total / 400 }]).length > 0;
+    if (total !== 285 && total !== 255) assert.deepEqual([adds, removes], [total > 285, total < 255], `${total} %`);
+  }
+  assert.deepEqual(proposed([{ cpu: 1 }], { changes: 60 }), []);
+});

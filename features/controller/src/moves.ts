@@ -1,0 +1,191 @@
+import { maxOf } from '@rfs/base/collections';
+import { grouped } from '@rfs/base/text';
+import { splits } from '@rfs/namenode/federation';
+import { ownerIn, splitPath, wholeRange, withRange } from '@rfs/namenode/namespace';
+import { RfsAdviceKindProto as Kind, type RfsSubtreeLoadProto } from '@rfs/protocol/messages';
+import { type ClusterState, type Proposal, percent } from './cluster-state.js';
+import { DAY, isCoolingDown, mayTouch } from './history.js';
+
+// Shares of what a nameservice should have at most. It is split above 1. The gaps between them are the hysteresis.
+/** Below this it may get a subtree. */
+const ROOM = 0.8;
+/** A merge must leave it below this. */
+const MERGE_ROOM = 0.5;
+/** A mount point below this is cold and small. */
+const NEGLIGIBLE = 0.01;
+
+/** After a move, the busiest group that takes part must have at most this share of what the source had before. */
+const IMPROVED = 0.9;
+/** A leader with more CPU is overloaded, whatever the settings say, if it has at least `FEW_CALLS` of the most calls. */
+const BUSY_CPU = 0.8;
+const FEW_CALLS = 0.1;
+/** A spread directory cannot have quotas, and listing it asks all groups. So it must be this much better than a move. */
+const SPREAD_COST = 1.25;
+/** Deep directories live shorter, and more renames leave them. */
+const LEVEL_COST = 0.02;
+/** The advised move stays until another is clearly better. Otherwise it would change while an operator reads it. */
+const ADVISED_COST = 0.85;
+
+type Dimension = 'calls' | 'entries';
+type Amounts = Readonly<Record<Dimension, number>>;
+const DIMENSIONS: readonly Dimension[] = ['calls', 'entries'];
+
+/** A nameservice that has a leader. */
+interface Host extends Amounts {
+  readonly number: number;
+  readonly name: string;
+  readonly limits: Amounts;
+  readonly cpu: number;
+  readonly subtrees: readonly RfsSubtreeLoadProto[];
+}
+
+/** A move, or without a target a spread. */
+interface Split {
+  readonly subtree: RfsSubtreeLoadProto;
+  readonly target: Host | undefined;
+  readonly cost: number;
+}
+
+/** A split for each overloaded nameservice, the most overloaded first, and the merges. */
+export function proposeMoves(clusterState: ClusterState): Proposal[] {
+  const hosts = hostsOf(clusterState);
+  // Every group gets a copy of a new mount point.
+  if (hosts.length < clusterState.federation.numbers.length) return [];
+  // Merges wait for a day, which a cool-down must not begin again.
+  if (isCoolingDown(clusterState))
+    return merges(clusterState, hosts).map((merge) => ({ ...merge, holdMs: Number.POSITIVE_INFINITY }));
+  const problems = hosts
+    .flatMap((host) => DIMENSIONS.map((by) => ({ host, by, usage: host[by] / host.limits[by] })))
+    .filter(({ usage }) => usage > 1)
+    .sort((a, b) => b.usage - a.usage);
+  return [...problems.map(({ host, by }) => relieve(clusterState, hosts, host, by)), ...merges(clusterState, hosts)];
+}
+
+function hostsOf({ loads, settings: { maxCalls, maxEntries } }: ClusterState): Host[] {
+  return loads.flatMap(({ name, calls, facts, silentMs, subtrees }, number) => {
+    if (facts === undefined || silentMs !== undefined || facts.isInSafeMode) return [];
+    const cpu = facts.members.find(({ isLeader }) => isLeader)?.cpu ?? 0;
+    const measured = calls >= FEW_CALLS * maxCalls ? (calls * BUSY_CPU) / cpu : maxCalls;
+    const limits = { calls: Math.min(maxCalls, measured), entries: maxEntries };
+    return [{ number, name, calls, entries: facts.files + facts.directories, limits, cpu, subtrees }];
+  });
+}
+
+function relieve(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): Proposal {
+  const { settings } = clusterState;
+  const amount = (value: number): string => `${grouped(Math.round(value))} ${by === 'calls' ? 'calls a second' : by}`;
+  const limit =
+    source.limits.calls < settings.maxCalls && by === 'calls'
+      ? `its leader uses ${percent(source.cpu)} of its CPU`
+      : `should have at most ${grouped(source.limits[by])}`;
+  const problem = `${source.name} has ${amount(source[by])}, and ${limit}.`;
+  const common = { nameservice: source.name, topic: `${by} ${source.name}`, holdMs: settings.stabilizationWindowMs };
+  const best = bestSplit(clusterState, hosts, source, by);
+  if (best !== undefined) {
+    const { subtree, target } = best;
+    const { path } = subtree;
+    const move = {
+      ...common,
+      // A group may be overloaded for good. Then noise must not make a move look right for a moment.
+      topic: `split ${common.topic}`,
+      path,
+      reason: `${problem} This subtree has ${amount(subtree[by])}.`,
+      canBeFollowed: true,
+    };
+    return target === undefined
+      ? { ...move, kind: Kind.SPREAD_DIRECTORY, action: `Spread ${path} over all nameservices.` }
+      : { ...move, kind: Kind.MOVE_SUBTREE, target: target.name, action: `Move ${path} to ${target.name}.` };
+  }
+  const empty = { ...source, number: hosts.length, calls: 0, entries: 0 };
+  const isSpread = source.subtrees.some(
+    (subtree) => spreadable(subtree)[by] > source[by] / 2 && isDivided(clusterState, subtree.path),
+  );
+  if (isSpread || bestSplit(clusterState, [...hosts, empty], source, by) !== undefined) {
+    const reason = `${problem} No other nameservice has enough room.`;
+    return { ...common, kind: Kind.ADD_NAMESERVICE, action: 'Add a nameservice.', reason, canBeFollowed: false };
+  }
+  const most = source.subtrees.filter((subtree) => subtree[by] > source[by] / 2);
+  const { path } = most.sort((a, b) => b.path.length - a.path.length)[0] ?? {};
+  const action = `Look at what uses ${path ?? source.name}.`;
+  const reason = `${problem} No move that the controller may make would divide that.`;
+  return { ...common, kind: Kind.REDUCE_LOAD, path, action, reason, canBeFollowed: false };
+}
+
+/** Each one lowers the highest load among the groups that take part. So under a steady load the moves come to an end. */
+function bestSplit(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): Split | undefined {
+  const { federation } = clusterState;
+  const other = by === 'calls' ? 'entries' : 'calls';
+  const targets = hosts.filter((host) => host !== source);
+  const found: Split[] = [];
+  for (const subtree of source.subtrees) {
+    const components = splitPath(subtree.path);
+    const isOwn = federation.ownerOf(components) === source.number && !isDivided(clusterState, subtree.path);
+    if (!subtree.isMovable || !isOwn || !mayTouch(clusterState, components)) continue;
+    /** @param gains what other groups get, as shares of `amounts` */
+    const consider = (target: Host | undefined, amounts: Amounts, gains: readonly [Host, number][]): void => {
+      const hasRoom = gains.every(
+        ([host, share]) =>
+          host[by] < ROOM * host.limits[by] && host[other] + share * subtree[other] < ROOM * host.limits[other],
+      );
+      const given = gains.reduce((sum, [, share]) => sum + share * amounts[by], 0);
+      const highest = maxOf([source[by] - given, ...gains.map(([host, share]) => host[by] + share * subtree[by])]);
+      const isAdvised = clusterState.advice.some((each) => each.path === subtree.path && each.target === target?.name);
+      const weight = (target === undefined ? SPREAD_COST : 1) * (isAdvised ? ADVISED_COST : 1);
+      const cost = highest * weight * (1 + LEVEL_COST * components.length);
+      if (hasRoom && highest <= IMPROVED * source[by]) found.push({ subtree, target, cost });
+    };
+    // The mount points below it would stay where they are.
+    if (federation.sharedAt(components)?.isUndivided !== false)
+      for (const target of targets) consider(target, subtree, [[target, 1]]);
+    if (spreadable(subtree)[by] > subtree[by] / 2) consider(undefined, spreadable(subtree), shares(source, targets));
+  }
+  return found.sort((a, b) => a.cost - b.cost)[0];
+}
+
+function spreadable({ spreadableCalls, spreadableEntries }: RfsSubtreeLoadProto): Amounts {
+  return { calls: spreadableCalls, entries: spreadableEntries };
+}
+
+function isDivided({ federation }: ClusterState, path: string): boolean {
+  return (federation.sharedAt(splitPath(path))?.ranges.length ?? 1) > 1;
+}
+
+/** The share of a directory that each target gets when it is spread. */
+function shares(source: Host, targets: readonly Host[]): [Host, number][] {
+  const whole = wholeRange(source.number);
+  const parts = splits(
+    { id: 0, ranges: [whole] },
+    targets.map(({ number }) => number),
+  );
+  const ranges = parts.reduce((before, { range }) => withRange(before, range), [whole]);
+  return ranges.flatMap(({ first, end, owner }) =>
+    targets.filter(({ number }) => number === owner).map((host): [Host, number] => [host, (end - first) / whole.end]),
+  );
+}
+
+/** The controller's mount points that were cold and small for a day, so that the night does not undo what the day needs. */
+function merges(clusterState: ClusterState, hosts: readonly Host[]): Proposal[] {
+  return [...clusterState.federation.shared.values()].flatMap((directory): Proposal[] => {
+    const { parent, name, path, components, owners } = directory;
+    if (parent === undefined || !directory.isMountPoint || directory.children.size > 0) return [];
+    const target = hosts[ownerIn(parent.ranges, name)] as Host;
+    const parts = owners.map((owner) => hosts[owner]?.subtrees.find((subtree) => subtree.path === path));
+    const fits = DIMENSIONS.every((by) => {
+      const amount = parts.reduce((sum, part) => sum + (part?.[by] ?? Number.POSITIVE_INFINITY), 0);
+      return amount < NEGLIGIBLE * target.limits[by] && target[by] + amount < MERGE_ROOM * target.limits[by];
+    });
+    if (!fits || !mayTouch(clusterState, components)) return [];
+    return [
+      {
+        kind: Kind.MERGE_SUBTREE,
+        nameservice: target.name,
+        path,
+        action: `Merge ${path} into ${target.name}.`,
+        reason: 'It has been cold and small for a long time, and renames across a mount point are slow.',
+        canBeFollowed: true,
+        topic: `cold ${directory.id}`,
+        holdMs: DAY * clusterState.settings.stabilizationWindowMs,
+      },
+    ];
+  });
+}

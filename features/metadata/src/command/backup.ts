@@ -1,0 +1,37 @@
+import { join, resolve } from 'node:path';
+import type { CommandContext } from '@rfs/cli/contract';
+import type { BackupTables } from '../export/backup.js';
+import { writeWhole } from './files.js';
+import type { ExportCache } from './tables.js';
+
+/** The option of the commands that can read a backup. */
+export const BACKUP_OPTION = {
+  type: 'string',
+  describe: 'Read this file of "rfs backup", and not the cluster',
+} as const;
+
+/** Runs `work` with the tables of a backup; without a file, with undefined. */
+export async function withBackup<T>(
+  file: string | undefined,
+  { workingDirectory }: CommandContext,
+  work: (tables: BackupTables | undefined) => Promise<T>,
+): Promise<T> {
+  if (file === undefined) return work(undefined);
+  // PERF: other questions do not load the namenode's code.
+  const { openBackupTables } = await import('../export/backup.js');
+  const tables = await openBackupTables(resolve(workingDirectory, file));
+  return work(tables).finally(() => tables.close());
+}
+
+/** The tables for a question. They are files beside the unpacked backup, and are deleted with it. */
+export function tablesOf(backup: BackupTables): Pick<ExportCache, 'get'> {
+  let count = 0;
+  return {
+    async get(table, path) {
+      const file = join(backup.directory, `${++count}.parquet`);
+      const { bytes, time } = backup.export({ path, table, format: 'parquet', columns: undefined });
+      await writeWhole(file, bytes);
+      return { file, time, hasNames: true };
+    },
+  };
+}

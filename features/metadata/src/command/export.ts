@@ -1,0 +1,72 @@
+import { extname, resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { isatty } from 'node:tty';
+import type { CommandContext } from '@rfs/cli/contract';
+import type { GenericOptions } from '@rfs/cli/generic';
+import { exportClient } from '@rfs/cli/hadoop';
+import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import { isReaderGone } from '@rfs/cli/terminal';
+import { openExport } from '@rfs/client/http';
+import yargs from 'yargs';
+import { TABLES } from '../sql/index.js';
+import { BACKUP_OPTION, withBackup } from './backup.js';
+import { writeWhole } from './files.js';
+
+const FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'];
+
+const USAGE = `$0 <path> [options]
+
+Writes everything at and below a path as a table. The table shows one state of the namespace, while changes go on.
+You get what you may list; a superuser gets everything. Rows are sorted by the bytes of their paths.`;
+
+/** `rfs meta export`: writes a table of the namespace to a file or to standard output. */
+export async function exportTable(
+  generic: GenericOptions,
+  args: readonly string[],
+  context: CommandContext,
+): Promise<number> {
+  const { terminal, workingDirectory } = context;
+  const parser = yargs([])
+    .parserConfiguration({ 'parse-positional-numbers': false })
+    .usage(paragraphs(USAGE))
+    .option('table', { choices: Object.keys(TABLES), default: 'files', describe: 'What each row is about' })
+    .option('format', { choices: FORMATS, describe: 'By default the ending of the file, or else parquet' })
+    .option('columns', { type: 'string', describe: 'The names of the wanted columns, with commas; by default all' })
+    .option('o', { alias: 'output', type: 'string', describe: 'The file to write; by default standard output' })
+    .option('backup', BACKUP_OPTION)
+    .example('$0 / -o files.parquet', 'all files, for DuckDB, pandas or Spark')
+    .example('$0 /data --table directories --format csv', 'the directories below /data, as text');
+  const found = await parseOptions('rfs meta export', parser, args, terminal);
+  if (typeof found === 'number') return found;
+  const { o: output, table } = found;
+  const paths = (found as unknown as { readonly _: readonly string[] })._;
+  if (paths.length !== 1) throw new UsageError('one path is expected; see rfs meta export --help');
+  const format = found.format ?? formatOf(output) ?? 'parquet';
+  if (output === undefined && (format === 'parquet' || format === 'arrow') && isatty(1)) {
+    throw new UsageError(`${format} is not text: name a file with -o, or use --format csv`);
+  }
+  const wanted = { path: paths[0] as string, table, format, columns: found.columns?.split(',') };
+  const fromCluster = () => {
+    const { client, path } = exportClient(generic, context, wanted.path);
+    return openExport(client, { ...wanted, path });
+  };
+  await withBackup(found.backup, context, async (backup) => {
+    const { bytes, index, time } = backup?.export(wanted) ?? (await fromCluster());
+    if (output === undefined) return toStandardOutput(bytes);
+    await writeWhole(resolve(workingDirectory, output), bytes);
+    terminal.err(`${output} shows the namespace of ${time} (log index ${index}).\n`);
+  });
+  return 0;
+}
+
+function formatOf(file: string | undefined): string | undefined {
+  return FORMATS.find((format) => extname(file ?? '') === `.${format}`);
+}
+
+async function toStandardOutput(bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  try {
+    await pipeline(bytes, process.stdout, { end: false });
+  } catch (error) {
+    if (!isReaderGone(error as Error)) throw error;
+  }
+}

@@ -1,0 +1,49 @@
+import { NewerRelease } from '@rfs/base/failure';
+import type { CommandContext } from '@rfs/cli/contract';
+import { type GenericOptions, takeGeneric } from '@rfs/cli/generic';
+import { refuse, UsageError } from '@rfs/cli/options';
+import type { Command } from '@rfs/cli/contract';
+import { SqlError } from '../sql/index.js';
+
+const USAGE = `Usage: rfs meta <command> [options]
+
+The namespace as a table.
+
+  export  write it to a file, as Parquet, Arrow, CSV or JSON
+  query   ask questions about it, in SQL or by name
+
+"rfs meta <command> --help" shows the options of a command.
+`;
+
+type Subcommand = (generic: GenericOptions, args: readonly string[], context: CommandContext) => Promise<number>;
+
+const SUBCOMMANDS: Readonly<Record<string, () => Promise<Subcommand>>> = {
+  export: async () => (await import('./export.js')).exportTable,
+  query: async () => (await import('./query.js')).query,
+};
+
+/** `rfs meta`: exports the namespace and answers questions about it. */
+export const meta: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    try {
+      const generic = takeGeneric(args);
+      const [name = '', ...rest] = generic.rest;
+      const load = Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
+      if (load !== undefined) return await (await load())(generic, rest, context);
+      const asked = ['', 'help', '-h', '-help', '--help'].includes(name);
+      terminal[asked ? 'out' : 'err'](asked ? USAGE : `rfs meta: there is no command "${name}"\n${USAGE}`);
+      return asked ? 0 : 2;
+    } catch (error) {
+      const { path, message } = error as NodeJS.ErrnoException;
+      // A file or directory of this machine, such as the one for earlier exports, cannot be written.
+      return refuse(
+        'rfs meta',
+        path !== undefined || error instanceof SqlError || error instanceof NewerRelease
+          ? new UsageError(message)
+          : error,
+        terminal,
+      );
+    }
+  },
+};

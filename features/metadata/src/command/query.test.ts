@@ -1,0 +1,10 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { told } from '@rfs/cli/commands/told.fixture';
+import { meta } from './index.js';
+
+test('a wrong name of a question is not taken for SQL', async () => {
+  const { code, err } = await told(meta, 'query', 'largset');
+  assert.equal(code, 2);
+  assert.equal(err, 'rfs meta: there is no question with the name "largset"; see rfs meta query --help\n');
+});

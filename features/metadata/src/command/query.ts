@@ -1,0 +1,100 @@
+import { resolve } from 'node:path';
+import { systemClock } from '@rfs/base/system';
+import type { CommandContext } from '@rfs/cli/contract';
+import type { GenericOptions } from '@rfs/cli/generic';
+import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import yargs from 'yargs';
+import {
+  Database,
+  earlierFiles,
+  emptyTables,
+  filledTable,
+  needsNames,
+  PRESETS,
+  quoted,
+  snapshotPath,
+  TABLES,
+} from '../sql/index.js';
+import { BACKUP_OPTION, tablesOf, withBackup } from './backup.js';
+import { csvText, jsonText, tableText } from './show.js';
+import { ExportCache } from './tables.js';
+
+const USAGE = `$0 <SQL or name> [options]
+
+Asks a question about the namespace. The tables are ${Object.keys(TABLES).join(', ')}; "describe files" shows the
+columns. These questions have names:
+
+${Object.entries(PRESETS)
+  .map(([name, { summary }]) => `  ${name.padEnd(11)} ${summary}`)
+  .join('\n')}`;
+
+/** `rfs meta query`: answers a question in SQL, or one with a name. */
+export async function query(
+  generic: GenericOptions,
+  args: readonly string[],
+  context: CommandContext,
+): Promise<number> {
+  const { terminal, workingDirectory } = context;
+  const parser = yargs([])
+    .usage(paragraphs(USAGE))
+    .parserConfiguration({ 'parse-positional-numbers': false })
+    .option('path', { type: 'string', default: '/', describe: 'Only what is at and below this path' })
+    .option('top', { type: 'number', default: 20, describe: 'How many rows a question with a name shows' })
+    .option('days', { type: 'number', default: 90, describe: 'For cold: unused for this long' })
+    .option('before', { type: 'string', describe: 'For growth: FILE.parquet, or the name of a snapshot of --path' })
+    .option('max-age', {
+      type: 'number',
+      describe: 'Seconds for which an earlier export counts as new [default: 60 if it is large, otherwise 0]',
+    })
+    .option('backup', BACKUP_OPTION)
+    .option('json', { type: 'boolean', describe: 'Print JSON' })
+    .option('csv', { type: 'boolean', describe: 'Print comma-separated values' })
+    .option('parquet', { type: 'string', describe: 'Write the answer to this file' })
+    .example('$0 largest', 'the directories that use the most space')
+    .example('$0 "select owner, count(*) from files group by owner"', 'any question')
+    .wrap(100);
+  const found = await parseOptions('rfs meta query', parser, args, terminal);
+  if (typeof found === 'number') return found;
+  const questions = (found as unknown as { readonly _: readonly string[] })._;
+  if (questions.length !== 1 || questions[0]?.trim() === '')
+    throw new UsageError('one question is expected; see rfs meta query --help');
+  const { path, top, days, before, json, csv, parquet } = found;
+  for (const [name, value] of Object.entries({ top, days })) {
+    if (!Number.isSafeInteger(value) || value < 0) throw new UsageError(`--${name} must be a whole number`);
+  }
+  const question = questions[0] as string;
+  const preset = Object.hasOwn(PRESETS, question) ? PRESETS[question] : undefined;
+  if (preset === undefined && /^\w+$/.test(question)) {
+    throw new UsageError(`there is no question with the name "${question}"; see rfs meta query --help`);
+  }
+  const maxAgeMs = found['max-age'] === undefined ? undefined : found['max-age'] * 1000;
+  return withBackup(found.backup, context, async (backup) => {
+    const tables = backup === undefined ? new ExportCache(generic, context, systemClock) : tablesOf(backup);
+    const database = await Database.open();
+    const earlier = async (): Promise<string> => {
+      if (before === undefined) throw new UsageError('--before must name a file or a snapshot');
+      if (before.endsWith('.parquet')) return quoted(resolve(workingDirectory, before));
+      const { file } = await tables.get('files', snapshotPath(path, before), false, Number.POSITIVE_INFINITY);
+      return earlierFiles(quoted(file), before);
+    };
+    const sql =
+      preset === undefined
+        ? question
+        : preset.sql({ top, days, before: question === 'growth' ? await earlier() : undefined });
+    let time = '';
+    await database.run(emptyTables());
+    for (const [name, columns] of await database.columnsIn(sql)) {
+      const { file, hasNames, time: shown } = await tables.get(name, path, needsNames(columns), maxAgeMs);
+      time = shown;
+      await database.run(filledTable(name, quoted(file), hasNames));
+    }
+    if (parquet !== undefined) {
+      await database.run(`copy (${sql}) to ${quoted(resolve(workingDirectory, parquet))} (format parquet)`);
+      return 0;
+    }
+    const answer = await database.ask(sql);
+    terminal.out(json ? jsonText(answer) : csv ? csvText(answer) : tableText(answer, preset?.bars));
+    if (time !== '' && terminal.interactive) terminal.err(`The namespace of ${time}.\n`);
+    return 0;
+  });
+}

@@ -1,0 +1,97 @@
+import { join } from 'node:path';
+import { blake3 } from '@rfs/base/checksum';
+import type { Clock } from '@rfs/base/env';
+import type { CommandContext } from '@rfs/cli/contract';
+import type { GenericOptions } from '@rfs/cli/generic';
+import { shortColumns } from '../sql/index.js';
+import { makePrivate, readJson, removeOld, sizeOf, writeJson, writeWhole } from './files.js';
+
+/** The state of the namespace that an export shows, and when it was last the newest one. */
+interface Note {
+  readonly tag: string;
+  readonly time: string;
+  readonly checkedMs: number;
+}
+
+/** A table that is ready to be read. */
+export interface ReadyTable {
+  readonly file: string;
+  /** The time of the state that it shows. */
+  readonly time: string;
+  /** Whether it has the columns with the names of files. */
+  readonly hasNames: boolean;
+}
+
+/** Exports that no question has used for this long are deleted. */
+const KEPT_MS = 7 * 86_400_000;
+/** An export with more bytes than this takes half a second or more, so it counts as new for a while. */
+const LARGE_BYTES = 8 << 20;
+/** The same for an export without the names of files. */
+const LARGE_SHORT_BYTES = 1 << 20;
+const LARGE_AGE_MS = 60_000;
+
+/**
+ * The exports that earlier questions needed, in a directory of this machine. An export is used again if it is young enough,
+ * or if the namenode says that nothing has changed since.
+ */
+export class ExportCache {
+  private readonly generic: GenericOptions;
+  private readonly context: CommandContext;
+  private readonly clock: Clock;
+  private readonly directory: string;
+
+  constructor(generic: GenericOptions, context: CommandContext, clock: Clock) {
+    const { XDG_CACHE_HOME, HOME } = context.environment;
+    this.generic = generic;
+    this.context = context;
+    this.clock = clock;
+    this.directory = join(XDG_CACHE_HOME || join(HOME || context.workingDirectory, '.cache'), 'rfs-tables');
+  }
+
+  /**
+   * A table of everything at and below `path`, in a state that was the newest one at most `maxAgeMs` ago. Without
+   * `maxAgeMs`, it is the present state, unless the table is large. It has the names of files if they are needed, or if
+   * an earlier question needed them.
+   */
+  async get(table: string, path: string, withNames: boolean, maxAgeMs?: number): Promise<ReadyTable> {
+    const { generic, context, directory, clock } = this;
+    const complete = join(directory, this.nameOf(table, path));
+    const hasNames = withNames || (await sizeOf(`${complete}.parquet`)) !== undefined;
+    const name = hasNames ? complete : `${complete}-short`;
+    const file = `${name}.parquet`;
+    // The export itself may have been deleted, because it is older than its note.
+    const size = await sizeOf(file);
+    const note = size === undefined ? undefined : ((await readJson(`${name}.json`)) as Note | undefined);
+    const usableMs = maxAgeMs ?? ((size ?? 0) > (hasNames ? LARGE_BYTES : LARGE_SHORT_BYTES) ? LARGE_AGE_MS : 0);
+    const nowMs = clock.nowMs();
+    if (note !== undefined && nowMs - note.checkedMs < usableMs) return { file, time: note.time, hasNames };
+    // PERF: most questions use an earlier export, and then the code that talks to namenodes is not loaded.
+    const [{ exportClient }, { openExport }] = await Promise.all([
+      import('@rfs/cli/hadoop'),
+      import('@rfs/client/http'),
+    ]);
+    const columns = hasNames ? undefined : shortColumns(table);
+    const found = exportClient(generic, context, path);
+    const wanted = { path: found.path, table, format: 'parquet', columns };
+    const opened = await openExport(found.client, wanted, note?.tag);
+    if (opened === 'unchanged' && note !== undefined) {
+      await writeJson(`${name}.json`, { ...note, checkedMs: nowMs });
+      return { file, time: note.time, hasNames };
+    }
+    if (opened === 'unchanged') return this.get(table, path, withNames, maxAgeMs);
+    await makePrivate(directory);
+    await removeOld(directory, nowMs - KEPT_MS);
+    await writeWhole(file, opened.bytes);
+    const { tag, time } = opened;
+    await writeJson(`${name}.json`, { tag, time, checkedMs: nowMs } satisfies Note);
+    return { file, time, hasNames };
+  }
+
+  /** Each user and each cluster has exports of its own. */
+  private nameOf(table: string, path: string): string {
+    const { fs, confDirectory, confFiles, properties } = this.generic;
+    const { HADOOP_CONF_DIR, HADOOP_USER_NAME } = this.context.environment;
+    const whose = [fs, confDirectory, confFiles, properties, HADOOP_CONF_DIR, HADOOP_USER_NAME, path];
+    return `${table}-${Buffer.from(blake3(Buffer.from(JSON.stringify(whose)))).toString('hex', 0, 16)}`;
+  }
+}

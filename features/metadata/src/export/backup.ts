@@ -1,0 +1,40 @@
+import { FailureError, orThrow } from '@rfs/base/failure';
+import { HOT } from '@rfs/namenode/namespace';
+import { UnpackedBackup } from '@rfs/namenode/node';
+import { failure } from '@rfs/protocol/exceptions';
+import { NEEDS_PLACES } from './exports.js';
+import type { ExportRequest } from './job.js';
+import { exportStores } from './stores.js';
+
+/** Who has the file can read all of it. A backup does not have the settings, so files without a storage policy count as HOT. */
+const READER = { rows: true, user: '', groups: [], superuser: true, defaultPolicy: HOT.id };
+
+type Wanted = Record<'path' | 'table' | 'format', string> & Pick<ExportRequest, 'columns'>;
+
+/** A table, with the log position and the time of the backup. `table` and `format` must be known ones. Throws FailureError. */
+function exportTable(
+  { backup, stores }: UnpackedBackup,
+  wanted: Wanted,
+): { bytes: AsyncIterable<Uint8Array>; index: string; time: string } {
+  const request = { ...wanted, ...READER } as ExportRequest;
+  if (NEEDS_PLACES.has(request.table)) {
+    const text = `The table ${wanted.table} needs the reports of datanodes, which a backup does not have. Use files or directories`;
+    throw new FailureError(failure('IllegalArgumentException', text));
+  }
+  const { nameservices, timeMs, clusterId } = backup;
+  const index = nameservices.map((state) => state.index).join('.');
+  const bytes = orThrow(exportStores(stores, request, { index, timeMs, clusterId }));
+  return { bytes, index, time: new Date(timeMs).toISOString() };
+}
+
+export type BackupTables = Awaited<ReturnType<typeof openBackupTables>>;
+
+/** The namespace of a backup as tables. The caller must close it. Throws StartRefused or NewerRelease. */
+export async function openBackupTables(file: string) {
+  const unpacked = await UnpackedBackup.open(file);
+  return {
+    directory: unpacked.directory,
+    export: (wanted: Wanted) => exportTable(unpacked, wanted),
+    close: () => unpacked.close(),
+  };
+}

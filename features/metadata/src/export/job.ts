@@ -1,0 +1,185 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { StoreReader } from '@rfs/base/store';
+import { OWNERS_CHANGED } from '@rfs/namenode/admin';
+import type { ReplicaLocations } from '@rfs/namenode/blocks';
+import {
+  Caller,
+  type Decision,
+  getReadable,
+  openStored,
+  scopeOf,
+  storagePolicyById,
+  TreeWalk,
+  treeAt,
+} from '@rfs/namenode/namespace';
+import { failure } from '@rfs/protocol/exceptions';
+import { ArrowWriter } from './arrow/arrow.js';
+import type { Column } from './columns/column.js';
+import { ParquetWriter } from './parquet/parquet.js';
+import { PartWriter } from './parts/part-writer.js';
+import { BlocksTable, ReplicasTable } from './tables/blocks.js';
+import { DirectoriesTable } from './tables/directories.js';
+import { FilesTable } from './tables/files.js';
+import type { Table, TableName, TableSource } from './tables/table.js';
+import { CsvWriter } from './text/csv.js';
+import { JsonLinesWriter } from './text/json-lines.js';
+import type { TableWriter } from './writer.js';
+
+/** The file formats of an export. */
+export const FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'] as const;
+export type Format = (typeof FORMATS)[number];
+
+export const WRITERS: Readonly<Record<Format, new (columns: readonly Column[]) => TableWriter>> = {
+  parquet: ParquetWriter,
+  arrow: ArrowWriter,
+  csv: CsvWriter,
+  jsonl: JsonLinesWriter,
+};
+
+const TABLES: Readonly<Record<TableName, new (source: TableSource) => Table>> = {
+  files: FilesTable,
+  directories: DirectoriesTable,
+  blocks: BlocksTable,
+  replicas: ReplicasTable,
+};
+
+/** What to export, and for whom. All of it can be sent to another thread. */
+export interface ExportRequest {
+  readonly path: string;
+  readonly table: TableName;
+  readonly format: Format;
+  /** The names of the wanted columns; undefined means all. */
+  readonly columns: readonly string[] | undefined;
+  /** False: the table has its columns, but no rows. */
+  readonly rows: boolean;
+  readonly user: string;
+  readonly groups: readonly string[];
+  readonly superuser: boolean;
+  /** The caller's address and the time, for policies. */
+  readonly call?: { readonly address: string; readonly timeMs: number };
+  /** The id of the storage policy of files for which none is set. */
+  readonly defaultPolicy: number;
+  /** Set for the part of one nameservice: the fingerprint of the path's `Scope`. Then `format` does not count. */
+  readonly fingerprint?: string | undefined;
+}
+
+/** A caller as the thread of an export gets it. */
+export function exportCaller({ user, groups, superuser, call }: Caller) {
+  return { user, groups, superuser, call: { address: call.address, timeMs: call.nowMs() } };
+}
+
+/** The state of the namespace that an export shows. */
+export interface ExportedState {
+  /**
+   * The index of the last log entry, and the time of that entry. A federation has a position
+   * (docs/guides/data/events.md).
+   */
+  readonly index: number | string;
+  readonly timeMs: number;
+  readonly clusterId: string;
+}
+
+/** The number of entries between two checks of the size of the columns. */
+const STEP_ENTRIES = 100;
+
+/** An export that is made incrementally, from a store that does not change. */
+export class ExportJob {
+  readonly state: ExportedState;
+  /** The number of rows that were written. */
+  rows = 0;
+  private readonly request: ExportRequest;
+  private readonly table: Table;
+  private readonly writer: TableWriter;
+  private readonly walk: TreeWalk;
+  private ended: boolean;
+
+  private constructor(request: ExportRequest, state: ExportedState, source: Omit<TableSource, 'walk'>, walk: MakeWalk) {
+    this.request = request;
+    this.ended = !request.rows;
+    this.state = state;
+    this.walk = walk((inode) => this.table.add(inode));
+    this.table = new TABLES[request.table]({ ...source, walk: this.walk });
+    const { columns } = this.table;
+    for (const each of columns) each.isUsed = request.columns?.includes(each.facts.name) ?? true;
+    const Writer = request.fingerprint === undefined ? WRITERS[request.format] : PartWriter;
+    this.writer = new Writer(columns.filter(({ isUsed }) => isUsed));
+  }
+
+  /** Finds the path, and refuses what the user may not read. `observe` receives the decisions of the access policies. */
+  static begin(
+    store: StoreReader,
+    request: ExportRequest,
+    observe?: (decision: Decision) => void,
+  ): ExportJob | Failure {
+    const stored = openStored(store);
+    if (stored === undefined) return failure('RetriableException', 'There is no filesystem yet');
+    const { path, fingerprint } = request;
+    const { federation } = stored.tree;
+    if (fingerprint !== undefined && fingerprint !== (federation && scopeOf(federation, path).fingerprint))
+      return OWNERS_CHANGED;
+    const { address = '', timeMs = Number.NaN } = request.call ?? {};
+    const caller = new Caller(request.user, request.groups, request.superuser).inCall({
+      address,
+      nowMs: () => timeMs,
+      observe,
+    });
+    const tree = treeAt(stored.tree, path);
+    const top = getReadable(tree, caller, path, 'File does not exist: ');
+    if (isFailure(top)) return top;
+    const state = { index: stored.state.appliedIndex, timeMs: stored.state.timeMs, clusterId: stored.clusterId };
+    const source = { tree, caller, defaultPolicy: storagePolicyById(request.defaultPolicy) };
+    const job = new ExportJob(request, state, source, (visit) => new TreeWalk(tree, caller, top, path, visit));
+    const names = job.table.columns.map(({ facts }) => facts.name);
+    const wrong = request.columns?.find((name) => !names.includes(name));
+    if (wrong === undefined) return job;
+    const text = `The table ${request.table} has no column "${wrong}". It has ${names.join(', ')}`;
+    return failure('IllegalArgumentException', text);
+  }
+
+  /**
+   * Reads the next rows. Then ask for the blocks in `asks`, and call `take`. Returns false when there are no more.
+   * @param isStopped ends the reading early. A table with few rows may need a walk through the whole namespace.
+   */
+  read(isStopped = (): boolean => false): boolean {
+    if (this.ended) return false;
+    while (!this.ended && !isStopped()) {
+      const room = this.table.room(this.writer.groupTextBytes);
+      if (room <= 0) break;
+      this.ended = this.walk.step(Math.min(STEP_ENTRIES, room));
+    }
+    return true;
+  }
+
+  get asks(): Float64Array | undefined {
+    return this.table.asks;
+  }
+
+  /** The bytes for the rows that were read. */
+  take(places: ReplicaLocations | undefined): Uint8Array {
+    if (places !== undefined) this.table.place(places);
+    this.rows += (this.table.columns[0] as Column).rows;
+    const bytes = this.writer.group();
+    this.table.clear();
+    return bytes;
+  }
+
+  end(): Uint8Array {
+    return this.writer.end(factsOf(this.request, this.state));
+  }
+}
+
+/** What a file says about itself, if its format has room for that. */
+export function factsOf(
+  { path, table }: Pick<ExportRequest, 'path' | 'table'>,
+  { index, timeMs, clusterId }: ExportedState,
+): Record<string, string> {
+  return {
+    'rfs.index': String(index),
+    'rfs.time': new Date(timeMs).toISOString(),
+    'rfs.cluster': clusterId,
+    'rfs.path': path,
+    'rfs.table': table,
+  };
+}
+
+type MakeWalk = (visit: ConstructorParameters<typeof TreeWalk>[4]) => TreeWalk;

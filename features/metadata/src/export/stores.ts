@@ -1,0 +1,36 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
+import type { StoreReader } from '@rfs/base/store';
+import { openStored, scopeOf } from '@rfs/namenode/namespace';
+import { type ExportedState, ExportJob, type ExportRequest, factsOf, WRITERS } from './job.js';
+import { mergeParts } from './parts/merge.js';
+
+/**
+ * Exports in the thread of the caller, from stores that nobody changes. The table must need no reports of datanodes.
+ * @param stores one for each nameservice that is not removed, in the order of their numbers, and all with the same epoch
+ * @param state what a table of several nameservices says about itself
+ */
+export function exportStores(
+  stores: readonly StoreReader[],
+  request: ExportRequest,
+  state: ExportedState,
+): AsyncIterable<Uint8Array> | Failure {
+  const root = stores[ROOT_GROUP] as StoreReader;
+  const federation = openStored(root)?.tree.federation;
+  if (federation === undefined) {
+    const job = ExportJob.begin(root, request);
+    return isFailure(job) ? job : piecesOf(job);
+  }
+  const { owners, fingerprint } = scopeOf(federation, request.path);
+  const part = { ...request, fingerprint, columns: request.columns && ['path', ...request.columns] };
+  const begun = owners.map((owner) => ExportJob.begin(stores[federation.numbers.indexOf(owner)] as StoreReader, part));
+  const refusal = begun.find(isFailure);
+  if (refusal !== undefined) return refusal;
+  const parts = (begun as ExportJob[]).map(piecesOf);
+  return mergeParts(parts, request.columns, (columns) => new WRITERS[request.format](columns), factsOf(request, state));
+}
+
+async function* piecesOf(job: ExportJob): AsyncGenerator<Uint8Array, void> {
+  while (job.read()) yield job.take(undefined);
+  yield job.end();
+}

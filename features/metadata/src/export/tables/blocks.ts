@@ -1,0 +1,204 @@
+import { idToText } from '@rfs/base/ids';
+import { REPLICA_STATES, type ReplicaLocations, type Volume } from '@rfs/namenode/blocks';
+import {
+  Access,
+  type BlockAtOffset,
+  BlockState,
+  blocksOfFile,
+  type Inode,
+  InodeKind,
+  mayAccess,
+} from '@rfs/namenode/namespace';
+import { type ErasureCodingPolicy, internalBlockBytes, isStriped, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { type Column, NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
+import { column, roomIn, type Table, type TableSource } from './table.js';
+
+const STATES: Readonly<Record<BlockState, string>> = {
+  [BlockState.UNDER_CONSTRUCTION]: 'writing',
+  [BlockState.UNDER_RECOVERY]: 'recovering',
+  [BlockState.COMMITTED]: 'committed',
+  [BlockState.COMPLETE]: 'complete',
+};
+
+/** The columns that blocks and their replicas have in common. */
+class BlockColumns {
+  readonly path = new TextColumn(column('path', 'text'));
+  readonly position = new NumberColumn(column('position', 'integer'));
+  readonly block = new NumberColumn(column('block', 'long'));
+  /** The name of a block group in fsck. No JavaScript number can hold its id, so `block` has a small negative one. */
+  readonly group = new WordColumn(column('block_group', 'word', true));
+  readonly stamp = new NumberColumn(column('stamp', 'long'));
+  readonly length = new NumberColumn(column('length', 'long'));
+  readonly digest = new WordColumn(column('digest', 'word', true));
+}
+
+/** One row for each block of a file, in the order of the file. */
+export class BlocksTable implements Table {
+  readonly columns: readonly Column[];
+  readonly common = new BlockColumns();
+  /** The policy of each row's block; undefined for a replicated one. */
+  readonly policies: (ErasureCodingPolicy | undefined)[] = [];
+  private readonly source: TableSource;
+  /** The id of each row's block. The columns cannot tell it, because one that is not exported keeps no values. */
+  private readonly ids: number[] = [];
+  /** The generation stamp of each row's block; NaN when the caller may not read the file. */
+  private readonly readableStamps: number[] = [];
+  private readonly offset = new NumberColumn(column('offset', 'long'));
+  private readonly state = new WordColumn(column('state', 'word'));
+  private readonly wanted = new NumberColumn(column('replication', 'integer'));
+  private readonly replicas = new NumberColumn(column('replicas', 'integer'));
+
+  constructor(source: TableSource) {
+    this.source = source;
+    const { path, position, block, group, stamp, length, digest } = this.common;
+    this.columns = [
+      ...[path, position, block, stamp, this.offset, length, this.state, this.wanted, this.replicas, digest],
+      group,
+    ];
+  }
+
+  room(maxTextBytes: number): number {
+    return roomIn(this.columns, maxTextBytes);
+  }
+
+  get asks(): Float64Array {
+    return Float64Array.from(this.ids);
+  }
+
+  add(inode: Inode): void {
+    if (inode.kind !== InodeKind.FILE || inode.blockCount === 0) return;
+    const { tree, walk, caller } = this.source;
+    const mayRead = mayAccess(tree, caller, inode, Access.READ);
+    const policy = isStriped(inode.redundancy) ? inode.redundancy : undefined;
+    for (const placed of blocksOfFile(tree, inode, 0, Number.MAX_SAFE_INTEGER).blocks) {
+      this.common.path.add(walk.bytes, 0, walk.end);
+      this.addBlock(placed);
+      this.wanted.add(policy ? usedDataUnits(policy, placed.lengthBytes) + policy.parityUnits : inode.replication);
+      this.ids.push(placed.id);
+      this.policies.push(policy);
+      this.common.group.add(this.groupAt(this.ids.length - 1));
+      this.readableStamps.push(mayRead ? placed.stamp : Number.NaN);
+    }
+  }
+
+  /** Good replicas count, as in `rfs fsck`. The copies of one internal block count once. */
+  place(places: ReplicaLocations): void {
+    const { starts, states, units } = places;
+    for (let row = 0; row < this.offset.rows; row++) {
+      let good = 0;
+      let seen = 0;
+      for (let at = starts[row] as number; at < (starts[row + 1] as number); at++) {
+        const unit = this.policies[row] ? 1 << (units[at] as number) : 0;
+        if (states[at] !== 0 || (seen & unit) !== 0) continue;
+        seen |= unit;
+        good++;
+      }
+      this.replicas.add(good);
+      this.common.digest.add(this.digestAt(places, row));
+    }
+  }
+
+  /**
+   * Null unless the caller may read the file, because a short content can be found from its digest by trying. Null too
+   * when the block has changed since the state that is exported.
+   */
+  digestAt({ digests, stamps }: ReplicaLocations, row: number): string | null {
+    return stamps[row] === this.readableStamps[row] ? digestText(digests, row) : null;
+  }
+
+  groupAt(row: number): string | null {
+    return this.policies[row] ? `blk_${idToText(this.ids[row] as number)}` : null;
+  }
+
+  clear(): void {
+    this.ids.length = 0;
+    this.policies.length = 0;
+    this.readableStamps.length = 0;
+    for (const each of this.columns) each.clear();
+  }
+
+  private addBlock({ id, index, stamp, offsetBytes, lengthBytes, state }: BlockAtOffset): void {
+    const { common } = this;
+    common.position.add(index);
+    common.block.add(id);
+    common.stamp.add(stamp);
+    common.length.add(lengthBytes);
+    this.offset.add(offsetBytes);
+    this.state.add(STATES[state]);
+  }
+}
+
+/** One row for each replica of a block. */
+export class ReplicasTable implements Table {
+  readonly columns: readonly Column[];
+  private readonly blocks: BlocksTable;
+  private readonly common = new BlockColumns();
+  private readonly datanode = new WordColumn(column('datanode', 'word'));
+  private readonly rack = new WordColumn(column('rack', 'word'));
+  private readonly volume = new WordColumn(column('volume', 'word'));
+  private readonly type = new WordColumn(column('storage_type', 'word'));
+  private readonly state = new WordColumn(column('state', 'word'));
+  private readonly unit = new NumberColumn(column('unit', 'integer', true));
+  private readonly volumes = new Map<number, Volume>();
+
+  constructor(source: TableSource) {
+    this.blocks = new BlocksTable(source);
+    const { path, position, block, group, stamp, length, digest } = this.common;
+    this.columns = [
+      ...[path, position, block, this.datanode, this.rack, this.volume, this.type, this.state, length, stamp, digest],
+      ...[group, this.unit],
+    ];
+  }
+
+  room(maxTextBytes: number): number {
+    return this.blocks.room(maxTextBytes);
+  }
+
+  get asks(): Float64Array {
+    return this.blocks.asks;
+  }
+
+  add(inode: Inode): void {
+    this.blocks.add(inode);
+  }
+
+  place(places: ReplicaLocations): void {
+    for (const [number, volume] of places.newVolumes) this.volumes.set(number, volume);
+    const { path, position, block, stamp, length } = this.blocks.common;
+    const { starts, volumes, states, units } = places;
+    for (let row = 0; row < path.rows; row++) {
+      const policy = this.blocks.policies[row];
+      const group = this.blocks.groupAt(row);
+      for (let at = starts[row] as number; at < (starts[row + 1] as number); at++) {
+        const volume = this.volumes.get(volumes[at] as number) as Volume;
+        this.common.path.add(path.bytes, path.ends[row] as number, path.ends[row + 1] as number);
+        this.common.position.add(position.values[row] as number);
+        this.common.block.add(block.values[row] as number);
+        this.common.stamp.add(stamp.values[row] as number);
+        const [bytes, unit] = [length.values[row] as number, units[at] as number];
+        this.common.length.add(policy ? internalBlockBytes(policy, bytes, unit) : bytes);
+        this.common.group.add(group);
+        this.unit.add(policy ? unit : Number.NaN);
+        this.common.digest.add(this.blocks.digestAt(places, row));
+        this.datanode.add(volume.datanode);
+        this.rack.add(volume.rack);
+        this.volume.add(volume.storage);
+        this.type.add(volume.type);
+        this.state.add(REPLICA_STATES[states[at] as number] as string);
+      }
+    }
+  }
+
+  clear(): void {
+    this.blocks.clear();
+    for (const each of this.columns) each.clear();
+  }
+}
+
+/** The first eight bytes of the BLAKE3 digest, in hexadecimal. */
+function digestText(digests: Uint32Array, row: number): string | null {
+  const high = digests[2 * row] as number;
+  const low = digests[2 * row + 1] as number;
+  if (high === 0 && low === 0) return null;
+  return high.toString(16).padStart(8, '0') + low.toString(16).padStart(8, '0');
+}

@@ -1,0 +1,46 @@
+import type { ReplicaLocations } from '@rfs/namenode/blocks';
+import type { Caller, Inode, StoragePolicy, Tree, TreeWalk } from '@rfs/namenode/namespace';
+import type { Column, ColumnFacts } from '../columns/column.js';
+
+/** The tables of the namespace. */
+export const TABLE_NAMES = ['files', 'directories', 'blocks', 'replicas'] as const;
+export type TableName = (typeof TABLE_NAMES)[number];
+
+/** What the rows of a table are made from. */
+export interface TableSource {
+  readonly tree: Tree;
+  readonly caller: Caller;
+  readonly walk: TreeWalk;
+  /** The policy of files for which none is set. */
+  readonly defaultPolicy: StoragePolicy;
+}
+
+/** A table that is filled while the namespace is visited. */
+export interface Table {
+  readonly columns: readonly Column[];
+  /** How many more entries may be visited before the columns must be written. At most 0: they are full. */
+  room(maxTextBytes: number): number;
+  /** Adds the rows of the inode that the walk has reached. */
+  add(inode: Inode): void;
+  /** The blocks whose replicas must be known before the columns can be written. */
+  readonly asks: Float64Array | undefined;
+  /** The answer to `asks`. */
+  place(places: ReplicaLocations): void;
+  clear(): void;
+}
+
+/** The number of rows that are written together. Readers skip or read such a group as a whole. */
+export const GROUP_ROWS = 100_000;
+
+/** How many more rows fit into the group that these columns hold. */
+export function roomIn(columns: readonly Column[], maxTextBytes: number): number {
+  let textBytes = 0;
+  for (const each of columns) textBytes += each.textBytes;
+  return textBytes < maxTextBytes ? GROUP_ROWS - (columns[0] as Column).rows : 0;
+}
+
+export const column = (name: string, kind: ColumnFacts['kind'], optional = false): ColumnFacts => ({
+  name,
+  kind,
+  optional,
+});

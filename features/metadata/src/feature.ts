@@ -1,0 +1,14 @@
+import type { Feature } from '@rfs/cli/contract';
+import { queryOptions } from './settings.js';
+
+/** The namespace as tables, and SQL queries on them. */
+export const metadata: Feature = {
+  commands: {
+    meta: {
+      summary: 'the namespace as a table: export it to a file, or ask questions in SQL',
+      load: async () => (await import('./command/index.js')).meta,
+    },
+  },
+  settings: queryOptions,
+  namenode: async () => (await import('./server/namenode.js')).namenode,
+};

@@ -1,0 +1,164 @@
+import type { OutgoingHttpHeaders } from 'node:http';
+import { Permits } from '@rfs/base/collections';
+import type { Clock } from '@rfs/base/env';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { internalContext } from '@rfs/namenode/clients';
+import {
+  API,
+  type CallerOptions,
+  callerOf,
+  oneOf,
+  parametersOf,
+  partAskedIn,
+  REFUSAL_RESPONSES,
+  readQuery,
+  refuseOthers,
+  USER_PARAMETERS,
+} from '@rfs/namenode/endpoints';
+import type { DescribeGroupResponseProto } from '@rfs/namenode/generated/raft';
+import { failure } from '@rfs/protocol/exceptions';
+import { loginOf, refuse } from '@rfs/protocol/http';
+import type { ClientService } from '@rfs/protocol/service';
+import { Type } from '@sinclair/typebox';
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { StartExport } from '../export/exports.js';
+import { type ExportedState, exportCaller, FORMATS, type Format } from '../export/job.js';
+import { TABLE_NAMES } from '../export/tables/table.js';
+import { Export } from './export-stream.js';
+import { type WholeTreeExportOptions, wholeTreeExports } from './federated-export.js';
+
+export interface ExportEndpointOptions extends WholeTreeExportOptions {
+  readonly clock: Clock;
+  readonly service: ClientService;
+  readonly group: () => DescribeGroupResponseProto;
+  readonly callers: CallerOptions;
+}
+
+const MEDIA_TYPES: Readonly<Record<Format, string>> = {
+  parquet: 'application/vnd.apache.parquet',
+  arrow: 'application/vnd.apache.arrow.file',
+  csv: 'text/csv; charset=utf-8',
+  jsonl: 'application/x-ndjson; charset=utf-8',
+};
+
+/** More exports at a time are refused, because each one uses a processor core and some hundred MB. */
+const MAX_EXPORTS = 4;
+const MAX_OF_ONE_USER = 2;
+
+const EXPORT_QUERY = Type.Object({
+  path: Type.String({ default: '/', description: 'An absolute path. Everything at and below it is exported.' }),
+  table: oneOf(TABLE_NAMES, { default: 'files', description: 'What each row is about.' }),
+  columns: Type.String({ default: '', description: 'The names of the wanted columns, with commas. Without it, all.' }),
+  rows: Type.Boolean({ default: true, description: 'False: only the columns, without rows.' }),
+  format: oneOf(FORMATS, { default: 'parquet', description: 'The format of the file.' }),
+});
+
+/** Sends the namespace as a table. It shows one state, which is never older than the request. */
+export class ExportEndpoint {
+  private readonly options: ExportEndpointOptions;
+  private readonly running = new Set<Export>();
+  private readonly permits = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
+  /** For exports whose parts this namenode only joins. One of the parts may need a permit of this namenode too. */
+  private readonly joins = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
+
+  constructor(options: ExportEndpointOptions) {
+    this.options = options;
+  }
+
+  addTo(scope: FastifyInstance): void {
+    refuseOthers(scope, `${API}/export`, ['GET']);
+    scope.get(`${API}/export`, async (request, reply) => {
+      const { callers, service, startExport, nameservices, clock, group } = this.options;
+      const caller = await callerOf(request, callers);
+      if (isFailure(caller)) return refuse(reply, caller);
+      const query = readQuery(EXPORT_QUERY, request.query);
+      if (isFailure(query)) return refuse(reply, query);
+      const fingerprint = partAskedIn(request);
+      const late =
+        (fingerprint === undefined ? undefined : nameservices?.gatherer.beginPart({ path: query.path, fingerprint })) ??
+        (await newest(service, caller.user));
+      if (late !== undefined) return refuse(reply, late);
+      const isJoined = fingerprint === undefined && (nameservices?.gatherer.count ?? 1) > 1;
+      const known = request.headers['if-none-match'];
+      if (!isJoined && known === tagOf(service.stateId, group().clusterId)) return reply.code(304).send();
+      const { columns, ...wanted } = query;
+      const { user } = caller;
+      const permits = isJoined ? this.joins : this.permits;
+      const full = permits.acquire(user);
+      if (full !== undefined) return refuse(reply, failure('RetriableException', full));
+      const start: StartExport = isJoined
+        ? (asked, listener) => wholeTreeExports(this.options)(asked, listener, loginOf(request).identity)
+        : startExport;
+      const changes = () => (caller.superuserByRight ? 0 : service.stateId);
+      const made = new Export(
+        start,
+        { clock, changes },
+        {
+          ...{ ...wanted, ...exportCaller(caller), fingerprint },
+          columns: columns === '' ? undefined : columns.split(','),
+        },
+      );
+      this.running.add(made);
+      made.once('close', () => {
+        this.running.delete(made);
+        permits.release(user);
+      });
+      const state = await made.state;
+      if (isFailure(state)) return refuse(reply, state);
+      if (known !== tagOf(state.index, state.clusterId)) return send(reply, made, state, wanted.format);
+      made.destroy();
+      return reply.code(304).send();
+    });
+    scope.addHook('preClose', (done) => {
+      for (const each of this.running) each.destroy();
+      done();
+    });
+  }
+}
+
+/** Waits until this namenode has everything that was confirmed before. Returns the reason if that is impossible. */
+export function newest(service: ClientService, user: string): Promise<Failure | undefined> {
+  return new Promise((resolve) => {
+    service.call('msync', {}, internalContext(user), { reply: () => resolve(undefined), fail: resolve });
+  });
+}
+
+/** Identifies a state. Other clusters at the same address may have the same log index. */
+function tagOf(index: number | string, clusterId: string): string {
+  return `"${clusterId}:${index}"`;
+}
+
+function send(
+  reply: FastifyReply,
+  made: Export,
+  { index, timeMs, clusterId }: ExportedState,
+  format: Format,
+): FastifyReply {
+  const headers: OutgoingHttpHeaders = {
+    'Content-Type': MEDIA_TYPES[format],
+    ETag: tagOf(index, clusterId),
+    'X-Rfs-Cluster': clusterId,
+    'X-Rfs-Index': String(index),
+    'X-Rfs-Time': new Date(timeMs).toISOString(),
+  };
+  return reply.headers(headers).send(made);
+}
+
+/** The endpoint in OpenAPI's format. */
+export const EXPORT_OPERATION = {
+  operationId: 'export',
+  summary: 'The namespace as a table, in one state. The headers X-Rfs-Index and X-Rfs-Time say which one.',
+  parameters: [...USER_PARAMETERS, ...parametersOf(EXPORT_QUERY)],
+  responses: {
+    '200': {
+      description: 'The file.',
+      content: {
+        'application/vnd.apache.parquet': {},
+        'application/vnd.apache.arrow.file': {},
+        'text/csv': {},
+        'application/x-ndjson': {},
+      },
+    },
+    ...REFUSAL_RESPONSES,
+  },
+};

@@ -1,0 +1,150 @@
+import { Readable } from 'node:stream';
+import type { Clock, Timer } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { RunningExport, StartExport } from '../export/exports.js';
+import type { ExportedState, ExportRequest } from '../export/job.js';
+import { type ExportFile, openExportFile } from '../query/export-file.js';
+
+/** A reader that takes nothing for this long is disconnected. */
+const IDLE_TIMEOUT_MS = 600_000;
+const CHECK_MS = 1000;
+const READ_BYTES = 1 << 20;
+
+/** How far a slow reader may hold up an export. */
+const LIMITS = {
+  /** What the reader has not taken yet waits in a temporary file, up to this size. */
+  spoolBytes: 256 << 20,
+  /** The changes of the namespace while the export waits with a full spool. Each lets the store grow by a few KB. */
+  stalledChanges: 100_000,
+};
+
+export interface ExportStreamDeps {
+  readonly clock: Clock;
+  /** A counter of the namespace's changes. A constant exempts the reader from their limit. */
+  readonly changes: () => number;
+  readonly limits?: typeof LIMITS;
+}
+
+/**
+ * The bytes of an export. Until an export is made to its end, it holds a read transaction, and the store cannot reuse the space
+ * of old rows. So it is made at full speed, whatever the speed of its reader.
+ */
+export class Export extends Readable {
+  /** Resolves when the export begins or is refused. */
+  readonly state: Promise<ExportedState | Failure>;
+  private readonly deps: ExportStreamDeps;
+  /** Undefined while it starts. It may be refused at once. */
+  private export: RunningExport | undefined;
+  private spool: ExportFile | undefined;
+  /** The range of the spool that the reader has not taken. */
+  private readAt = 0;
+  private writeAt = 0;
+  /** The operations on the spool, one after another. */
+  private queue: Promise<void> = Promise.resolve();
+  private isWanted = false;
+  private hasEnded = false;
+  /** The chunks that were not requested because the spool was full. */
+  private owed = 0;
+  private stalledChanges = 0;
+  private lastReadMs: number;
+  private timer: Timer;
+
+  constructor(start: StartExport, deps: ExportStreamDeps, request: Omit<ExportRequest, 'defaultPolicy'>) {
+    super({ highWaterMark: 1 });
+    this.deps = deps;
+    this.lastReadMs = deps.clock.monotonicMs();
+    this.timer = this.checkLater();
+    // Without a listener, a failure before the answer begins would end the namenode. `state` tells the caller.
+    this.on('error', () => undefined);
+    let begin: (state: ExportedState | Failure) => void = () => undefined;
+    this.state = new Promise((resolve) => {
+      begin = resolve;
+    });
+    this.export = start(request, {
+      begun: begin,
+      refused: (refusal) => {
+        begin(refusal);
+        this.destroy();
+      },
+      chunk: (bytes) => this.enqueue(() => this.accept(bytes)),
+      ended: () =>
+        this.enqueue(() => {
+          this.hasEnded = true;
+        }),
+      failed: (error) => {
+        begin(failure('IOException', `The export failed: ${error.message}`));
+        this.destroy(error);
+      },
+    });
+    // Two chunks are under way, so that the export goes on while one is written.
+    this.export.more();
+    this.export.more();
+  }
+
+  override _read(): void {
+    this.lastReadMs = this.deps.clock.monotonicMs();
+    this.enqueue(() => {
+      this.isWanted = true;
+    });
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.timer.cancel();
+    this.export?.stop();
+    this.queue.then(() => this.spool?.close()).then(() => done(error), done);
+  }
+
+  private get limits(): typeof LIMITS {
+    return this.deps.limits ?? LIMITS;
+  }
+
+  private enqueue(action: () => Promise<void> | void): void {
+    const run = async (): Promise<void> => {
+      if (this.destroyed) return;
+      await action();
+      await this.deliver();
+    };
+    this.queue = this.queue.then(run).catch((error: Error) => void this.destroy(error));
+  }
+
+  private async accept(bytes: Uint8Array): Promise<void> {
+    this.owed++;
+    if (bytes.length === 0) return;
+    if (this.isWanted && this.readAt === this.writeAt) return this.give(bytes);
+    this.spool ??= await openExportFile();
+    const { bytesWritten } = await this.spool.write(bytes, 0, bytes.length, this.writeAt);
+    if (bytesWritten < bytes.length) throw new Error('the temporary directory is full');
+    this.writeAt += bytes.length;
+  }
+
+  /** Gives the reader the next piece of the spool, and requests more chunks while the spool has room. */
+  private async deliver(): Promise<void> {
+    if (this.isWanted && this.spool !== undefined && this.readAt < this.writeAt) {
+      const piece = Buffer.allocUnsafeSlow(Math.min(READ_BYTES, this.writeAt - this.readAt));
+      const { bytesRead } = await this.spool.read(piece, 0, piece.length, this.readAt);
+      this.readAt += bytesRead;
+      this.give(piece.subarray(0, bytesRead));
+    }
+    if (this.readAt === this.writeAt) [this.readAt, this.writeAt] = [0, 0];
+    if (this.hasEnded && this.writeAt === 0 && this.isWanted) this.give(null);
+    for (; this.owed > 0 && !this.hasEnded && this.writeAt < this.limits.spoolBytes; this.owed--) this.export?.more();
+  }
+
+  private give(bytes: Uint8Array | null): void {
+    this.isWanted = false;
+    this.push(bytes);
+  }
+
+  private checkLater(): Timer {
+    const { clock, changes } = this.deps;
+    const before = changes();
+    return clock.setTimer(CHECK_MS, () => {
+      if (this.owed > 0 && !this.hasEnded) this.stalledChanges += changes() - before;
+      const isIdle = !this.isWanted && clock.monotonicMs() - this.lastReadMs >= IDLE_TIMEOUT_MS;
+      if (isIdle || this.stalledChanges > this.limits.stalledChanges)
+        this.destroy(new Error('the export is read too slowly'));
+      else this.timer = this.checkLater();
+    });
+  }
+}

@@ -1,0 +1,51 @@
+import { memoryShare } from '@rfs/base/system';
+import type { ApiExtension } from '@rfs/namenode/endpoints';
+import { API } from '@rfs/namenode/endpoints';
+import type { NamenodeFeature } from '@rfs/namenode/node';
+import { defaultStoragePolicy } from '@rfs/namenode/node';
+import { Exports } from '../export/exports.js';
+import type { QuerySettings } from '../query/queries.js';
+import { Queries } from '../query/queries.js';
+import { queryOptions } from '../settings.js';
+import type { ExportEndpointOptions } from './export-endpoint.js';
+import { EXPORT_OPERATION, ExportEndpoint } from './export-endpoint.js';
+import { wholeTreeExports } from './federated-export.js';
+import { queryRoutes } from './query-routes.js';
+
+export const namenode: NamenodeFeature = {
+  routeAccess: { user: '/api/v1/export /api/v1/query /api/v1/questions' },
+  start({ config, env, api, service, state, blocks, scheduler }) {
+    const { location, whenDurable } = state;
+    const exports = new Exports({
+      location,
+      whenDurable,
+      blocks,
+      scheduler,
+      audit: (denial) => state.auditDenial('export', denial),
+    });
+    return metadataEndpoints({
+      ...api,
+      service,
+      clock: env.clock,
+      startExport: (request, listener) =>
+        exports.start({ ...request, defaultPolicy: defaultStoragePolicy(config).id }, listener),
+      mergeExports: (merge, parts, listener) => exports.merge(merge, parts, listener),
+      querySettings: {
+        enabled: config.get(queryOptions.queriesEnabled),
+        memoryBytes: config.get(queryOptions.queryMemoryBytes) ?? memoryShare(1 / 8, 512 << 20, 1 << 30),
+        timeoutMs: config.get(queryOptions.queryTimeoutMs),
+      },
+    });
+  },
+};
+
+/** The endpoints for exports and for SQL queries. */
+export function metadataEndpoints(
+  options: ExportEndpointOptions & { readonly querySettings: QuerySettings },
+): ApiExtension {
+  return {
+    routes: queryRoutes(new Queries({ ...options, startExport: wholeTreeExports(options) }), options.service),
+    plugin: (scope) => new ExportEndpoint(options).addTo(scope),
+    paths: { [`${API}/export`]: { get: EXPORT_OPERATION } },
+  };
+}

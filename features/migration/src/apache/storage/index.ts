@@ -1,0 +1,16 @@
+// Where Apache's namenode keeps its images and edits, and how it is kept from using them.
+export { type ApacheStorage, checkMigratable, hasRollbackImage, locationsOf, newestImage, openApacheStorage } from './directories.js';
+export { editsAfter, MissingEdits } from './edit-log.js';
+export {
+  checkApacheStopped,
+  checkJournalAnswers,
+  fenceApache,
+  fenceIfStale,
+  isFenced,
+  isJournalFenced,
+  unfenceApache,
+  unfenceDirectories,
+} from './fencing.js';
+export type { ApacheEnv } from './journal-node.js';
+export { checkMaySave, saveImage } from './saving.js';
+export { type ApacheVersion, readVersion } from './version.js';

@@ -1,0 +1,146 @@
+import { type Address, formatAddress, isWildcard } from '@rfs/base/address';
+import { MAX_LONG } from '@rfs/base/bytes';
+import type { Clock, Random } from '@rfs/base/env';
+import { isFailure, StartRefused } from '@rfs/base/failure';
+import { HttpClient } from '@rfs/client/http';
+import { ownNameservice } from '@rfs/client/namenodes';
+import type { NamespaceInfoProto } from '@rfs/protocol/messages';
+import {
+  ClientIdentity,
+  type Credentials,
+  callAsync,
+  type MessageOf,
+  type MethodSet,
+  type Protocol,
+  ReconnectingRpcClient,
+} from '@rfs/protocol/rpc';
+import { QJournalProtocolMethods } from '../../generated/journal.js';
+import type { Segment } from '../edits/index.js';
+import type { ApacheStorage, QuorumJournal } from './directories.js';
+
+/** What it takes to call Apache's daemons. In a secure cluster they admit only the namenode's principal. */
+export interface ApacheEnv {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly user: string;
+  readonly credentials?: Credentials | undefined;
+}
+
+const CONNECT_TIMEOUT_MS = 10_000;
+/** A journal node scans its last segment before it answers (dfs.qjournal.new-epoch.timeout.ms). */
+const CALL_TIMEOUT_MS = 120_000;
+
+export const QJOURNAL = {
+  name: 'org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol',
+  version: 1,
+  methods: QJournalProtocolMethods,
+};
+
+/** A writer needs a higher epoch than all before it, so none can follow this one. */
+export const LAST_EPOCH = MAX_LONG;
+
+/** Makes one call on a connection of its own. */
+export async function callOnce<Methods extends MethodSet, Name extends keyof Methods & string>(
+  { clock, random, user, credentials }: ApacheEnv,
+  address: Address,
+  protocol: Protocol<Methods>,
+  name: Name,
+  request: MessageOf<Methods[Name]['request']>,
+) {
+  const timeouts = { connectTimeoutMs: CONNECT_TIMEOUT_MS, callTimeoutMs: CALL_TIMEOUT_MS };
+  const identity = new ClientIdentity(random);
+  const client = new ReconnectingRpcClient({ ...address, ...timeouts, user, credentials, protocol, identity, clock });
+  return await callAsync(client, protocol, name, request).finally(() => client.close());
+}
+
+/** One of Apache's journal nodes. All methods throw StartRefused if it does not answer, or refuses. */
+export class JournalNode {
+  readonly name: string;
+  private readonly address: Address;
+  private readonly storage: ApacheStorage;
+  private readonly env: ApacheEnv;
+  private readonly journal: { jid: { identifier: string }; nameServiceId: string | undefined };
+
+  constructor(address: Address, { id }: QuorumJournal, storage: ApacheStorage, env: ApacheEnv) {
+    this.name = formatAddress(address);
+    this.address = address;
+    this.storage = storage;
+    this.env = env;
+    this.journal = { jid: { identifier: id }, nameServiceId: ownNameservice(storage.config) };
+  }
+
+  /** The segments that have transactions from `txid` on. For one in progress, `endTxid` is the last that it has now. */
+  async segmentsFrom(txid: number): Promise<(Segment & { readonly endTxid: number })[]> {
+    const request = { ...this.journal, sinceTxId: txid, inProgressOk: true };
+    const { manifest, httpPort, fromURL } = await this.call('getEditLogManifest', request);
+    const origin = new URL(fromURL ?? `http://0.0.0.0:${httpPort}`);
+    if (isWildcard(origin.hostname)) origin.host = formatAddress({ ...this.address, port: Number(origin.port) });
+    const { layoutVersion, namespaceId, cTime, clusterId } = this.storage.version;
+    return manifest.logs
+      .filter(({ startTxId, endTxId }) => endTxId >= startTxId)
+      .map(({ startTxId, endTxId, isInProgress }) => {
+        const url = new URL(`/getJournal?segmentTxId=${startTxId}`, origin);
+        url.searchParams.set('jid', this.journal.jid.identifier);
+        const name = url.href;
+        url.searchParams.set('storageInfo', [layoutVersion, namespaceId, cTime, clusterId].join(':'));
+        const lastTxid = isInProgress ? undefined : endTxId;
+        return { name, firstTxid: startTxId, lastTxid, endTxid: endTxId, open: () => this.download(url) };
+      });
+  }
+
+  async promisedEpoch(): Promise<number> {
+    return (await this.call('getJournalState', this.journal)).lastPromisedEpoch;
+  }
+
+  async isFenced(): Promise<boolean> {
+    return (await this.promisedEpoch()) === LAST_EPOCH;
+  }
+
+  /** From now on, this node takes no edits from a writer with a lower epoch. Only `format` takes LAST_EPOCH back. */
+  async promise(epoch: number): Promise<void> {
+    if (epoch === LAST_EPOCH && (await this.isFenced())) return;
+    await this.call('newEpoch', { ...this.journal, nsInfo: this.namespace(), epoch });
+  }
+
+  /** What a node that has promised `epoch` knows about a segment. Unlike the rest of a recovery, this changes no edits. */
+  recoveryState(segmentTxId: number, epoch: number) {
+    const { jid: journalId, nameServiceId } = this.journal;
+    // The numbers must grow within an epoch, also from one process to the next.
+    const ipcSerialNumber = Math.floor(this.env.clock.nowMs());
+    const reqInfo = { journalId, nameServiceId, epoch, ipcSerialNumber };
+    return this.call('prepareRecovery', { reqInfo, segmentTxId });
+  }
+
+  /** Removes the node's edits and its promises, as `hdfs namenode -initializeSharedEdits -force` does. */
+  async format(): Promise<void> {
+    await this.call('format', { ...this.journal, nsInfo: this.namespace(), force: true });
+  }
+
+  private namespace(): NamespaceInfoProto {
+    const { layoutVersion, namespaceId, clusterId, cTime, blockPoolId } = this.storage.version;
+    const storageInfo = { layoutVersion: layoutVersion >>> 0, namespceID: namespaceId, clusterID: clusterId, cTime };
+    return { buildVersion: '', unused: 0, blockPoolID: blockPoolId, storageInfo, softwareVersion: '' };
+  }
+
+  private async call<Name extends keyof typeof QJournalProtocolMethods>(
+    name: Name,
+    request: MessageOf<(typeof QJournalProtocolMethods)[Name]['request']>,
+  ) {
+    const answer = await callOnce(this.env, this.address, QJOURNAL, name, request);
+    if (isFailure(answer)) throw new StartRefused(`journal node ${this.name}: ${answer.message.split('\n')[0]}`);
+    return answer;
+  }
+
+  private async *download(url: URL): AsyncGenerator<Uint8Array> {
+    const { user, credentials } = this.env;
+    try {
+      const { ok, status, body } = await new HttpClient({ config: this.storage.config, user, credentials }).fetch(url);
+      if (ok && body !== null) return yield* body;
+      await body?.cancel();
+      throw new Error(`HTTP status ${status}`);
+    } catch (error) {
+      const { message } = ((error as Error).cause ?? error) as Error;
+      throw new StartRefused(`${url} cannot be read: ${message}`);
+    }
+  }
+}

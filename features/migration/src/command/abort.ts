@@ -1,0 +1,42 @@
+import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
+import type { Command } from '@rfs/cli/contract';
+import { type Aborted, abortCutover } from '../cutover/index.js';
+
+const RESULTS: Readonly<Record<Aborted, string>> = {
+  'not-begun': "No cutover is unfinished, and nothing was changed. Apache's namenodes can start.",
+  undone: "The cutover is aborted. Apache's images and edits are unchanged, and its namenodes can start.",
+  exported:
+    'The cutover is aborted. The journal nodes were already fenced, so Apache has a new image and an empty journal.\n' +
+    "Start Apache's namenode here. Each other one first needs: hdfs namenode -bootstrapStandby -force",
+};
+
+const ABORT = {
+  name: 'adopt',
+  switches: { json: 'print JSON' },
+  usage: `$0 --abort [options]
+
+Undoes a cutover ("rfs namenode --adopt") that has failed or was interrupted, so that Apache's namenodes can start again. Run it
+on the first namenode, as its user and with its settings. After a cutover that has finished, use "rfs namenode --export".`,
+};
+
+/** `rfs adopt --abort` */
+export const abort: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    const settings = namenodeSettings(context.features);
+    const configured = await configure({ ...ABORT, ...settings }, args, context);
+    if (typeof configured === 'number') return configured;
+    const { config, switches } = configured;
+    const env = await systemEnv(config, 'namenode', context.features);
+    try {
+      const result = await abortCutover(config, env);
+      terminal.out(`${switches.has('json') ? JSON.stringify({ result }) : RESULTS[result]}\n`);
+      return 0;
+    } catch (error) {
+      terminal.err(`rfs adopt: ${reasonOf(error, settings.table, config)}\n`);
+      return 1;
+    } finally {
+      env.flush();
+    }
+  },
+};

@@ -1,0 +1,68 @@
+import { type Config, datanodeOptions, datanodeRules, surveySettings } from '@rfs/base/config';
+import type { Feature } from '@rfs/cli/contract';
+import { settingsOfFeatures } from '@rfs/cli/contract';
+import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
+import type { Command } from '@rfs/cli/contract';
+import { checkMigration } from '../cutover/index.js';
+import { progressEvery } from './import.js';
+import { isReady, reportText, type SettingFinding } from './report.js';
+
+const CHECK = {
+  name: 'adopt',
+  switches: { json: 'print JSON' },
+  usage: `$0 --check [options]
+
+A dry run of the migration and of a rollback, while Apache runs. It imports the image and the edits into a temporary store in the
+first name directory, and changes nothing else. It reports what the migration needs, and what rfs keeps, ignores or refuses, with
+all refused paths. The exit code is 1 if something is refused. Run it on the first namenode, as its user and with its settings.`,
+};
+
+/** `rfs adopt --check`. Its exit code is 1 if something stands in the way. */
+export const check: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    // Without rules, so that a setting that a daemon would refuse is a line of the report.
+    const settings = namenodeSettings(context.features);
+    const table = { ...datanodeOptions, ...settings.table };
+    const configured = await configure({ ...CHECK, ...settings, rules: [], table }, args, context);
+    if (typeof configured === 'number') return configured;
+    const { config, switches } = configured;
+    const env = await systemEnv(config, 'namenode', context.features);
+    try {
+      const progress = progressEvery(env.clock, (text) => terminal.err(`${text}\n`));
+      const report = {
+        ...(await checkMigration(config, env, progress)),
+        settings: settingsOf(config, context.features),
+      };
+      const json = JSON.stringify({ isReady: isReady(report), ...report });
+      terminal.out(`${switches.has('json') ? json : reportText(report)}\n`);
+      return isReady(report) ? 0 : 1;
+    } catch (error) {
+      terminal.err(`rfs adopt: ${reasonOf(error, table, config)}\n`);
+      return 1;
+    } finally {
+      env.flush();
+    }
+  },
+};
+
+function settingsOf(config: Config, features: readonly Feature[]): SettingFinding[] {
+  const refused = new Map<string, string[]>();
+  for (const { options, check } of [...namenodeSettings(features).rules, ...datanodeRules]) {
+    const [why, keys] = [check(config), options.map(({ key }) => key)];
+    if (why !== undefined) refused.set(`${why}.`, keys);
+  }
+  const { missing, needless, misspelt } = surveySettings(config, settingsOfFeatures(features));
+  const refusedKeys = new Set([...refused.values()].flat());
+  const ignored: (readonly [string, readonly string[]])[] = [
+    ...missing,
+    ['Not needed in rfs.', needless],
+    ...Array.from(misspelt, ([key, meant]) => [`Unknown. Is ${meant} meant?`, [key]] as const),
+  ];
+  return [
+    ...Array.from(refused, ([why, keys]): SettingFinding => ({ fate: 'refused', keys, why })),
+    ...ignored.map(
+      ([why, keys]): SettingFinding => ({ fate: 'ignored', keys: keys.filter((key) => !refusedKeys.has(key)), why }),
+    ),
+  ].filter(({ keys }) => keys.length > 0);
+}

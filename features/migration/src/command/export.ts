@@ -1,0 +1,54 @@
+import { formatLossReport } from '@rfs/base/losses';
+import { printable } from '@rfs/base/text';
+import type { NamenodeInvocation } from '@rfs/cli/contract';
+import { refuse, UsageError } from '@rfs/cli/options';
+import { layoutText, NEWEST_LAYOUT, OLDEST_LAYOUT } from '@rfs/protocol/layouts';
+import { type ExportReport, exportToApache } from '../cutover/rollback.js';
+
+const NEXT_STEPS =
+  "Now start Apache's namenode here. Each other one first needs: hdfs namenode -bootstrapStandby -force\n" +
+  'Start no namenode of rfs again. To migrate again later, first remove all but "current" and "in_use.lock" from the\n' +
+  'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be an empty one.\n';
+
+/** `rfs namenode --export`. Returns the exit code, which for a dry run is that which the export would have. */
+export async function exportCommand({
+  config,
+  env,
+  switches,
+  parameters,
+  terminal,
+}: NamenodeInvocation): Promise<number> {
+  const layout = parameters.layout === undefined ? undefined : Number(parameters.layout);
+  if (layout !== undefined && !(Number.isInteger(layout) && layout <= OLDEST_LAYOUT && layout >= NEWEST_LAYOUT)) {
+    const usage = new UsageError(`--layout must be from ${layoutText(OLDEST_LAYOUT)} to ${layoutText(NEWEST_LAYOUT)}`);
+    return refuse('rfs namenode', usage, terminal);
+  }
+  const isJson = switches.has('json');
+  try {
+    const options = { force: switches.has('force'), dryRun: switches.has('dry-run'), layout };
+    const saved = await exportToApache(config, env, options, (report) =>
+      terminal.out(`${isJson ? JSON.stringify(report) : reportText(report)}\n`),
+    );
+    const result =
+      saved === undefined
+        ? 'This was a dry run. The export can run.\n'
+        : `Wrote ${saved.inodeCount} inodes, up to transaction ${saved.txid}, to\n${saved.paths.map((path) => `  ${path}\n`).join('')}${NEXT_STEPS}`;
+    if (isJson) terminal.err(result);
+    else terminal.out(result);
+    return 0;
+  } catch (error) {
+    terminal.err(`rfs namenode: ${(error as Error).message}\n`);
+    return 1;
+  }
+}
+
+function reportText({ layoutVersion, obstacles, ...losses }: ExportReport): string {
+  return [
+    `The image gets ${layoutText(layoutVersion)}.`,
+    // The caveats are among the obstacles.
+    formatLossReport({ ...losses, caveats: [] }),
+    ...obstacles.map(
+      ({ severity, text, remedy }) => `${severity}: ${printable(text)}${remedy ? `\n  remedy: ${remedy}` : ''}`,
+    ),
+  ].join('\n');
+}

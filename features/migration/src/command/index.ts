@@ -1,0 +1,49 @@
+import { Admin } from '@rfs/cli/commands/dfsadmin';
+import { takeGeneric } from '@rfs/cli/hadoop';
+import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import type { Command } from '@rfs/cli/contract';
+import yargs from 'yargs';
+import { abort } from './abort.js';
+import { check } from './check.js';
+import { prepare } from './import.js';
+import { finalizeTrial, showTrial } from './trial.js';
+
+const USAGE = `$0 --check | --prepare | --abort [options]
+  $0 [--finalize [--force]]
+
+Migrates a cluster from Apache HDFS (docs/guides/clusters/moving-in.md). On the machine of Apache's namenode, --check is a dry run,
+--prepare imports while Apache runs, and --abort undoes an unfinished cutover. Each has its own --help. The cutover is
+"rfs namenode --adopt".
+
+After the cutover, without options, it shows whether the cluster is on trial, and the space that the trial holds.`;
+
+/** `rfs adopt` */
+export const adopt: Command = {
+  async run(words, context) {
+    for (const [flag, command] of Object.entries({ '--check': check, '--prepare': prepare, '--abort': abort })) {
+      if (words.includes(flag)) return command.run(words.toSpliced(words.indexOf(flag), 1), context);
+    }
+    const { terminal } = context;
+    const generic = takeGeneric(words);
+    const parser = yargs([])
+      .usage(paragraphs(USAGE))
+      .demandCommand(0, 0)
+      .option('finalize', { type: 'boolean', describe: 'end the trial, and let the datanodes empty their trash' })
+      .option('force', { type: 'boolean', describe: 'with --finalize: also while blocks are missing' })
+      .option('json', { type: 'boolean', describe: 'print JSON' });
+    const found = await parseOptions('rfs adopt', parser, generic.rest, terminal);
+    if (typeof found === 'number') return found;
+    if (found.force && !found.finalize) throw new UsageError('--force needs --finalize');
+    const json = generic.json || found.json === true;
+    const admin = new Admin(generic, context);
+    try {
+      const text = found.finalize
+        ? await finalizeTrial(admin, found.force === true, json)
+        : await showTrial(admin, json);
+      terminal.out(`${text}\n`);
+      return 0;
+    } finally {
+      admin.close();
+    }
+  },
+};

@@ -1,0 +1,36 @@
+import { binaryPrefix } from '@rfs/base/java-text';
+import type { Admin } from '@rfs/cli/commands/dfsadmin';
+import { layoutText } from '@rfs/protocol/layouts';
+import type { RfsTrialProto } from '@rfs/protocol/messages';
+
+const sizeText = (bytes: number): string => binaryPrefix(bytes, 'B', 2);
+const dateText = (ms: number): string => new Date(ms).toLocaleString('sv');
+
+/** What `rfs adopt` prints. Throws FailureError. */
+export async function showTrial({ namenodes }: Admin, json: boolean): Promise<string> {
+  const { trial } = await namenodes.call('rfsGetTrial', {});
+  if (json) return jsonOf(trial);
+  if (trial === undefined) return 'This cluster has not moved in from Apache HDFS.';
+  const since = `This cluster has moved in from Apache HDFS on ${dateText(trial.startedMs)}`;
+  if (trial.finalizedMs !== undefined) return `${since}. Its trial was finalized on ${dateText(trial.finalizedMs)}.`;
+  return [
+    `${since}, and is on trial.`,
+    `Its datanodes keep deleted replicas, about ${sizeText(trial.heldBytes)} so far.`,
+    `A rollback writes ${layoutText(trial.layoutVersion)}.`,
+    '',
+    '  To stay with rfs and free that space:  rfs adopt --finalize',
+    '  To go back, stop rfs and run:          rfs namenode --export',
+  ].join('\n');
+}
+
+/** Ends the trial, and returns what to print. Throws FailureError. */
+export async function finalizeTrial({ namenodes }: Admin, force: boolean, json: boolean): Promise<string> {
+  const { trial } = await namenodes.call('rfsFinalizeTrial', { force });
+  if (json) return jsonOf(trial);
+  return `The trial is finalized. The datanodes empty their trash, which had about ${sizeText(trial?.heldBytes ?? 0)}.`;
+}
+
+function jsonOf(trial: RfsTrialProto | undefined): string {
+  const state = trial === undefined ? 'none' : trial.finalizedMs === undefined ? 'running' : 'finalized';
+  return JSON.stringify({ state, ...trial });
+}

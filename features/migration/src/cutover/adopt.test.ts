@@ -1,0 +1,199 @@
+import assert from 'node:assert/strict';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { migrateStore } from '@rfs/namenode/node';
+import { ImageReader } from '../apache/image/index.js';
+import { readVersion } from '../apache/storage/index.js';
+import { APACHE, LAST_EDITS, LAST_IMAGE, LAST_TXID, Machine, movedIn } from './machine.fixture.js';
+import { type ExportReport, exportToApache } from './rollback.js';
+
+test('a preparation catches up with the edits, and after the cutover nothing is imported again', async (t) => {
+  const machine = new Machine(t);
+  machine.copyFromApache((name) => !name.startsWith(LAST_IMAGE) && name !== LAST_EDITS);
+  assert.match((await machine.prepare()).image ?? '', /fsimage_0+490$/);
+  machine.copyFromApache(() => true);
+  assert.deepEqual(await machine.prepare(), { image: undefined, edits: 341, txid: LAST_TXID });
+  assert.deepEqual(await machine.prepare(), { image: undefined, edits: 0, txid: LAST_TXID });
+  assert.equal(await machine.isFenced(), false);
+  await assert.rejects(machine.serve(), /rfs namenode --adopt/);
+
+  await machine.adopt();
+  assert.equal(await machine.isFenced(), true);
+  const entries = await machine.serve();
+  assert.equal(await machine.serve('/under-rfs'), entries + 1);
+  await machine.adopt();
+  assert.equal(await machine.serve(), entries + 1);
+  await assert.rejects(machine.prepare(), /has moved to rfs already/);
+
+  machine.removeStateOfRfs();
+  await machine.adopt();
+  await assert.rejects(machine.serve(), /holds a file system of Apache/);
+});
+
+test('a prepared store is not used when Apache was set back', async (t) => {
+  const machine = new Machine(t);
+  await machine.prepare();
+  machine.copyFromApache((name) => !name.startsWith(LAST_IMAGE) && name !== LAST_EDITS);
+  assert.equal((await machine.prepare()).txid, 490);
+});
+
+test('a cutover that is killed at any step can be repeated, and no namenode serves before', async (t) => {
+  const machine = new Machine(t);
+  const crashes = await machine.crashesOf(machine.adopt);
+  const entries = await machine.serve();
+  assert.ok(crashes.length > 8, `${crashes.length} crashes`);
+  for (const crash of crashes) {
+    if (existsSync(crash.path('a', 'adopting'))) await assert.rejects(crash.export(), /has not ended/);
+    await crash.adopt();
+    assert.deepEqual([await crash.isFenced(), await crash.serve()], [true, entries]);
+  }
+});
+
+for (const name of ['a', 'b']) {
+  test(`the directory ${name} comes back with the mark of an unfinished cutover, and no change is lost`, async (t) => {
+    const [machine, entries] = await movedIn(t);
+    writeFileSync(machine.path(name, 'adopting'), '');
+    await machine.adopt();
+    assert.equal(await machine.serve(), entries);
+  });
+}
+
+test('only the first namenode imports, and not if the shared edits show that another one has', async (t) => {
+  const [first, second] = [new Machine(t), new Machine(t)];
+  cpSync(APACHE, first.path('shared', 'current'), { recursive: true });
+  const configure = (machine: Machine, id: string, ids: string) =>
+    Object.assign(machine.settings, {
+      ...{ 'dfs.nameservices': 'ns', 'dfs.ha.namenodes.ns': ids, 'dfs.ha.namenode.id': id },
+      ...{ 'dfs.namenode.rpc-address.ns.nn1': '127.0.0.1:1', 'dfs.namenode.rpc-address.ns.nn2': '127.0.0.1:3' },
+      'dfs.namenode.shared.edits.dir': first.path('shared'),
+    });
+  configure(first, 'nn1', 'nn1,nn2');
+  configure(second, 'nn2', 'nn1,nn2');
+  await assert.rejects(second.prepare(), /Run this on nn1/);
+  for (const machine of [second, first]) await machine.adopt();
+  await assert.rejects(second.abort(), /Run this on nn1/);
+  configure(second, 'nn2', 'nn2,nn1');
+  await assert.rejects(second.adopt(), /another namenode has adopted/);
+  configure(second, 'nn2', 'nn1,nn2');
+  writeFileSync(second.path('a', 'adopting'), '');
+  await assert.rejects(second.adopt(), /nn1 is now the first/);
+  assert.deepEqual([existsSync(first.path('a', 'journal')), existsSync(second.path('a', 'journal'))], [true, false]);
+});
+
+test('an export that is killed never lets both programs start, and the cluster can move in again', async (t) => {
+  const [machine, entries] = await movedIn(t);
+  const crashes = await machine.crashesOf(machine.export);
+  await assert.rejects(machine.prepare(), /Moving in again/);
+  await assert.rejects(machine.abort(), /was exported/);
+  for (const crash of [...crashes, machine]) {
+    if (!(await crash.isFenced())) await assert.rejects(crash.serve(), /was exported/);
+    await crash.export();
+    crash.removeStateOfRfs();
+    await crash.adopt();
+    assert.equal(await crash.serve(), entries);
+  }
+});
+
+test('rfs does not start once Apache has gone on in its directory, although its own log is longer', async (t) => {
+  const [machine, entries] = await movedIn(t);
+  machine.copyFromApache(() => true);
+  writeFileSync(machine.path('b', 'current', 'seen_txid'), `${LAST_TXID + 1}\n`);
+  await assert.rejects(machine.serve(), /has gone back to Apache HDFS/);
+  const copy = new Machine(t, machine);
+  for (const name of ['a', 'b']) renameSync(copy.path(name, 'current'), copy.path(`${name}-of-apache`));
+  assert.equal(await copy.serve(), entries);
+});
+
+/** The names and the bytes of Apache's files. VERSION counts by its entries, since a fence rewrites it. */
+async function filesOfApache(machine: Machine): Promise<unknown[]> {
+  const current = machine.path('a', 'current');
+  const files = readdirSync(current).map((name) => [name, name === 'VERSION' || readFileSync(`${current}/${name}`)]);
+  return [files, await readVersion(machine.path('a')), await readVersion(machine.path('b'))];
+}
+
+test('the check imports the edits too, exports the result, and leaves nothing behind', async (t) => {
+  const machine = new Machine(t);
+  const { image, refusals, dryRun } = await machine.check();
+  assert.deepEqual([image.txid, refusals, dryRun?.txid, dryRun?.rollback.layoutVersion], [490, [], LAST_TXID, -67]);
+  assert.deepEqual(readdirSync(machine.path('a')), ['current']);
+});
+
+test('an export or a store migration before the cutover is refused, and leaves nothing that blocks the cutover', async (t) => {
+  const machine = new Machine(t);
+  await assert.rejects(machine.export(), /no namenode of rfs has run in/);
+  const migration = migrateStore(machine.config, machine.env, 'postgres://127.0.0.1:1/rfs', () => undefined);
+  await assert.rejects(migration, /no namenode of rfs has run in/);
+  for (const name of ['a', 'b']) assert.deepEqual(readdirSync(machine.path(name)), ['current']);
+});
+
+const REFUSED: Record<string, readonly [(machine: Machine) => void, RegExp]> = {
+  'an unfinalized upgrade': [(machine) => mkdirSync(machine.path('b', 'previous')), /b\/previous.*-finalizeUpgrade/],
+  'damage in the segment in progress': [
+    (machine) => {
+      for (const name of ['a', 'b']) {
+        const bytes = readFileSync(machine.path(name, 'current', LAST_EDITS));
+        rmSync(machine.path(name, 'current', LAST_EDITS));
+        writeFileSync(machine.path(name, 'current', 'edits_inprogress_491'), bytes.fill(0x55, 5000, 5001));
+      }
+    },
+    /edits_inprogress_491 is damaged.*namenode -recover/,
+  ],
+  'a missing last segment': [
+    (machine) => machine.copyFromApache((name) => !name.startsWith(LAST_IMAGE) && name !== LAST_EDITS),
+    /the edits from transaction 491 to \d+ are not in/,
+  ],
+};
+
+for (const [what, [cause, message]] of Object.entries(REFUSED)) {
+  test(`the check reports ${what}, and the cutover refuses it without fencing Apache`, async (t) => {
+    const machine = new Machine(t);
+    cause(machine);
+    const before = await filesOfApache(machine);
+    assert.match((await machine.check()).refusals.join('\n'), message);
+    await assert.rejects(machine.adopt(), message);
+    assert.deepEqual(await filesOfApache(machine), before);
+    assert.equal(await machine.abort(), 'not-begun');
+  });
+}
+
+test('a cutover that is killed at any step can be aborted, also by an abort that is killed, and then begun again', async (t) => {
+  const machine = new Machine(t);
+  const before = await filesOfApache(machine);
+  const crashes = await machine.crashesOf(machine.adopt);
+  const entries = await machine.serve();
+  await assert.rejects(machine.abort(), /the cutover has finished/);
+  const unfinished = crashes.filter((crash) => existsSync(crash.path('a', 'adopting')));
+  const last = unfinished.at(-1) as Machine;
+  assert.equal(await last.isFenced(), true);
+  assert.match((await last.check()).refusals.join(), /rfs adopt --abort/);
+  for (const crash of [...(await last.crashesOf(last.abort)), ...unfinished]) {
+    await crash.abort();
+    assert.deepEqual(await filesOfApache(crash), before);
+    await assert.rejects(crash.serve(), /holds a file system of Apache/);
+  }
+  await last.adopt();
+  assert.equal(await last.serve(), entries);
+});
+
+test('the export writes the layout that was imported, and a dry run only reports', async (t) => {
+  const machine = new Machine(t);
+  for (const name of ['a', 'b']) {
+    const path = machine.path(name, 'current', 'VERSION');
+    writeFileSync(path, readFileSync(path, 'utf8').replace('layoutVersion=-67', 'layoutVersion=-66'));
+  }
+  await machine.adopt();
+  const reports: ExportReport[] = [];
+  const report = (each: ExportReport): number => reports.push(each);
+  const { config, env } = machine;
+  assert.equal(await exportToApache(config, env, { force: true, dryRun: true }, report), undefined);
+  await assert.rejects(exportToApache(config, env, { force: true, layout: -63 }, report), /nothing was written/);
+  assert.deepEqual(
+    reports.map(({ layoutVersion }) => layoutVersion),
+    [-66, -63],
+  );
+  assert.ok(reports[1]?.losses.some(({ kind, reason }) => kind === 'lost' && reason === 'erasure-coded'));
+  await machine.serve();
+  const image = await ImageReader.open((await machine.export())?.paths[0] as string, machine.top);
+  image.close();
+  assert.deepEqual([image.sections.layoutVersion, (await readVersion(machine.path('b')))?.layoutVersion], [-66, -66]);
+});

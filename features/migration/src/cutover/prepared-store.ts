@@ -1,0 +1,173 @@
+import { dirname, join } from 'node:path';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { lockDirectory, makeDurableDirectory } from '@rfs/base/disk';
+import { isFailure, StartRefused } from '@rfs/base/failure';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Store } from '@rfs/base/store';
+import { appliedIn, openStored } from '@rfs/namenode/namespace';
+import type { OfflineEnv } from '@rfs/namenode/node';
+import { settled } from '@rfs/namenode/node';
+import { makeLmdbStore, openLmdbStore, removeLmdbStore } from '@rfs/namenode/store';
+import { authToLocalFrom } from '@rfs/protocol/kerberos';
+import { ImageReader } from '../apache/image/index.js';
+import {
+  type ApacheEnv,
+  type ApacheStorage,
+  editsAfter,
+  hasRollbackImage,
+  newestImage,
+} from '../apache/storage/index.js';
+import { type ImportSettings, importImage, replayEdits, Slices } from '../import/index.js';
+import { History } from './history.js';
+
+/** The directories of the stores, in the first name directory. While an image is imported, they have the suffix `.new`. */
+const PREPARED = 'prepared-store';
+const DRY_RUN = 'dry-run-store';
+
+type Observers = Pick<ImportSettings, 'report' | 'dryRun'>;
+
+/** What a catch-up has done. */
+export interface CaughtUp {
+  /** Undefined if the store was prepared before. */
+  readonly image: string | undefined;
+  readonly edits: number;
+  /** The last transaction that the store has. */
+  readonly txid: number;
+}
+
+/** A store that follows Apache's namenode, and that no group has yet. It can be interrupted at any time. */
+export class PreparedStore {
+  readonly path: string;
+  private readonly storage: ApacheStorage;
+  private readonly env: OfflineEnv & ApacheEnv;
+  private readonly settings: ImportSettings;
+  private readonly history: History;
+
+  /** Locks the store against other processes. A dry run has a store of its own. */
+  static async open(
+    storage: ApacheStorage,
+    env: OfflineEnv & ApacheEnv,
+    lifecycle: Lifecycle,
+    observers: Observers,
+  ): Promise<PreparedStore> {
+    const prepared = new PreparedStore(storage, env, observers);
+    makeDurableDirectory(env.disk, dirname(prepared.path));
+    await lifecycle.open(
+      'lock of the prepared store',
+      () => lockDirectory(`${prepared.path}.lock`),
+      (lock) => lock.release(),
+    );
+    return prepared;
+  }
+
+  private constructor(storage: ApacheStorage, env: OfflineEnv & ApacheEnv, observers: Observers) {
+    this.path = join(storage.imageDirectories[0] as string, observers.dryRun ? DRY_RUN : PREPARED);
+    this.storage = storage;
+    this.env = env;
+    this.history = new History(`${this.path}.last-op`, storage, env);
+    this.settings = { ...settingsOf(storage.config), ...observers };
+  }
+
+  /**
+   * Applies the edits that no crash of Apache can take back. First it imports the newest image if no store fits Apache's history, or
+   * if the edits since the last time cannot be used and that image is newer. Throws StartRefused.
+   */
+  async catchUp(): Promise<CaughtUp> {
+    if ((await this.isOfThisFilesystem()) && (await this.history.isUnchanged())) {
+      try {
+        return await this.replay('committed');
+      } catch (error) {
+        const txid = await this.use((store) => appliedIn(store).index);
+        if (!(error instanceof StartRefused) || txid >= (this.storage.images[0]?.txid ?? 0)) throw error;
+        this.env.log.warn('the prepared store cannot catch up, so a newer image is imported', {
+          reason: error.message,
+        });
+      }
+    }
+    const image = await this.importNewestImage();
+    return { ...(await this.replay('committed')), image };
+  }
+
+  /** Applies the edits after the store's last transaction; see `editsAfter`. */
+  replay(extent: 'committed' | 'final'): Promise<CaughtUp> {
+    return this.use(async (store) => {
+      const before = appliedIn(store).index;
+      const ops = editsAfter(this.storage, before, extent, this.env);
+      await replayEdits(
+        extent === 'final' ? this.history.tentatively(ops) : this.history.following(ops),
+        new Slices(store),
+        this.settings,
+      );
+      const txid = appliedIn(store).index;
+      return { image: undefined, edits: txid - before, txid };
+    });
+  }
+
+  /** Opens the store for `work`. All that it has written is durable afterwards. */
+  async use<T>(work: (store: Store) => T | Promise<T>, path = this.path): Promise<T> {
+    const store = openLmdbStore(path);
+    try {
+      return await work(store);
+    } finally {
+      await settled((done) => store.close(done));
+    }
+  }
+
+  /** Apache may have been formatted or upgraded since the last time. */
+  private async isOfThisFilesystem(): Promise<boolean> {
+    if (!this.env.disk.exists(this.path)) return false;
+    const identity = await this.use((store) => openStored(store)?.identity);
+    const keys = ['clusterId', 'namespaceId', 'blockPoolId', 'cTime'] as const;
+    return keys.every((key) => identity?.[key] === this.storage.version[key]);
+  }
+
+  /** Replaces the store by one with only the newest image, and returns the path of that. Throws StartRefused. */
+  async importNewestImage(): Promise<string> {
+    const { disk } = this.env;
+    const unfinished = `${this.path}.new`;
+    this.discard();
+    const { path, txid } = await newestImage(this.storage);
+    const image = await ImageReader.open(path, dirname(this.path));
+    try {
+      if (image.header.transactionId !== txid)
+        throw new StartRefused(
+          `${path} has the transactions up to ${image.header.transactionId}. Give it its right name`,
+        );
+      const origin = { ...this.storage.version, hasRollbackImage: await hasRollbackImage(this.storage) };
+      await makeLmdbStore(disk, unfinished);
+      await this.use((store) => importImage(image, origin, new Slices(store), this.settings), unfinished);
+    } catch (error) {
+      removeLmdbStore(unfinished);
+      throw error;
+    } finally {
+      image.close();
+    }
+    disk.rename(unfinished, this.path);
+    disk.syncDirectorySync(dirname(this.path));
+    return path;
+  }
+
+  /** Removes the store and its lock file. This object must not be used again. */
+  remove(): void {
+    this.discard();
+    this.env.disk.removeSync(`${this.path}.lock`);
+  }
+
+  /** Removes the store. It is renamed first, so that a crash cannot leave a part of it. */
+  discard(): void {
+    const unfinished = `${this.path}.new`;
+    removeLmdbStore(unfinished);
+    if (this.env.disk.exists(this.path)) this.env.disk.rename(this.path, unfinished);
+    removeLmdbStore(unfinished);
+    this.history.forget(this.env.disk);
+  }
+}
+
+function settingsOf(config: Config): Omit<ImportSettings, 'report'> {
+  const toLocal = authToLocalFrom(config);
+  const shortName = (principal: string): string => {
+    const name = toLocal(principal);
+    return isFailure(name) ? '' : name;
+  };
+  return { capturesOpenFiles: config.get(options.captureOpenFiles), shortName };
+}

@@ -1,0 +1,34 @@
+import { once } from 'node:events';
+import { mkdtemp, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { Worker } from 'node:worker_threads';
+import type { StoreLocation } from '@rfs/namenode/store';
+import { imageName } from '../apache/image/index.js';
+import type { ImageFacts } from './image-file.js';
+
+const THREAD = new URL('./image-thread.js', import.meta.url);
+
+/**
+ * Makes an image of what is durable of a store that is in use, in a thread of its own. Apache's client needs the size
+ * first, so the image is kept in a temporary file without a name until `bytes` has been read or destroyed.
+ * @param location the directory of the store, or else where the remote store is
+ * @param signal ends the thread
+ */
+export async function fetchImage(
+  location: StoreLocation,
+  signal: AbortSignal,
+): Promise<ImageFacts & { readonly name: string; readonly bytes: Readable }> {
+  const directory = await mkdtemp(join(tmpdir(), 'rfs-image-'));
+  const file = await open(join(directory, 'image'), 'w+').finally(() => rm(directory, { recursive: true }));
+  const worker = new Worker(THREAD, { workerData: { location, file: file.fd, scratchDirectory: tmpdir() } });
+  try {
+    const [facts] = (await once(worker, 'message', { signal })) as [ImageFacts];
+    return { ...facts, name: imageName(facts.txid), bytes: file.createReadStream({ start: 0 }) };
+  } catch (error) {
+    await worker.terminate();
+    await file.close();
+    throw error;
+  }
+}

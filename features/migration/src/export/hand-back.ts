@@ -1,0 +1,43 @@
+import type { Config } from '@rfs/base/config';
+import type { StoredNamespace } from '@rfs/namenode/namespace';
+import { type ApacheEnv, checkMaySave, locationsOf, saveImage, unfenceApache } from '../apache/storage/index.js';
+import type { ImageOptions } from './image.js';
+import { type ImageFacts, writeImageFiles } from './image-file.js';
+
+export interface SavedImage extends ImageFacts {
+  /** One in each name directory. */
+  readonly paths: readonly string[];
+}
+
+/** Throws StartRefused if `handBack` would overwrite newer changes, or could not reach a journal node. Changes nothing. */
+export async function checkHandBack(
+  config: Config,
+  env: ApacheEnv,
+  { identity, state }: StoredNamespace,
+): Promise<void> {
+  await checkMaySave(locationsOf(config), identity, state.appliedIndex, env);
+}
+
+/**
+ * Gives a namespace to Apache's namenode of this configuration. The log of rfs has gone on from Apache's last transaction, so
+ * its index is the txid of the image. Call `checkHandBack` first. Throws StartRefused.
+ * @param fenceRfs is called before Apache can start, since either would delete the other's new blocks
+ */
+export async function handBack(
+  config: Config,
+  env: ApacheEnv,
+  namespace: StoredNamespace,
+  options: Omit<ImageOptions, 'txid'>,
+  fenceRfs: () => void,
+): Promise<SavedImage> {
+  const locations = locationsOf(config);
+  const owner = { ...namespace.identity, cTime: namespace.identity.cTime ?? 0, layoutVersion: options.layout };
+  const txid = namespace.state.appliedIndex;
+  const saved = await saveImage(locations, owner, txid, (files) => {
+    const facts = writeImageFiles(files, namespace, { ...options, txid });
+    fenceRfs();
+    return facts;
+  });
+  await unfenceApache(config, env);
+  return saved;
+}

@@ -1,0 +1,224 @@
+import {
+  decodeRowVersion,
+  type Inode,
+  InodeKind,
+  idInKey,
+  nameInKey,
+  newestRowVersion,
+  oldestVersion,
+  openFileRow,
+  rowKeyOfVersion,
+  type Snapshot,
+  snapshotOfVersion,
+  Table,
+  type Tree,
+  tableBounds,
+} from '@rfs/namenode/namespace';
+import type { Scratch, ScratchTable } from '@rfs/namenode/store';
+import { entriesOf, rowsIn } from './entries.js';
+
+/** Consecutive snapshots of one snapshottable directory, by their positions in its list. Both ends are included. */
+interface Range {
+  readonly root: number;
+  readonly from: number;
+  to: number;
+}
+
+/** A range of snapshots has an inode in one place, with one row. */
+interface Occurrence extends Range {
+  /** The id of the directory; undefined for the snapshottable directory itself. */
+  readonly parent: number | undefined;
+  readonly name: string;
+  readonly row: Uint8Array;
+}
+
+/** An inode in the snapshots of one directory from `since` to `snapshot`, in all of which it is the same. */
+export interface Seen extends Pick<Occurrence, 'parent' | 'row'> {
+  /** With the name that it has there. */
+  readonly inode: Inode;
+  readonly since: Snapshot;
+  readonly snapshot: Snapshot;
+  /** True if the next snapshot that has the inode is known to have the same rows, which then need not be read. */
+  readonly isAsNext: boolean;
+}
+
+/**
+ * Finds the inodes that may differ between snapshots and the present, and the directories that lead to them. Every other inode
+ * of a snapshot is still in the same place, unchanged. The results are on disk, and only those of one inode are on the heap.
+ */
+export class Histories {
+  private readonly tree: Tree;
+  /** The inodes that have occurrences, and the list of each. */
+  private readonly inodes: ScratchTable<number>;
+  private readonly occurrences: ScratchTable<Occurrence>;
+  /** By directory and name: the entries that must be examined. */
+  private readonly entries: ScratchTable<string>;
+  /** By inode and snapshot number: the snapshots for which its blocks or attributes have row versions. */
+  private readonly changes: ScratchTable<number>;
+  /** The inodes whose paths are in `entries`. */
+  private readonly marked: ScratchTable<true>;
+  /** The queue of directories whose entries are still to be examined. */
+  private readonly waiting: ScratchTable<Range & { readonly id: number }>;
+
+  constructor(tree: Tree, scratch: Scratch) {
+    this.tree = tree;
+    this.inodes = scratch.table();
+    this.occurrences = scratch.table();
+    this.entries = scratch.table();
+    this.changes = scratch.table();
+    this.marked = scratch.table();
+    this.waiting = scratch.table();
+    scratch.forEach(rowsIn(tree.store, ...tableBounds(Table.VERSIONS)), ({ key, value }) =>
+      this.readVersion(key, value),
+    );
+    scratch.forEach(tree.snapshots.roots(), (root) => {
+      const snapshots = tree.snapshots.of(root);
+      for (const [at, { name, row }] of snapshots.entries())
+        this.add(root, { root, from: at, to: at, parent: undefined, name, row });
+      if (snapshots.length > 0) this.waiting.append([], { id: root, root, from: 0, to: snapshots.length - 1 });
+    });
+    scratch.forEach(this.waitingEntries(), ({ parent, name, range }) => this.examine(parent, name, range));
+  }
+
+  /** In ascending order. */
+  ids(): Iterable<number> {
+    return this.inodes.values();
+  }
+
+  has(id: number): boolean {
+    return this.inodes.get([id]) !== undefined;
+  }
+
+  /** An inode in the snapshots that have it, the oldest first. A directory has one element for each snapshot. */
+  of(id: number): Seen[] {
+    const { tree } = this;
+    const occurrences = Array.from(this.occurrences.values([id]), (occurrence) => {
+      const all = tree.snapshots.of(occurrence.root);
+      return { ...occurrence, all, first: all[occurrence.from] as Snapshot, last: all[occurrence.to] as Snapshot };
+    }).sort((a, b) => a.first.number - b.first.number);
+    // A directory above it was moved to another snapshottable directory and back.
+    const isInterleaved = occurrences.some(({ first }, at) => first.number < (occurrences[at - 1]?.last.number ?? 0));
+    const changes = [...this.changes.values([id]), openFileRow(tree, id)?.frozenUpTo ?? 0].sort((a, b) => a - b);
+    const history: Seen[] = [];
+    for (const { parent, name, row, all, from, to } of occurrences) {
+      const inode = tree.decodeDetached(name, row);
+      const isSingly = isInterleaved || inode.kind === InodeKind.DIRECTORY;
+      for (let at = from; at <= to; ) {
+        const since = all[at] as Snapshot;
+        const nextChange = changes[firstIndex(changes, (number) => number >= since.number)] ?? Number.POSITIVE_INFINITY;
+        const sameTo = Math.min(to, firstIndex(all, ({ number }) => number > nextChange) - 1);
+        const end = isSingly ? at : sameTo;
+        history.push({
+          parent,
+          row,
+          inode,
+          since,
+          snapshot: all[end] as Snapshot,
+          isAsNext: !isInterleaved && end < sameTo,
+        });
+        at = end + 1;
+      }
+    }
+    return history.sort((a, b) => a.snapshot.number - b.snapshot.number);
+  }
+
+  /** The first snapshot of a directory's timeline that has this present entry of it, which has no history. */
+  firstWith(timeline: readonly Snapshot[], directory: number, { id, name }: Inode): Snapshot | undefined {
+    const { store, keys } = this.tree;
+    const isExamined = this.entries.get([directory, name]) !== undefined;
+    const replacedAfter = isExamined ? (newestRowVersion(store, keys.entry(directory, name))?.number ?? 0) : 0;
+    return timeline[firstIndex(timeline, ({ number, lastInodeId }) => id <= lastInodeId && number > replacedAfter)];
+  }
+
+  private readVersion(kept: Uint8Array, bytes: Uint8Array): void {
+    const key = rowKeyOfVersion(kept);
+    const id = idInKey(key);
+    const number = snapshotOfVersion(kept);
+    this.markPathTo(id);
+    if (key[0] !== Table.ENTRIES) {
+      this.changes.put([id, number], number);
+      return;
+    }
+    this.markEntry(id, nameInKey(key));
+    const { value } = decodeRowVersion(number, bytes);
+    if (value !== undefined) this.markPathTo(this.tree.decodeDetached('', value).id);
+  }
+
+  private markPathTo(inode: number): void {
+    for (let id = inode; this.marked.get([id]) === undefined; ) {
+      this.marked.put([id], true);
+      const place = this.tree.entryOf(id);
+      if (place === undefined) return;
+      this.markEntry(place.parent, place.name);
+      id = place.parent;
+    }
+  }
+
+  private markEntry(directory: number, name: string): void {
+    this.entries.put([directory, name], name);
+  }
+
+  private *waitingEntries(): Generator<{ parent: number; name: string; range: Range }, void> {
+    const { tree } = this;
+    for (const { id: parent, ...range } of this.waiting.values()) {
+      // A deleted directory keeps the rows of its entries while it is retained, and until the purge reaches them.
+      if (tree.byId(parent) === undefined) for (const { name } of entriesOf(tree, parent)) this.markEntry(parent, name);
+      for (const name of this.entries.values([parent])) yield { parent, name, range };
+    }
+  }
+
+  /** Adds what a range of snapshots has under one name, by the rules of `SnapshotRows`. Directories also go to `waiting`. */
+  private examine(parent: number, name: string, { root, from, to }: Range): void {
+    const { tree } = this;
+    const all = tree.snapshots.of(root);
+    const key = Uint8Array.from(tree.keys.entry(parent, name));
+    // The row of a directory changes with its totals. Its entries are examined once for all of these versions.
+    const directories: (Range & { readonly id: number })[] = [];
+    for (let at = from; at <= to; ) {
+      const version = oldestVersion(tree.store, key, (all[at] as Snapshot).number);
+      const row = version === undefined ? copyOf(tree.store.get(key)) : version.value;
+      const end =
+        version === undefined ? to : Math.min(to, firstIndex(all, ({ number }) => number > version.number) - 1);
+      if (row !== undefined) {
+        const { id, kind } = tree.decodeDetached(name, row);
+        const range = {
+          root,
+          from: Math.max(
+            at,
+            firstIndex(all, ({ lastInodeId }) => id <= lastInodeId),
+          ),
+          to: end,
+        };
+        if (range.from <= end) {
+          this.add(id, { ...range, parent, name, row });
+          const last = directories.at(-1);
+          if (last?.id === id && last.to + 1 === range.from) last.to = end;
+          else if (kind === InodeKind.DIRECTORY) directories.push({ id, ...range });
+        }
+      }
+      at = end + 1;
+    }
+    for (const directory of directories) this.waiting.append([], directory);
+  }
+
+  private add(id: number, occurrence: Occurrence): void {
+    this.inodes.put([id], id);
+    this.occurrences.append([id], occurrence);
+  }
+}
+
+/** The store may reuse the bytes that it returns. */
+function copyOf(row: Uint8Array | undefined): Uint8Array | undefined {
+  return row && Uint8Array.from(row);
+}
+
+/** The position of the first element that passes a test which all later ones pass too; the length if there is none. */
+export function firstIndex<T>(sorted: readonly T[], passes: (element: T) => boolean): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (passes(sorted[middle] as T)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

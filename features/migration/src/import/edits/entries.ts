@@ -1,0 +1,175 @@
+import { MalformedBytes } from '@rfs/base/bytes';
+import {
+  type BlockRow,
+  BlockState,
+  type Directory,
+  type File,
+  type Inode,
+  InodeKind,
+  type InodeState,
+} from '@rfs/namenode/namespace';
+import { isStriped } from '@rfs/protocol/erasure-coding';
+import type { EditBlock, EditOp } from '../../apache/edits/index.js';
+import { MODE_BITS } from '../translator.js';
+import { fileAt, find, type Handlers, inodeAt, placeOf, type Replay, touch, withAcl, xattrOf } from './replay.js';
+import { unnestMove } from './snapshots.js';
+
+/** The ops that create, move and delete entries, and those of writers. */
+export const entryHandlers: Handlers<
+  | 'ADD'
+  | 'MKDIR'
+  | 'SYMLINK'
+  | 'DELETE'
+  | 'RENAME'
+  | 'RENAME_OLD'
+  | 'CONCAT_DELETE'
+  | 'APPEND'
+  | 'ADD_BLOCK'
+  | 'UPDATE_BLOCKS'
+  | 'CLOSE'
+  | 'TRUNCATE'
+  | 'REASSIGN_LEASE'
+> = {
+  ADD: (op, replay) => {
+    const { loader, translator } = replay;
+    if (op.overwrite) remove(replay, find(replay, op.path), op.modificationTimeMs);
+    // Before layout -62, this op also opened a file for an append.
+    if (find(replay, op.path) !== undefined) return append(replay, { ...op, newBlock: false });
+    const writer = { holder: op.clientName, clientMachine: op.clientMachine };
+    const file = add(replay, op, {
+      ...commonOf(replay, op),
+      kind: InodeKind.FILE,
+      atimeMs: translator.time(op.accessTimeMs),
+      xattrs: translator.xattrs(op.xattrs.map(xattrOf)),
+      storagePolicy: translator.storagePolicy(op.storagePolicyId),
+      redundancy: translator.redundancy(op.replication, op.ecPolicyId),
+      blockSizeBytes: translator.blockSize(op.blockSizeBytes),
+      blocks: [],
+      writer,
+    });
+    loader.write(file as File, { writer });
+  },
+  MKDIR: (op, replay) => void add(replay, op, { ...commonOf(replay, op), kind: InodeKind.DIRECTORY }),
+  SYMLINK: (op, replay) => {
+    const atimeMs = replay.translator.time(op.accessTimeMs);
+    add(replay, op, { ...commonOf(replay, { ...op, acl: [] }), kind: InodeKind.SYMLINK, atimeMs, target: op.target });
+  },
+  DELETE: ({ path, timeMs }, replay) => remove(replay, find(replay, path), timeMs),
+  RENAME: ({ path, destination, timeMs, overwrite }, replay) => {
+    const source = inodeAt(replay, path);
+    if (overwrite) remove(replay, find(replay, destination), timeMs);
+    move(replay, source, destination, timeMs);
+  },
+  RENAME_OLD: ({ path, destination, timeMs }, replay) => {
+    const source = inodeAt(replay, path);
+    const isInto = find(replay, destination)?.kind === InodeKind.DIRECTORY;
+    const target = isInto ? `${destination === '/' ? '' : destination}/${source.name}` : destination;
+    // Apache also logs a rename to the same path. For a directory, that looks like a move into itself.
+    if (target !== path && destination !== path) move(replay, source, target, timeMs);
+  },
+  CONCAT_DELETE: ({ path, sources, timeMs }, replay) => {
+    const target = fileAt(replay, path);
+    const { mtimeMs } = target.parent;
+    replay.loader.timeMs = replay.translator.time(timeMs);
+    replay.loader.concat(
+      target,
+      sources.map((source) => fileAt(replay, source)),
+    );
+    touch(replay, target.parent, mtimeMs);
+  },
+  APPEND: (op, replay) => append(replay, op),
+  ADD_BLOCK: ({ path, previous, block }, replay) => {
+    const file = fileAt(replay, path);
+    if (lastBlockOf(replay, file)?.id !== previous?.id) throw new MalformedBytes(`${path} has another last block`);
+    const added = previous === undefined ? [block] : [previous, block];
+    const from = file.blockCount + 1 - added.length;
+    replay.loader.write(file, { from, blocks: rowsOf(replay, file, added, true) });
+  },
+  UPDATE_BLOCKS: ({ path, blocks: logged }, replay) => {
+    const file = fileAt(replay, path);
+    const blocks = rowsOf(replay, file, logged, true);
+    const last = blocks.at(-1);
+    // This op does not change the state of the last block that it names.
+    const before = last && replay.loader.view.block(file.id, blocks.length - 1);
+    if (last !== undefined && before?.id === last.id) last.state = before.state;
+    replay.loader.write(file, { blocks });
+  },
+  CLOSE: ({ path, blocks, modificationTimeMs, accessTimeMs }, replay) => {
+    const file = fileAt(replay, path);
+    const [mtimeMs, atimeMs] = [replay.translator.time(modificationTimeMs), replay.translator.time(accessTimeMs)];
+    replay.loader.write(file, { blocks: rowsOf(replay, file, blocks, false), writer: null, mtimeMs, atimeMs });
+  },
+  TRUNCATE: ({ path, lengthBytes, timeMs, block, clientName: holder, clientMachine }, replay) => {
+    const file = fileAt(replay, path);
+    const [recovered] = rowsOf(replay, file, block === undefined ? [] : [block], true);
+    const mtimeMs = replay.translator.time(timeMs);
+    replay.loader.truncate(file, { lengthBytes, mtimeMs, writer: { holder, clientMachine }, recovered });
+  },
+  REASSIGN_LEASE: ({ path, newHolder: holder }, replay) => {
+    const file = fileAt(replay, path);
+    const open = replay.loader.view.openFile(file.id);
+    if (open === undefined) throw new MalformedBytes(`${path} is not open`);
+    replay.loader.view.putOpenFile(file.id, { ...open, holder });
+  },
+};
+
+function commonOf({ translator }: Replay, op: Omit<EditOp<'MKDIR'>, 'kind' | 'xattrs'>) {
+  const mode = op.mode & MODE_BITS;
+  return {
+    ...(op.acl.length === 0 ? { mode } : withAcl(mode, op.acl)),
+    id: op.inodeId,
+    owner: translator.owner(op.owner),
+    group: translator.owner(op.group),
+    mtimeMs: translator.time(op.modificationTimeMs),
+  };
+}
+
+function add(replay: Replay, { path }: { readonly path: string }, state: InodeState): Inode {
+  const { parent, name } = placeOf(replay, path);
+  const inode = replay.loader.add(parent, name, state);
+  touch(replay, parent, state.mtimeMs);
+  return inode;
+}
+
+/** Like Apache, this does nothing for a path that does not exist. */
+function remove(replay: Replay, inode: Inode | undefined, timeMs: number): void {
+  if (!inode?.parent) return;
+  touch(replay, inode.parent, timeMs);
+  replay.loader.remove(inode);
+}
+
+function move(replay: Replay, source: Inode, destination: string, timeMs: number): void {
+  const { parent, name } = placeOf(replay, destination);
+  for (const directory of [source.parent as Directory, parent]) touch(replay, directory, timeMs);
+  if (source.kind === InodeKind.DIRECTORY) unnestMove(replay, source, parent, destination);
+  replay.loader.move(source, parent, name);
+}
+
+/** The writer goes on in the last block, unless that is full (BlockManager.convertLastBlockToUnderConstruction). */
+function append(
+  replay: Replay,
+  op: Pick<EditOp<'APPEND'>, 'path' | 'newBlock' | 'clientName' | 'clientMachine'>,
+): void {
+  const file = fileAt(replay, op.path);
+  if (file.underConstruction) return;
+  const writer = { holder: op.clientName, clientMachine: op.clientMachine };
+  const last = lastBlockOf(replay, file);
+  const isReopened = last && !op.newBlock && !isStriped(file.redundancy) && last.lengthBytes !== file.blockSizeBytes;
+  const blocks = isReopened ? [{ ...last, state: BlockState.UNDER_CONSTRUCTION }] : undefined;
+  replay.loader.write(file, { writer, from: file.blockCount - 1, blocks });
+}
+
+function lastBlockOf({ loader }: Replay, file: File): BlockRow | undefined {
+  return file.blockCount === 0 ? undefined : loader.view.block(file.id, file.blockCount - 1);
+}
+
+function rowsOf({ loader, translator }: Replay, file: File, blocks: readonly EditBlock[], isOpen: boolean): BlockRow[] {
+  const messages = blocks.map(({ id, stamp, lengthBytes }) => ({
+    blockId: id,
+    genStamp: stamp,
+    numBytes: lengthBytes,
+  }));
+  const rows = translator.blocks(messages, file.redundancy, isOpen);
+  for (const { id, stamp } of rows) loader.reserve({ blockId: id, stamp });
+  return rows;
+}

@@ -1,0 +1,272 @@
+import { MalformedBytes } from '@rfs/base/bytes';
+import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { type BlockRow, BlockState, type FileState, InodeKind, type InodeState } from '@rfs/namenode/namespace';
+import { policyFromMessage, SYSTEM_POLICIES } from '@rfs/protocol/erasure-coding';
+import type { DirectoryDiff, ImageFileDiff, ImageInode, ImageReader, ImageReference } from '../apache/image/index.js';
+import type { FindingKind } from './findings.js';
+import { Translator } from './translator.js';
+
+/** The id of the present state. It is above those of all snapshots. */
+export const PRESENT = Number.POSITIVE_INFINITY;
+
+/** An entry of a directory, in the states with ids above `after` and up to `upTo`. */
+export interface Placement {
+  readonly directory: number;
+  readonly name: string;
+  after: number;
+  readonly upTo: number;
+}
+
+/** An inode as the states up to an id see it. */
+export interface Version {
+  readonly upTo: number;
+  readonly state: InodeState;
+}
+
+/** A snapshot in an image. */
+export interface ImportedSnapshot {
+  readonly id: number;
+  readonly name: string;
+  readonly root: InodeState;
+}
+
+const NO_PARENT = -1;
+
+/**
+ * The inodes of an image with their history. Apache stores the present state, and for each snapshot the differences to the next
+ * one (HDFS-2802). This turns them into the places and the versions that each inode has had. Those are on the heap, but only for
+ * inodes that have changed since a snapshot. Throws StartRefused for a damaged image.
+ */
+export class ImageTree {
+  readonly image: ImageReader;
+  readonly translator: Translator;
+  /** All that the image has, the oldest first. */
+  readonly snapshots: readonly ImportedSnapshot[];
+  /** For the inodes that were created, moved or deleted after a snapshot. */
+  readonly placements = new Map<number, Placement[]>();
+  /** The oldest first, and the present one last. */
+  readonly versions = new Map<number, Version[]>();
+  /** The blocks of those files, with the lengths that their replicas have. */
+  readonly storedBlocks: BlockRow[] = [];
+  /** For each position, that of the directory. Inodes with placements have none. */
+  private readonly parents: Int32Array;
+  private readonly references: readonly ImageReference[];
+  /** The inode that was read last. */
+  private position = 0;
+
+  /** @param note is also told the position of the inode */
+  constructor(image: ImageReader, note: (finding: FindingKind, position: number) => void) {
+    this.image = image;
+    this.translator = new Translator((finding) => note(finding, this.position));
+    this.translator.policies = [...SYSTEM_POLICIES, ...image.ecPolicies().map(policyFromMessage)];
+    this.translator.legacyStampLimit = image.header.genstampV1Limit ?? 0;
+    this.parents = new Int32Array(image.inodes.count).fill(NO_PARENT);
+    this.references = image.references();
+    this.snapshots = this.checked(() => this.readSnapshots());
+    this.checked(() => this.readHistory());
+  }
+
+  /** Throws for an id that the image lacks. */
+  positionOf(id: number): number {
+    const position = this.image.inodes.positionOf(id);
+    if (position < 0) throw this.image.sections.read('INODE').damaged(`it refers to inode ${id}, but lacks it`);
+    return position;
+  }
+
+  /** The directory of an inode without placements; undefined for the others, and for the root. */
+  parentOf(position: number): number | undefined {
+    const parent = this.parents[position] as number;
+    return parent === NO_PARENT ? undefined : this.image.inodes.idAt(parent);
+  }
+
+  /** The positions of a directory's entries that have no placements. */
+  childrenAt(position: number): number[] {
+    const children = this.image.inodes.childrenAt(position)?.children ?? [];
+    return children.map((id) => this.positionOf(id)).filter((child) => this.parents[child] === position);
+  }
+
+  /** An inode as it is now, with its present name. */
+  read(position: number): { readonly name: string; readonly state: InodeState } {
+    const inode = this.inodeAt(position);
+    try {
+      const name = inode.id === ROOT_INODE_ID ? '' : this.translator.name(inode.name);
+      return { name, state: this.translator.inode(inode, this.image.unpacker) };
+    } catch (error) {
+      throw this.located(error);
+    }
+  }
+
+  private inodeAt(position: number): ImageInode {
+    this.position = position;
+    return this.image.inodes.inodeAt(position);
+  }
+
+  private checked<T>(read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      throw this.located(error);
+    }
+  }
+
+  private located(error: unknown): unknown {
+    if (!(error instanceof MalformedBytes)) return error;
+    return this.image.inodes.damagedAt(this.position, `cannot be right, because ${error.message}`);
+  }
+
+  private readSnapshots(): ImportedSnapshot[] {
+    const snapshots = this.image.snapshots().snapshots.map(({ snapshotId: id = 0, root }) => {
+      if (root?.directory === undefined) throw new MalformedBytes(`snapshot ${id} has no directory`);
+      this.position = this.positionOf(root.id);
+      const state = this.translator.directory(root.id, root.directory, this.image.unpacker);
+      return { id, name: this.translator.name(root.name), root: state };
+    });
+    return snapshots.sort((a, b) => a.id - b.id);
+  }
+
+  private readHistory(): void {
+    const { inodes } = this.image;
+    for (let position = 0; position < inodes.count; position++) this.readChildren(position);
+    const roots = new Map(this.snapshots.map(({ id, root }) => [id, root]));
+    for (const { inodeId, ofFile, ofDirectory } of this.image.diffs()) {
+      const position = this.positionOf(inodeId);
+      const { state } = this.read(position);
+      if (ofFile.length + ofDirectory.length === 0) continue;
+      if (state.kind !== (ofFile.length > 0 ? InodeKind.FILE : InodeKind.DIRECTORY))
+        throw new MalformedBytes('its snapshot diffs are of another type');
+      const older =
+        state.kind === InodeKind.FILE
+          ? this.fileVersions(state, ofFile)
+          : this.directoryVersions(state, ofDirectory, roots);
+      this.versions.set(inodeId, [...older.reverse(), { upTo: PRESENT, state }]);
+      if (ofDirectory.length > 0) this.placeChanges(position, ofDirectory);
+    }
+    for (const id of this.placements.keys()) this.placeChild(this.positionOf(id));
+    if (this.placements.has(ROOT_INODE_ID) || this.parentOf(this.positionOf(ROOT_INODE_ID)) !== undefined)
+      throw new MalformedBytes('the root is in a directory');
+  }
+
+  private readChildren(position: number): void {
+    const entries = this.image.inodes.childrenAt(position);
+    if (entries === undefined) return;
+    for (const id of entries.children) {
+      this.position = this.positionOf(id);
+      if (this.parents[this.position] !== NO_PARENT) throw new MalformedBytes('it is in two directories');
+      this.parents[this.position] = position;
+    }
+    for (const index of entries.refChildren) this.placeReference(index, this.image.inodes.idAt(position), PRESENT);
+  }
+
+  /** INodeFile.getBlocks, computeFileSize and getSnapshotINode: what a diff lacks is as in the next newer one. */
+  private fileVersions(present: FileState, diffs: readonly ImageFileDiff[]): Version[] {
+    const { id, redundancy, blockSizeBytes } = present;
+    let attributes = present;
+    let { blocks } = present;
+    for (const block of blocks) this.storedBlocks.push(block);
+    return diffs.map(({ snapshotId = 0, fileSize = 0, snapshotCopy, blocks: own }) => {
+      if (snapshotCopy !== undefined) attributes = this.translator.file(id, snapshotCopy, this.image.unpacker);
+      if (own.length > 0) {
+        blocks = this.translator.blocks(own, redundancy, false);
+        for (const block of blocks) this.storedBlocks.push(block);
+      }
+      const layout = typeof redundancy === 'number' ? attributes.redundancy : redundancy;
+      const state = { ...attributes, redundancy: layout, blockSizeBytes, blocks: cut(blocks, fileSize), writer: null };
+      return { upTo: snapshotId, state };
+    });
+  }
+
+  private directoryVersions(
+    present: InodeState,
+    diffs: readonly DirectoryDiff[],
+    roots: ReadonlyMap<number, InodeState>,
+  ): Version[] {
+    let state = present;
+    return diffs.map(({ snapshotId = 0, isSnapshotRoot, snapshotCopy }) => {
+      const root = isSnapshotRoot ? roots.get(snapshotId) : undefined;
+      if (root?.id === present.id) state = root;
+      else if (snapshotCopy) state = this.translator.directory(present.id, snapshotCopy, this.image.unpacker);
+      return { upTo: snapshotId, state };
+    });
+  }
+
+  /** Goes back through the diffs of a directory. A created name is that of the entry in the next newer state. */
+  private placeChanges(position: number, diffs: readonly DirectoryDiff[]): void {
+    const directory = this.image.inodes.idAt(position);
+    const deleted = new Map<string, Placement>();
+    let present: Map<string, () => Placement> | undefined;
+    for (const { snapshotId = 0, createdNames, deletedINode, deletedINodeRef } of diffs) {
+      for (const bytes of createdNames) {
+        const name = this.translator.name(bytes);
+        present ??= this.presentEntries(position);
+        const placement = deleted.get(name) ?? present.get(name)?.();
+        this.position = position;
+        if (placement === undefined) throw new MalformedBytes(`it lacks the entry ${name} that was created in it`);
+        placement.after = snapshotId;
+        deleted.delete(name);
+        present.delete(name);
+      }
+      const gone = [
+        ...deletedINode.map((id) => this.place(id, directory, this.nameAt(this.positionOf(id)), snapshotId)),
+        ...deletedINodeRef.map((index) => this.placeReference(index, directory, snapshotId)),
+      ];
+      for (const placement of gone) deleted.set(placement.name, placement);
+    }
+  }
+
+  /** For each name in a directory, a function that gives the entry a placement if it has none. */
+  private presentEntries(position: number): Map<string, () => Placement> {
+    const directory = this.image.inodes.idAt(position);
+    const entries = new Map<string, () => Placement>();
+    for (const child of this.childrenAt(position))
+      entries.set(this.nameAt(child), () => this.placeChild(child) as Placement);
+    for (const index of this.image.inodes.childrenAt(position)?.refChildren ?? []) {
+      for (const placement of this.placements.get(this.references[index]?.referredId ?? 0) ?? [])
+        if (placement.directory === directory && placement.upTo === PRESENT)
+          entries.set(placement.name, () => placement);
+    }
+    return entries;
+  }
+
+  /** Replaces the parent of an inode by a placement. */
+  private placeChild(position: number): Placement | undefined {
+    const directory = this.parentOf(position);
+    if (directory === undefined) return undefined;
+    this.parents[position] = NO_PARENT;
+    return this.place(this.image.inodes.idAt(position), directory, this.nameAt(position), PRESENT);
+  }
+
+  /** Only the reference at a place that an inode has left has its own name (INodeReference.WithName). */
+  private placeReference(index: number, directory: number, upTo: number): Placement {
+    const { referredId, name } = this.references[index] ?? {};
+    if (referredId === undefined) throw new MalformedBytes(`there is no reference ${index}`);
+    this.position = this.positionOf(referredId);
+    return this.place(
+      referredId,
+      directory,
+      name?.length ? this.translator.name(name) : this.nameAt(this.position),
+      upTo,
+    );
+  }
+
+  private place(id: number, directory: number, name: string, upTo: number): Placement {
+    const placement = { directory, name, after: -1, upTo };
+    this.placements.set(id, [...(this.placements.get(id) ?? []), placement]);
+    return placement;
+  }
+
+  private nameAt(position: number): string {
+    return this.translator.name(this.inodeAt(position).name);
+  }
+}
+
+/** The blocks of a file's first bytes. */
+function cut(blocks: readonly BlockRow[], lengthBytes: number): BlockRow[] {
+  const kept: BlockRow[] = [];
+  let left = lengthBytes;
+  for (const block of blocks) {
+    if (left <= 0) break;
+    kept.push({ ...block, lengthBytes: Math.min(left, block.lengthBytes), state: BlockState.COMPLETE });
+    left -= block.lengthBytes;
+  }
+  return kept;
+}

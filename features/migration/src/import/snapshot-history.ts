@@ -1,0 +1,194 @@
+import { ROOT_INODE_ID } from '@rfs/base/ids';
+import {
+  type Directory,
+  type Inode,
+  InodeKind,
+  type NamespaceLoader,
+  RETAINED_ROOT_ID,
+  rootAbove,
+} from '@rfs/namenode/namespace';
+import { type ImageTree, type Placement, PRESENT } from './image-tree.js';
+import type { KeptSnapshots } from './kept-snapshots.js';
+import { firstPlacement, parkedName } from './oldest-state.js';
+
+/** An inode with placements. */
+interface Moving {
+  readonly id: number;
+  /** Those that have not ended. */
+  placements: readonly Placement[];
+  /** Undefined while it is parked. */
+  at: Placement | undefined;
+}
+
+/** The states with higher ids than `after` differ in this inode. */
+interface Change {
+  readonly after: number;
+  readonly inodeId: number;
+}
+
+/**
+ * Changes the oldest state into each snapshot in turn, takes that snapshot, and ends with the present state. So the copy-on-write
+ * of the namespace makes all rows that snapshots need, and quotas count them. Yields wherever a transaction may end.
+ */
+export function* replaySnapshots(
+  tree: ImageTree,
+  { snapshots, roots }: KeptSnapshots,
+  loader: NamespaceLoader,
+): Generator<void, void> {
+  const history = new History(tree, loader);
+  const { snapshotCounter = 0 } = tree.image.snapshots();
+  for (const { id, name, root } of snapshots) {
+    yield* history.changeTo(id, root.id);
+    const directory = history.directory(root.id);
+    loader.allowSnapshots(directory);
+    loader.skipSnapshotsTo(id);
+    loader.snapshot(directory, name, false);
+  }
+  yield* history.changeTo(PRESENT, ROOT_INODE_ID);
+  yield* history.removeParked();
+  loader.skipSnapshotsTo(snapshotCounter);
+  for (const id of roots) loader.allowSnapshots(history.directory(id));
+  for (const block of tree.storedBlocks) yield loader.setStoredLength(block);
+}
+
+class History {
+  private readonly tree: ImageTree;
+  private readonly loader: NamespaceLoader;
+  private readonly moving = new Map<number, Moving>();
+  /**
+   * The inodes with several placements that have not ended. A directory only has diffs for snapshots that see it, so
+   * placements overlap. Which one is valid depends on the directory of the snapshot.
+   */
+  private readonly undecided = new Set<Moving>();
+  /** The next one last. */
+  private readonly ofVersions: Change[] = [];
+  private readonly ofPlaces: Change[] = [];
+
+  constructor(tree: ImageTree, loader: NamespaceLoader) {
+    this.tree = tree;
+    this.loader = loader;
+    for (const [inodeId, versions] of tree.versions)
+      for (const { upTo } of versions) this.ofVersions.push({ after: upTo, inodeId });
+    for (const [id, placements] of tree.placements) {
+      const moving = { id, placements, at: firstPlacement(placements) };
+      this.moving.set(id, moving);
+      if (placements.length > 1) this.undecided.add(moving);
+      for (const { after, upTo } of placements)
+        this.ofPlaces.push({ after, inodeId: id }, { after: upTo, inodeId: id });
+    }
+    for (const changes of [this.ofVersions, this.ofPlaces])
+      changes.sort((a, b) => Number(a.after < b.after) - Number(a.after > b.after));
+  }
+
+  /** Makes the tree below `rootId` what the state with this id has. */
+  *changeTo(stateId: number, rootId: number): Generator<void, void> {
+    for (const id of dueBefore(this.ofVersions, stateId)) yield this.setVersion(id, stateId);
+    const changed = new Set(this.undecided);
+    for (const id of dueBefore(this.ofPlaces, stateId)) changed.add(this.moving.get(id) as Moving);
+    const targets = this.targetsOf(changed, stateId, rootId);
+    const leaving = [...changed].filter((moving) => moving.at !== targets.get(moving));
+    // Whatever stays in the namespace is parked first. So no name is taken, and nothing is deleted with its old directory.
+    for (const moving of leaving) if (moving.placements.length > 0) yield this.moveTo(moving, undefined);
+    for (const { id, placements } of changed) if (placements.length === 0) yield this.remove(id);
+    yield* this.loader.purge();
+    for (const moving of leaving) yield this.moveTo(moving, targets.get(moving));
+  }
+
+  *removeParked(): Generator<void, void> {
+    for (const { id, at } of this.moving.values()) if (at === undefined) yield this.remove(id);
+    yield* this.loader.purge();
+  }
+
+  /** A snapshottable directory. */
+  directory(id: number): Directory {
+    const directory = this.loader.view.tree.byId(id);
+    if (directory?.kind !== InodeKind.DIRECTORY) throw this.damaged(id, 'has snapshots, but no path');
+    if (rootAbove(this.loader.view.tree, directory) !== undefined)
+      throw this.damaged(id, 'has a snapshot from a time when it was in another directory with snapshots');
+    return directory;
+  }
+
+  private setVersion(id: number, stateId: number): void {
+    const inode = this.find(id);
+    const state = this.tree.versions.get(id)?.find(({ upTo }) => upTo >= stateId)?.state;
+    if (inode === undefined || state === undefined) return;
+    this.loader.update(inode, state);
+    if (inode.kind === InodeKind.FILE && state.kind === InodeKind.FILE)
+      this.loader.write(inode, { blocks: state.blocks, writer: state.writer });
+  }
+
+  /** Drops the placements that have ended, and returns where each inode must be. Those without a target are parked. */
+  private targetsOf(changed: ReadonlySet<Moving>, stateId: number, rootId: number): Map<Moving, Placement> {
+    for (const moving of changed) {
+      moving.placements = moving.placements.filter(({ upTo }) => upTo >= stateId);
+      if (moving.placements.length < 2) this.undecided.delete(moving);
+    }
+    const begun = ({ placements }: Moving): Placement[] => placements.filter(({ after }) => after < stateId);
+    const isInside = this.inherited((id) => id === rootId, begun);
+    const isDeleted = this.inherited(
+      (id) => this.moving.get(id)?.placements.length === 0,
+      ({ at }) => (at === undefined ? [] : [at]),
+    );
+    const targets = new Map<Moving, Placement>();
+    for (const moving of changed) {
+      const { at, placements } = moving;
+      const [target, second] = begun(moving).filter(({ directory }) => placements.length === 1 || isInside(directory));
+      if (second !== undefined) throw this.damaged(moving.id, 'has two paths at the same time');
+      if (target !== undefined) targets.set(moving, target);
+      else if (at !== undefined && placements.includes(at) && !isDeleted(at.directory)) targets.set(moving, at);
+    }
+    return targets;
+  }
+
+  /** A test that is true for the directories for which `holds` is, and for all below them. */
+  private inherited(
+    holds: (id: number) => boolean,
+    placesOf: (moving: Moving) => Placement[],
+  ): (id: number) => boolean {
+    const known = new Map<number, boolean>();
+    const test = (id: number): boolean => {
+      const before = known.get(id);
+      if (before !== undefined) return before;
+      known.set(id, false);
+      const moving = this.moving.get(id);
+      const parent = this.tree.parentOf(this.tree.positionOf(id));
+      const isBelow = (): boolean =>
+        moving ? placesOf(moving).some(({ directory }) => test(directory)) : parent !== undefined && test(parent);
+      const result = holds(id) || isBelow();
+      known.set(id, result);
+      return result;
+    };
+    return test;
+  }
+
+  /** An inode whose target was deleted stays parked. */
+  private moveTo(moving: Moving, target: Placement | undefined): void {
+    if (moving.at === target) return;
+    const inode = this.find(moving.id);
+    const directory = this.find(target?.directory ?? RETAINED_ROOT_ID);
+    if (inode === undefined || directory?.kind !== InodeKind.DIRECTORY) return;
+    this.loader.move(inode, directory, target?.name ?? parkedName(moving.id));
+    moving.at = target;
+  }
+
+  private remove(id: number): void {
+    const inode = this.find(id);
+    if (inode !== undefined) this.loader.remove(inode);
+  }
+
+  /** Undefined for an inode that was deleted with a directory above it. */
+  private find(id: number): Inode | undefined {
+    return this.loader.view.tree.byIdOrRetained(id);
+  }
+
+  private damaged(id: number, why: string): Error {
+    return this.tree.image.inodes.damagedAt(this.tree.positionOf(id), why);
+  }
+}
+
+/** Takes the changes that the state with this id has, and returns their inodes. */
+function dueBefore(changes: Change[], stateId: number): Set<number> {
+  const ids = new Set<number>();
+  while ((changes.at(-1)?.after ?? PRESENT) < stateId) ids.add((changes.pop() as Change).inodeId);
+  return ids;
+}

@@ -1,0 +1,83 @@
+import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { InodeKind, type InodeState } from '@rfs/namenode/namespace';
+import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
+import type { ImageReader } from '../apache/image/index.js';
+import { checkCacheCounts, checkedPoolName } from './caches.js';
+import { Finding, type FindingKind, type Findings } from './findings.js';
+import { pathInImage } from './image-paths.js';
+import { ImageTree } from './image-tree.js';
+import { keptSnapshots } from './kept-snapshots.js';
+
+/** What an image has, also in its snapshots. */
+export interface Contents {
+  files: number;
+  directories: number;
+  links: number;
+  /** A block group counts once. */
+  blocks: number;
+  replicas: number;
+  /** The length of all files. */
+  bytes: number;
+  nameBytes: number;
+  attributeBytes: number;
+  openFiles: number;
+  stripedFiles: number;
+  withAcl: number;
+  withXAttrs: number;
+  quotas: number;
+  encryptionZones: number;
+  snapshots: number;
+  /** The inodes that were changed after a snapshot. */
+  changedInodes: number;
+  tokens: number;
+  cacheDirectives: number;
+}
+
+/** Reads a whole image as the import would, and adds to `findings`. Throws StartRefused if the image is damaged. */
+export function surveyImage(image: ImageReader, findings: Findings): Contents {
+  // Paths are known only when the whole tree has been read.
+  const noted: [FindingKind, position: number][] = [];
+  const tree = new ImageTree(image, (finding, position) => noted.push([finding, position]));
+  const note = (finding: FindingKind, path?: string): void => findings.add(finding, path);
+  const { pools, directives } = image.caches();
+  const contents: Contents = {
+    ...{ files: 0, directories: 0, links: 0, blocks: 0, replicas: 0, bytes: 0, nameBytes: 0, attributeBytes: 0 },
+    ...{ openFiles: 0, stripedFiles: 0, withAcl: 0, withXAttrs: 0, quotas: 0, encryptionZones: 0 },
+    snapshots: keptSnapshots(tree, note).snapshots.length,
+    changedInodes: new Set([...tree.placements.keys(), ...tree.versions.keys()]).size,
+    tokens: image.secrets().numTokens ?? 0,
+    cacheDirectives: directives.length,
+  };
+  for (let position = 0; position < image.inodes.count; position++) {
+    const { name, state } = tree.read(position);
+    contents.nameBytes += name.length;
+    count(contents, state);
+    const isPlaced = tree.parentOf(position) !== undefined || tree.placements.has(state.id);
+    if (!isPlaced && state.id !== ROOT_INODE_ID) noted.push([Finding.UNREACHABLE, position]);
+  }
+  for (const [finding, position] of noted) note(finding, pathInImage(tree, image.inodes.idAt(position)));
+  checkCacheCounts(pools.length, directives.length, note);
+  for (const pool of pools) checkedPoolName(pool, note);
+  return contents;
+}
+
+function count(contents: Contents, state: InodeState): void {
+  const { acl = [], xattrs = [] } = state;
+  if (acl.length > 0) contents.withAcl++;
+  if (xattrs.length > 0) contents.withXAttrs++;
+  for (const { name } of acl) contents.attributeBytes += 2 + name.length;
+  for (const { name, value } of xattrs) contents.attributeBytes += 3 + name.length + value.length;
+  if (state.kind === InodeKind.SYMLINK) contents.links++;
+  else if (state.kind === InodeKind.DIRECTORY) {
+    contents.directories++;
+    if (state.zone) contents.encryptionZones++;
+    if (state.namespaceQuota !== -1 || state.spaceQuota !== -1 || state.typeQuotas?.length) contents.quotas++;
+  } else {
+    contents.files++;
+    if (state.writer !== null) contents.openFiles++;
+    if (isStriped(state.redundancy)) contents.stripedFiles++;
+    contents.blocks += state.blocks.length;
+    contents.replicas += state.blocks.length * widthOf(state.redundancy);
+    for (const { lengthBytes } of state.blocks) contents.bytes += lengthBytes;
+  }
+}

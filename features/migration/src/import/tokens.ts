@@ -1,0 +1,35 @@
+import { cancelApacheToken, type NamespaceLoader, putApacheToken, putMasterKey } from '@rfs/namenode/namespace';
+import type { EditOp } from '../apache/edits/index.js';
+import type { ImageReader } from '../apache/image/index.js';
+import type { Handlers, Replay } from './edits/replay.js';
+import type { ImportSettings } from './settings.js';
+
+/** Imports the master keys and the delegation tokens of an image. */
+export function* importSecrets(image: ImageReader, loader: NamespaceLoader, settings: ImportSettings): Generator<void> {
+  const { keys, tokens } = image.secrets();
+  for (const { id = 0, expiryDate: expiryMs = 0, key = new Uint8Array(0) } of keys)
+    yield putMasterKey(loader.view.writer, { id, expiryMs, key });
+  for (const { owner = '', renewer = '', realUser = '', sequenceNumber = 0, masterKeyId = 0, ...dates } of tokens) {
+    const { issueDate: issueDateMs = 0, maxDate: maxDateMs = 0, expiryDate = 0 } = dates;
+    const token = { owner, renewer, realUser, issueDateMs, maxDateMs, sequenceNumber, masterKeyId };
+    putApacheToken(loader.view.writer, token, expiryDate, settings.shortName);
+    yield;
+  }
+}
+
+/** The ops about delegation tokens. Like Apache, the import leaves out a token whose master key is gone. */
+export const tokenHandlers: Handlers<
+  'UPDATE_MASTER_KEY' | 'GET_DELEGATION_TOKEN' | 'RENEW_DELEGATION_TOKEN' | 'CANCEL_DELEGATION_TOKEN'
+> = {
+  UPDATE_MASTER_KEY: (key, { loader }) => putMasterKey(loader.view.writer, key),
+  GET_DELEGATION_TOKEN: putToken,
+  RENEW_DELEGATION_TOKEN: putToken,
+  CANCEL_DELEGATION_TOKEN: ({ token }, { loader }) => cancelApacheToken(loader.view.writer, token),
+};
+
+function putToken(
+  { token, expiryMs }: Omit<EditOp<'GET_DELEGATION_TOKEN'>, 'kind'>,
+  { loader, settings }: Replay,
+): void {
+  putApacheToken(loader.view.writer, token, expiryMs, settings.shortName);
+}

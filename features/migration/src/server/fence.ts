@@ -1,0 +1,28 @@
+import { pause } from '@rfs/base/env';
+import { trialOf } from '@rfs/namenode/namespace';
+import type { OpenedNamenode } from '@rfs/namenode/node';
+import { directoriesOfApache } from '@rfs/namenode/node';
+
+const POLL_MS = 200;
+
+/**
+ * Keeps Apache's namenode from starting on this machine, as soon as this node has its file system: at once, or when it has
+ * joined its group. Throws StartRefused if it is Apache that has the newer state.
+ */
+export async function keepApacheFenced({ config, env, machine, lifecycle }: OpenedNamenode): Promise<void> {
+  const directories = directoriesOfApache(config, env.disk);
+  if (directories.length === 0) return;
+  const { fenceIfStale } = await import('../apache/storage/index.js');
+  const fence = async (): Promise<void> => {
+    const lastTxid = trialOf(machine.tree.store)?.lastTxid;
+    for (const directory of directories) await fenceIfStale(directory, machine.groupId, lastTxid);
+  };
+  if (machine.identity !== undefined) return fence();
+  const stop = new AbortController();
+  lifecycle.add("fence of Apache's directories", () => stop.abort());
+  const afterJoining = async (): Promise<void> => {
+    while (machine.identity === undefined && !stop.signal.aborted) await pause(env.clock, POLL_MS, stop.signal);
+    if (!stop.signal.aborted) await fence();
+  };
+  afterJoining().catch(env.fatal);
+}

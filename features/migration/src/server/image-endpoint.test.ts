@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import type { TestContext } from 'node:test';
+import { test } from 'node:test';
+import { openApiPort } from '@rfs/namenode/endpoints/api/api.fixture';
+import { addImage } from './image-endpoint.js';
+import { namenode } from './namenode.js';
+
+const open = (t: TestContext) =>
+  openApiPort(t, {
+    routeAccess: namenode.routeAccess,
+    extend: ({ callers }) => ({
+      plugin: (scope) =>
+        addImage(scope, {
+          callers,
+          isSecure: true,
+          openImage: async () => ({
+            name: 'fsimage_1',
+            sizeBytes: 5,
+            md5: '',
+            bytes: Readable.from([Buffer.from('image')]),
+          }),
+        }),
+    }),
+  });
+
+test('in a secure cluster only a superuser gets an image, and only the latest', async (t) => {
+  const { ask } = await open(t);
+  const latest = '/imagetransfer?getimage=1&txid=latest';
+  assert.match((await ask(`${latest}&user.name=ann`)).text, /AccessControlException/);
+  assert.match((await ask('/imagetransfer?getimage=1&txid=7&user.name=root')).text, /no earlier images/);
+  assert.equal((await ask(`${latest}&user.name=root`)).text, 'image');
+});

@@ -1,0 +1,42 @@
+import { isSecure } from '@rfs/base/config';
+import type { NamenodeFeature, ServingNamenode } from '@rfs/namenode/node';
+import { settled } from '@rfs/namenode/node';
+import { failure } from '@rfs/protocol/exceptions';
+import { keepApacheFenced } from './fence.js';
+import type { ImageEndpointOptions } from './image-endpoint.js';
+import { addImage } from './image-endpoint.js';
+
+export const namenode: NamenodeFeature = {
+  routeAccess: { user: '/imagetransfer' },
+  async open(opened) {
+    await keepApacheFenced(opened);
+    return {};
+  },
+  start: (serving) => ({
+    plugin: (scope) =>
+      addImage(scope, {
+        callers: serving.api.callers,
+        isSecure: isSecure(serving.config),
+        openImage: imagesOf(serving),
+      }),
+  }),
+};
+
+/** Makes the images for `dfsadmin -fetchImage`. Apache's formats are loaded for the first one. */
+function imagesOf({ env: { log }, machine, state }: ServingNamenode): ImageEndpointOptions['openImage'] {
+  return async (user, signal) => {
+    const { checkOneNameservice, fetchImage } = await import('../export/index.js');
+    const obstacle = checkOneNameservice(machine);
+    if (obstacle !== undefined) return failure('IOException', `${obstacle.text} Use "rfs meta export" or "rfs backup"`);
+    try {
+      await settled(state.whenDurable);
+      const image = await fetchImage(state.location(), signal);
+      log.info('a user fetches an image', { user, txid: image.txid, bytes: image.sizeBytes });
+      return image;
+    } catch (error) {
+      const reason = (error as Error).message;
+      log.warn('no image was made for a user', { user, reason });
+      return failure('IOException', `No image was made: ${reason}`);
+    }
+  };
+}

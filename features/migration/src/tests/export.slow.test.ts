@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { clientOf, isAlive, killHard, NamenodeProcess, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+
+/** A cluster, by default without datanodes, and the means to export its first namenode. */
+async function start(t: TestContext, ...words: readonly string[]) {
+  const top = mkdtempSync(join(tmpdir(), 'rfs-export-'));
+  const none = words.includes('--datanodes') ? [] : ['--datanodes', '0'];
+  const cluster = await ProcessCluster.start('--dir', top, ...none, '--no-restart', ...words);
+  t.after(async () => {
+    if (cluster.pids.some(isAlive)) await cluster.stop();
+    rmSync(top, { recursive: true });
+  });
+  const { conf, namenodes } = cluster.description;
+  const directory = namenodes[0]?.dir as string;
+  return {
+    cluster,
+    current: join(directory, 'name', 'current'),
+    rfs: (...args: readonly string[]) => runRfs(args, { HADOOP_CONF_DIR: conf }),
+    namenode: (...args: readonly string[]) => runRfs(['namenode', '--conf', join(directory, 'conf'), ...args]),
+    kill: async () => {
+      for (const { pid } of namenodes) killHard(pid);
+      await until('the namenodes have ended', () => !namenodes.some(({ pid }) => isAlive(pid)));
+    },
+  };
+}
+
+test('an export after a crash has what only the journal has, can be repeated, and never undoes what Apache has done', async (t) => {
+  const { rfs, namenode, kill, current } = await start(t, '-D', 'rfs.namenode.store.flush-interval=1h');
+  assert.equal((await rfs('fs', '-mkdir', '/last-change')).code, 0);
+  await kill();
+  for (const _ of [1, 2]) {
+    const { out, err } = await namenode('--export');
+    assert.match(out, /^Wrote 2 inodes/m, err);
+  }
+  const [, image = '', ...others] = readdirSync(current).sort();
+  assert.deepEqual(others, [`${image}.md5`, 'seen_txid']);
+  assert.ok(readFileSync(join(current, image)).includes('last-change'));
+  assert.ok(!existsSync(join(current, '..', 'final-state')));
+  assert.match((await namenode()).err, /was exported to Apache HDFS/);
+
+  writeFileSync(join(current, 'seen_txid'), '1000\n');
+  assert.match((await namenode('--export', '--force')).err, /Apache has reached transaction 1000/);
+});
+
+test('a member of a group that was not in safe mode is exported only with --force', async (t) => {
+  const { namenode, kill, current } = await start(t, '--namenodes', '3');
+  await kill();
+  const { code, out } = await namenode('--export');
+  assert.match(out, /may lack the last changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
+  assert.deepEqual([code, existsSync(current)], [1, false]);
+  assert.equal((await namenode('--export', '--force')).code, 0);
+});
+
+test('a federation has no image, also not with --force', async (t) => {
+  const { rfs, namenode, kill, current } = await start(t, '--nameservices', '2');
+  assert.match((await rfs('dfsadmin', '-fetchImage', current)).err, /several nameservices/);
+  await kill();
+  assert.match((await namenode('--export', '--force')).out, /remedy: rfs federation remove ns2/);
+  assert.ok(!existsSync(current));
+});
+
+test('files stay open through an export and an import: a writer goes on, and a recovery keeps what datanodes have', async (t) => {
+  const { cluster, rfs, namenode, kill, current } = await start(t, '--datanodes', '3');
+  const [writer, other] = [clientOf(cluster), clientOf(cluster)];
+  t.after(() => [writer, other].map((client) => client.close()));
+  await rfs('ec', '-enablePolicy', '-policy', 'XOR-2-1-1024k');
+  const [goesOn, left] = [await writer.create('/goes-on'), await writer.create('/left')];
+  for (const out of [goesOn, left]) await out.write(Buffer.from('flushed')).then(() => out.hflush());
+  const striped = await writer.create('/striped', { ecPolicyName: 'XOR-2-1-1024k' });
+  await striped.write(Buffer.alloc(7 << 20, 'striped'));
+  const top = join(cluster.description.conf, '..');
+  const hasStripe = (name: string) => /rbw\/.*blk_-\d+$/.test(name) && statSync(join(top, name)).size >= 1 << 20;
+  const names = () => readdirSync(top, { recursive: true, encoding: 'utf8' });
+  await until('a stripe is on the disks', () => names().filter(hasStripe).length === 3);
+  await kill();
+  assert.equal((await namenode('--export')).code, 0);
+  const name = join(current, '..');
+  for (const entry of readdirSync(name)) if (entry !== 'current') rmSync(join(name, entry), { recursive: true });
+
+  const adopted = new NamenodeProcess(['--adopt', '--conf', join(name, '..', 'conf')]);
+  t.after(() => adopted.end('SIGKILL'));
+  await adopted.rpc();
+  const hasReported = async () => (await other.datanodeReport()).filter(({ numBlocks }) => numBlocks).length === 3;
+  await goesOn.write(Buffer.from(' and more'));
+  await goesOn.close();
+  await until('all datanodes have reported', hasReported);
+  for (const path of ['/left', '/striped']) await until(`${path} is recovered`, () => other.recoverLease(path));
+  assert.equal((await rfs('fs', '-cat', '/goes-on', '/left')).out, 'flushed and moreflushed');
+  assert.ok(((await other.getFileInfo('/striped'))?.lengthBytes ?? 0) >= 2 << 20);
+  for (const out of [left, striped]) out.abort();
+});

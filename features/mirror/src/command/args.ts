@@ -1,0 +1,135 @@
+import { type Address, type OptionType, types } from '@rfs/base/config';
+import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import type { Terminal } from '@rfs/cli/terminal';
+import yargs from 'yargs';
+
+const USAGE = `$0 SOURCE TARGET [options]
+  $0 verify SOURCE TARGET
+  $0 promote [SOURCE] TARGET [--dry-run] [--json]
+  $0 failback PROMOTED OLD_SOURCE [--dry-run] [--json]
+
+Keeps a copy of a directory in another cluster, from snapshot diffs. Each side is rfs or Apache HDFS, as hdfs://HOST:PORT/PATH or
+hdfs://NAMESERVICE/PATH, and needs a superuser. The target must be missing or empty at first, and nobody else may write to it. Its
+newest snapshot is always an earlier state of the source.
+
+verify compares the newest snapshot of both sides. promote frees the target for writing, and lists what the target lacks. It
+needs no source, but only a source can show the changes since the last round. failback keeps what the old source has in a snapshot,
+lists its unsent changes, and makes it a copy of the promoted directory.`;
+
+/** The least number of directories for each verb. The most is two. */
+const VERBS = { mirror: 2, verify: 2, promote: 1, failback: 2 } as const;
+
+/** Directories that hold for one side only. They replace HADOOP_CONF_DIR and rfs.tls.directory. */
+export interface Site {
+  readonly conf: string | undefined;
+  readonly tls: string | undefined;
+}
+
+export interface MirrorArguments {
+  readonly verb: keyof typeof VERBS;
+  /** The last one is the target. */
+  readonly directories: readonly string[];
+  readonly isOnce: boolean;
+  readonly isDryRun: boolean;
+  readonly isJson: boolean;
+  readonly isFull: boolean;
+  readonly overwrites: boolean;
+  readonly usesTargetLayout: boolean;
+  readonly skipsFailed: boolean;
+  readonly source: Site;
+  readonly target: Site;
+  readonly intervalMs: number;
+  readonly keepMs: number;
+  readonly lockWaitMs: number;
+  /** In bytes per second. */
+  readonly bandwidth: number | undefined;
+  readonly streams: number;
+  readonly metrics: Address | undefined;
+}
+
+/** The options that apply only to some verbs. */
+const APPLIES_TO: Readonly<Record<string, readonly MirrorArguments['verb'][]>> = {
+  once: ['mirror'],
+  overwrite: ['mirror'],
+  interval: ['mirror'],
+  metrics: ['mirror', 'failback'],
+  full: ['mirror', 'failback'],
+  bandwidth: ['mirror', 'failback'],
+  keep: ['mirror', 'failback'],
+  'skip-failed': ['mirror', 'failback'],
+  'dry-run': ['promote', 'failback'],
+  json: ['promote', 'failback'],
+  'target-layout': ['mirror', 'failback'],
+};
+
+/** Returns an exit code if there is nothing to do. Throws UsageError. */
+export async function parseArguments(args: readonly string[], terminal: Terminal): Promise<MirrorArguments | number> {
+  const parser = yargs([])
+    .parserConfiguration({ 'parse-positional-numbers': false, 'duplicate-arguments-array': false })
+    .usage(paragraphs(USAGE))
+    .option('once', { type: 'boolean', describe: 'end after one round' })
+    .option('dry-run', { type: 'boolean', describe: 'only list what would be lost' })
+    .option('json', { type: 'boolean', describe: 'print the loss report as one line of JSON' })
+    .option('interval', { type: 'string', describe: 'from the start of one round to that of the next (default 60s)' })
+    .option('bandwidth', { type: 'string', describe: 'the most bytes per second, such as 100m' })
+    .option('streams', { type: 'string', describe: 'how many files are worked on at once (default 16)' })
+    .option('keep', { type: 'string', describe: 'how long the target keeps a snapshot of each hour (default 1d)' })
+    .option('metrics', { type: 'string', describe: 'serve /metrics at this HOST:PORT' })
+    .option('target-layout', {
+      type: 'boolean',
+      describe: "use dfs.replication, dfs.blocksize and the target's erasure coding",
+    })
+    .option('skip-failed', { type: 'boolean', describe: 'complete a round without the entries that cannot be copied' })
+    .option('source-conf', { type: 'string', describe: 'the directory with the settings for the first URI' })
+    .option('source-tls', { type: 'string', describe: 'the directory with the certificate for the first URI' })
+    .option('target-conf', { type: 'string', describe: 'the directory with the settings for the last URI' })
+    .option('target-tls', { type: 'string', describe: 'the directory with the certificate for the last URI' })
+    .option('full', { type: 'boolean', describe: 'compare all files in the first round, whatever the diff says' })
+    .option('overwrite', {
+      type: 'boolean',
+      describe: 'with --once: replace what the target has, and keep that in a snapshot',
+    })
+    .option('lock-wait', { type: 'string', describe: 'how long to wait for the lock of another mirror (default 90s)' });
+  const found = await parseOptions('rfs mirror', parser, args, terminal);
+  if (typeof found === 'number') return found;
+  const given = found as unknown as Readonly<Record<string, unknown>> & { readonly _: readonly string[] };
+  const [first = '', ...rest] = given._;
+  const verb = first !== 'mirror' && Object.hasOwn(VERBS, first) ? (first as keyof typeof VERBS) : 'mirror';
+  const directories = verb === 'mirror' ? given._ : rest;
+  if (directories.length < VERBS[verb] || directories.length > 2)
+    throw new UsageError(
+      `${VERBS[verb] === 1 ? 'one or two directories are' : 'two directories are'} expected; see rfs mirror --help`,
+    );
+  for (const [name, verbs] of Object.entries(APPLIES_TO)) {
+    if (given[name] !== undefined && !verbs.includes(verb)) throw new UsageError(`--${name} does not apply to ${verb}`);
+  }
+  if (directories.length === 1 && (found['source-conf'] ?? found['source-tls']) !== undefined)
+    throw new UsageError('--source-conf and --source-tls need a source');
+  if (found.overwrite && !found.once)
+    throw new UsageError('--overwrite needs --once, so that no restart of a service overwrites again');
+  const value = <T>(name: string, type: OptionType<T>): T | undefined => {
+    if (given[name] === undefined) return undefined;
+    const parsed = type.parse(String(given[name]));
+    if (parsed === undefined) throw new UsageError(`--${name} ${given[name]}: ${type.expects} is expected`);
+    return parsed;
+  };
+  return {
+    verb,
+    directories,
+    isOnce: found.once === true || verb === 'failback',
+    isDryRun: found['dry-run'] === true,
+    isJson: found.json === true,
+    isFull: found.full === true,
+    overwrites: found.overwrite === true,
+    usesTargetLayout: found['target-layout'] === true,
+    skipsFailed: found['skip-failed'] === true,
+    source: { conf: found['source-conf'], tls: found['source-tls'] },
+    target: { conf: found['target-conf'], tls: found['target-tls'] },
+    intervalMs: value('interval', types.duration('s', 1)) ?? 60_000,
+    keepMs: value('keep', types.duration('s')) ?? 86_400_000,
+    lockWaitMs: value('lock-wait', types.duration('s')) ?? 90_000,
+    bandwidth: value('bandwidth', types.size(1)),
+    streams: value('streams', types.integer(1, 1024)) ?? 16,
+    metrics: value('metrics', types.address()),
+  };
+}

@@ -1,0 +1,39 @@
+import { createServer } from 'node:http';
+import type { Address } from '@rfs/base/config';
+import { Metrics } from '@rfs/base/metrics';
+import { listenOn, watchPeer } from '@rfs/base/network';
+import { UsageError } from '@rfs/cli/options';
+import type { Mirror } from '../engine/index.js';
+
+/** Serves the metrics of a mirror. They name no file, so everybody may read them. Returns the function that closes the port. */
+export async function serveMetrics(
+  { host, port }: Address,
+  mirror: Mirror,
+  failedRounds: () => number,
+): Promise<() => void> {
+  const metrics = new Metrics();
+  metrics.measure('rfs_mirror_lag_seconds', "The age of the target's newest snapshot", () => mirror.lagMs / 1000);
+  metrics.measure(
+    'rfs_mirror_skipped_entries',
+    'Entries that the last round could not copy',
+    () => mirror.skippedCount,
+  );
+  metrics.measureTotal('rfs_mirror_files_total', 'Files and appends that were copied', () => mirror.totals.files);
+  metrics.measureTotal(
+    'rfs_mirror_bytes_total',
+    'Bytes that were read to copy or compare them',
+    () => mirror.totals.bytes,
+  );
+  metrics.measureTotal('rfs_mirror_failed_rounds_total', 'Rounds that have failed and are tried again', failedRounds);
+  const server = createServer(async (request, response) => {
+    if (request.url !== '/metrics') response.writeHead(404).end();
+    else response.writeHead(200, { 'content-type': metrics.contentType }).end(await metrics.text());
+  });
+  const opened = await listenOn(server.on('connection', watchPeer), { host, port }).catch((error: Error) => {
+    throw new UsageError(`--metrics: ${error.message}`);
+  });
+  return () => {
+    opened.close();
+    server.closeAllConnections();
+  };
+}

@@ -1,0 +1,65 @@
+import { pause } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { messageOf } from '@rfs/cli/options';
+import { humanSize } from '@rfs/cli/text';
+import type { Mirror, MirrorEnvironment } from '../engine/index.js';
+import type { MirrorArguments } from './args.js';
+import { serveMetrics } from './metrics.js';
+
+const PROGRESS_MS = 5000;
+
+/** Runs one round, or rounds until the process is stopped. Then a failure of a cluster only delays the next round. */
+export async function runRounds(
+  mirror: Mirror,
+  args: MirrorArguments,
+  environment: MirrorEnvironment,
+  say: (line: string) => void,
+): Promise<void> {
+  const { clock, stop, notify } = environment;
+  let failedRounds = 0;
+  const closeMetrics = args.metrics && (await serveMetrics(args.metrics, mirror, () => failedRounds));
+  try {
+    for (let { isFull } = args; !stop.aborted; ) {
+      const nextMs = clock.monotonicMs() + args.intervalMs;
+      try {
+        say(await roundWithProgress(mirror, isFull, environment));
+        if (args.isOnce) return;
+        isFull = false;
+      } catch (error) {
+        if (args.isOnce || !(error instanceof FailureError)) throw error;
+        failedRounds++;
+        notify(`The round has failed, and is tried again: ${messageOf(error)}`);
+      }
+      await pause(clock, Math.max(0, nextMs - clock.monotonicMs()), stop);
+    }
+    stop.throwIfAborted();
+  } finally {
+    closeMetrics?.();
+  }
+}
+
+/** Returns the line that sums up the round. */
+async function roundWithProgress(
+  mirror: Mirror,
+  isFull: boolean,
+  { clock, notify }: MirrorEnvironment,
+): Promise<string> {
+  const before = { ...mirror.totals };
+  const startMs = clock.monotonicMs();
+  const done = (): string => {
+    const { files, bytes } = mirror.totals;
+    const seconds = ((clock.monotonicMs() - startMs) / 1000).toFixed(1);
+    return `files copied: ${files - before.files}, bytes: ${humanSize(bytes - before.bytes)}, ${seconds} s`;
+  };
+  const tick = (): void => {
+    notify(`So far ${done()}`);
+    timer = clock.setTimer(PROGRESS_MS, tick);
+  };
+  let timer = clock.setTimer(PROGRESS_MS, tick);
+  try {
+    const snapshot = await mirror.round(isFull);
+    return `${snapshot} is complete; ${done()}`;
+  } finally {
+    timer.cancel();
+  }
+}

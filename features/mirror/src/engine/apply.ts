@@ -1,0 +1,95 @@
+import { type Clock, pause } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import type { FileStatus } from '@rfs/client/dfs';
+import { failure } from '@rfs/protocol/exceptions';
+import { setAttributes } from './attributes.js';
+import { copyRange } from './content.js';
+import { isMirrored, isWithin, STAGING } from './paths.js';
+import type { Plan, Step, Tail } from './plan.js';
+import { ForeignWrite, MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
+import { createStaging } from './staging.js';
+import type { Tree } from './tree.js';
+import type { Workers } from './workers.js';
+
+/** Datanodes recover the file of a killed mirror within a few heartbeats. */
+const RECOVERY_TIMEOUT_MS = 60_000;
+const RECOVERY_POLL_MS = 500;
+
+interface ApplyDeps {
+  readonly target: Tree;
+  readonly workers: Workers;
+  readonly clock: Clock;
+  /** Throws if another mirror has taken over. */
+  readonly checkLock: () => Promise<void>;
+}
+
+/** Carries out a plan, from the start or again, and removes the staging directory. It needs only the target's cluster. */
+export async function applyPlan(plan: Plan, deps: ApplyDeps): Promise<void> {
+  const { target, workers } = deps;
+  await createStaging(target);
+  const lost: string[] = [];
+  for (const batch of plan) {
+    await deps.checkLock();
+    await workers.each(batch, async (step) => {
+      const to = step.op === 'rename' && isMirrored(step.to) ? step.to : undefined;
+      if (to !== undefined && lost.some((directory) => isWithin(to, directory))) return;
+      const status = await target.status(step.path);
+      if (status?.fileId === step.id) await applyStep(step, status, deps);
+      else if (to !== undefined && (await target.status(to))?.fileId !== step.id) lost.push(to);
+    });
+  }
+  await target.client.delete(target.absolute(STAGING), true);
+  // The other steps have run, so that a promotion gets all that is left.
+  if (lost.length > 0)
+    throw new ForeignWrite(
+      `Somebody else has removed what was staged for ${target.absolute(lost[0]!)}. ${OVERWRITE_ADVICE}`,
+    );
+}
+
+async function applyStep(step: Step, status: FileStatus, deps: ApplyDeps): Promise<void> {
+  const { target } = deps;
+  const { client } = target;
+  if (step.op === 'delete') await client.delete(status.path, true);
+  else if (step.op === 'rename') await rename(status.path, step.to, target);
+  else {
+    if (step.tail !== undefined) await appendTail(step.path, step.tail, deps);
+    await setAttributes(client, step.tail === undefined ? status : await target.existing(step.path), step.attributes);
+  }
+}
+
+async function rename(from: string, to: string, target: Tree): Promise<void> {
+  try {
+    await target.client.rename2(from, target.absolute(to));
+  } catch (error) {
+    if (!(error instanceof FailureError) || error.failure.code !== 'FileAlreadyExistsException') throw error;
+    throw new MirrorRefused(
+      `Somebody else has created ${target.absolute(to)} in the middle of a round. Move it out of ${target.uri}, and try again`,
+    );
+  }
+}
+
+/** Goes on where an earlier attempt has ended. */
+async function appendTail(path: string, tail: Tail, { target, clock }: ApplyDeps): Promise<void> {
+  const { client } = target;
+  const file = target.absolute(path);
+  const untilMs = clock.monotonicMs() + RECOVERY_TIMEOUT_MS;
+  // Another call of recoverLease would begin the recovery again.
+  for (let isClosed = await client.recoverLease(file); !isClosed; isClosed = await client.isFileClosed(file)) {
+    if (clock.monotonicMs() > untilMs)
+      throw new FailureError(failure('IOException', `The lease of ${file} is not recovered yet`));
+    await pause(clock, RECOVERY_POLL_MS);
+  }
+  const lengthBytes = (await target.status(path))?.lengthBytes ?? 0;
+  if (lengthBytes === tail.toBytes) return;
+  if (lengthBytes < tail.fromBytes || lengthBytes > tail.toBytes) {
+    const text = `${file} has ${lengthBytes} bytes, and not ${tail.fromBytes} to ${tail.toBytes}. Somebody else has changed it`;
+    throw new MirrorRefused(`${text}. ${OVERWRITE_ADVICE}`);
+  }
+  const range = {
+    client,
+    path: target.absolute(tail.path),
+    fromBytes: lengthBytes - tail.fromBytes,
+    toBytes: tail.toBytes - tail.fromBytes,
+  };
+  await copyRange(range, await client.append(file, { syncBlocks: true }), async () => {});
+}

@@ -1,0 +1,174 @@
+import { Throttle } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import type { DiffEntry } from '@rfs/client/dfs';
+import { failure } from '@rfs/protocol/exceptions';
+import { isLocked } from './lock.js';
+import { expiredSnapshots, parseSnapshotName, snapshotName } from './names.js';
+import { checkSource, pair, type Start } from './pairing.js';
+import { planRound } from './plan.js';
+import { MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
+import { Scope } from './scope.js';
+import { Skipped } from './skipped.js';
+import { Stager } from './stager.js';
+import { controlPath, lagMsOf, type State } from './state.js';
+import { firstFew, LockedTarget, type MirrorEnvironment } from './target.js';
+import type { Tree } from './tree.js';
+import { VERIFY_LOCK } from './verify.js';
+
+export interface MirrorOptions extends MirrorEnvironment {
+  readonly start: Start;
+  /** Limits what is read, in bytes per second. */
+  readonly bandwidth: number | undefined;
+  /** How long the target keeps older snapshots. */
+  readonly keepMs: number;
+  readonly usesTargetLayout: boolean;
+  /** An entry that cannot be copied does not fail the round, whatever the cause. */
+  readonly skipsFailed: boolean;
+}
+
+/**
+ * Keeps a directory equal to one in another cluster, with calls that Apache HDFS has too
+ * (docs/explanation/decisions/clients/mirror.md).
+ */
+export class Mirror {
+  /** What all rounds of this process have copied or read so far. */
+  readonly totals = { files: 0, bytes: 0 };
+  private readonly source: Tree;
+  private readonly target: LockedTarget;
+  private readonly options: MirrorOptions;
+  private readonly throttle: Throttle | undefined;
+  private state: State;
+
+  private constructor(source: Tree, target: LockedTarget, state: State, options: MirrorOptions) {
+    this.source = source;
+    this.target = target;
+    this.state = state;
+    this.options = options;
+    this.throttle = options.bandwidth === undefined ? undefined : new Throttle(options.clock, options.bandwidth);
+  }
+
+  /** Locks the target, and runs `work` if the directories belong together. Otherwise it throws MirrorRefused. */
+  static use<T>(source: Tree, target: Tree, options: MirrorOptions, work: (mirror: Mirror) => Promise<T>): Promise<T> {
+    return LockedTarget.use(target, options, async (locked) => {
+      return work(new Mirror(source, locked, await pair(source, locked, options.start, options), options));
+    });
+  }
+
+  /** What a disaster would lose now. */
+  get lagMs(): number {
+    return lagMsOf(this.state, this.options.clock.nowMs());
+  }
+
+  /** How many entries the last complete round could not copy. */
+  get skippedCount(): number {
+    return this.state.complete?.skipped.length ?? 0;
+  }
+
+  /** Before the first round of a failback: the changes of the old source that never reached the copy. */
+  private async unsentChanges(): Promise<DiffEntry[]> {
+    const { tree } = this.target;
+    const { complete, saved } = this.state;
+    if (complete === undefined || saved === undefined) return [];
+    const diff = await tree.client.snapshots.diff(tree.root, complete.snapshot, saved);
+    return [...diff, ...complete.skipped.map((path) => ({ kind: 'modified' as const, path }))];
+  }
+
+  /**
+   * Brings the target to the present state of the source. Returns the name of the snapshot that both have then. After a
+   * FailureError or a crash, the next round goes on. After MirrorRefused an operator must decide.
+   * @param isFull compares all entries, whatever the snapshot diff says
+   */
+  async round(isFull = false): Promise<string> {
+    const { source, target, options } = this;
+    // An earlier round may have failed without knowing whether it had stored its state.
+    const stored = await target.load();
+    if (stored === undefined)
+      throw new MirrorRefused(`${target.tree.uri} or the state of its mirror was deleted. ${OVERWRITE_ADVICE}`);
+    if (stored.committed !== undefined) await target.refuseForeignChanges(stored);
+    this.state = await target.finishRound(stored);
+    await checkSource(source, target.tree, this.state);
+    await target.refuseForeignChanges(this.state);
+    await this.removeSnapshots();
+
+    const snapshot = snapshotName(this.state.mirrorId, options.clock.nowMs());
+    // A file is listed under the path that the snapshot has, even if a directory above it is renamed just before or after.
+    const openBefore = await source.openFiles();
+    await source.client.snapshots.create(source.root, snapshot);
+    const openFiles = [...new Set([...openBefore, ...(await source.openFiles())])];
+    const scope = isFull ? Scope.whole() : await this.scopeOf(snapshot);
+    const wereOpen = this.state.complete?.openFiles ?? [];
+    for (const path of [...openFiles, ...wereOpen, ...wereOpen.map((each) => scope.newPathOf(each))])
+      scope.addEntry(path);
+    for (const path of this.state.complete?.skipped ?? []) scope.addTree(scope.newPathOf(path));
+    const skipped = new Skipped(options.skipsFailed);
+    const plan = planRound(await this.stagerFor(snapshot, scope, skipped).run());
+
+    // The owner of the source may delete its snapshots. Then all entries would have seemed deleted.
+    if (!(await source.hasSnapshot(snapshot)))
+      throw new FailureError(failure('IOException', `Somebody has deleted the snapshot ${snapshot} of ${source.uri}`));
+    await target.refuseForeignChanges(this.state);
+    this.state = await target.finishRound(
+      await target.store({
+        ...this.state,
+        committed: { snapshot, openFiles, skipped: [...skipped.causes.keys()], plan },
+      }),
+    );
+    if (skipped.causes.size > 0)
+      options.notify(`Skipped: ${firstFew([...skipped.causes].map(([path, cause]) => `./${path} (${cause})`))}`);
+    await this.removeSnapshots();
+    return snapshot;
+  }
+
+  private stagerFor(snapshot: string, scope: Scope, skipped: Skipped): Stager {
+    const { source, target, options, totals } = this;
+    return new Stager({
+      source: source.snapshot(snapshot),
+      target: target.tree,
+      scope,
+      skipped,
+      workers: target.workers,
+      usesTargetLayout: options.usesTargetLayout,
+      onFile: () => totals.files++,
+      onBytes: async (count) => {
+        totals.bytes += count;
+        await this.throttle?.wait(count);
+        options.stop.throwIfAborted();
+      },
+    });
+  }
+
+  private async scopeOf(snapshot: string): Promise<Scope> {
+    const { source, state } = this;
+    if (state.complete === undefined) return Scope.whole();
+    try {
+      const diff = await source.client.snapshots.diff(source.root, state.complete.snapshot, snapshot);
+      return state.saved === undefined
+        ? Scope.ofDiff(diff)
+        : Scope.ofDivergence([...diff, ...(await this.unsentChanges())]);
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      this.options.notify(
+        `Comparing all files, because the snapshot diff has failed: ${error.message.split('\n', 1)[0]}`,
+      );
+      return Scope.whole();
+    }
+  }
+
+  /** The source keeps only the snapshot from which the next diff starts. Those of rounds that have failed go too. */
+  private async removeSnapshots(): Promise<void> {
+    const { source, state } = this;
+    const { tree } = this.target;
+    // Before its first round, a failback leaves the snapshots that the promoted copy has.
+    if (state.saved !== undefined && state.complete !== undefined) return;
+    if (await isLocked(tree.client, controlPath(tree, VERIFY_LOCK))) return;
+    const newest = state.complete?.snapshot;
+    const ofSource = (await source.snapshotNames()).filter(
+      (name) => name !== newest && parseSnapshotName(name)?.mirrorId === state.mirrorId,
+    );
+    for (const name of ofSource) await source.client.snapshots.remove(source.root, name);
+    if (newest === undefined) return;
+    for (const name of expiredSnapshots(await tree.snapshotNames(), newest, this.options.keepMs)) {
+      await tree.client.snapshots.remove(tree.root, name);
+    }
+  }
+}

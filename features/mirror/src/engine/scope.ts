@@ -1,0 +1,104 @@
+import type { DiffEntry } from '@rfs/client/dfs';
+import { isMirrored, join, nameOf, parentOf } from './paths.js';
+
+/**
+ * Where a round has to look. A snapshot diff is no script, so it only selects the entries that are compared, and tells which have
+ * moved. An old path is one of the target as it is. A new path is one of the snapshot that the target will equal.
+ */
+export class Scope {
+  /** By each old path whose entry leaves it: the new path, or undefined for a deleted entry. */
+  readonly vacated = new Map<string, string | undefined>();
+  /** The old path of each moved entry, by its new path. */
+  readonly movedFrom = new Map<string, string>();
+  private readonly names = new Map<string, Set<string>>();
+  private readonly trees = new Set<string>();
+
+  /** Compares everything. */
+  static whole(): Scope {
+    const scope = new Scope();
+    scope.addTree('');
+    return scope;
+  }
+
+  /** For a target that equals the earlier state of the diff. */
+  static ofDiff(diff: readonly DiffEntry[]): Scope {
+    const scope = new Scope();
+    for (const entry of diff) {
+      if (entry.kind === 'deleted') scope.vacate(entry.path, undefined);
+      if (entry.kind === 'renamed') scope.vacate(entry.path, entry.to);
+    }
+    for (const entry of diff) {
+      if (entry.kind === 'modified') scope.addEntry(scope.newPathOf(entry.path));
+      else if (entry.kind === 'created') scope.addTree(scope.newPlaceOf(entry.path));
+      // The parent is compared with it, and gets its time back.
+      else scope.addEntry(scope.newPlaceOf(entry.path));
+      if (entry.kind === 'renamed') scope.addEntry(entry.to);
+    }
+    return scope;
+  }
+
+  /**
+   * For two sides that have both changed since a common snapshot, from the diffs of both. Nothing moves: a renamed tree is
+   * compared under both names.
+   */
+  static ofDivergence(diffs: readonly DiffEntry[]): Scope {
+    const scope = new Scope();
+    for (const entry of diffs) {
+      if (entry.kind === 'modified') scope.addEntry(entry.path);
+      else scope.addTree(entry.path);
+      if (entry.kind === 'renamed') scope.addTree(entry.to);
+    }
+    return scope;
+  }
+
+  /** Notes that an entry leaves its old path, for a new one or for good. */
+  vacate(oldPath: string, newPath: string | undefined): void {
+    if (!isMirrored(oldPath)) return;
+    const to = newPath !== undefined && isMirrored(newPath) ? newPath : undefined;
+    this.vacated.set(oldPath, to);
+    if (to !== undefined) this.movedFrom.set(to, oldPath);
+  }
+
+  /** Has the entry at a new path compared, and the directories above it. */
+  addEntry(newPath: string | undefined): void {
+    if (newPath === undefined || !isMirrored(newPath)) return;
+    for (let path = newPath; path !== ''; path = parentOf(path)) {
+      const parent = parentOf(path);
+      this.names.set(parent, (this.names.get(parent) ?? new Set<string>()).add(nameOf(path)));
+    }
+  }
+
+  /** The entries of a directory that are compared in any case. */
+  namesIn(newPath: string): ReadonlySet<string> {
+    return this.names.get(newPath) ?? new Set();
+  }
+
+  /** True if everything below this path is compared. */
+  hasTree(newPath: string): boolean {
+    return this.trees.has(newPath);
+  }
+
+  /** Where an entry will be. Undefined if it is deleted. */
+  newPathOf(oldPath: string): string | undefined {
+    return this.vacated.has(oldPath) ? this.vacated.get(oldPath) : this.newPlaceOf(oldPath);
+  }
+
+  /** The same name in the same directory, wherever that directory will be. */
+  newPlaceOf(oldPath: string): string | undefined {
+    if (oldPath === '') return '';
+    const parent = this.newPathOf(parentOf(oldPath));
+    return parent === undefined ? undefined : join(parent, nameOf(oldPath));
+  }
+
+  /** The old path of what the target will have at `newPath` if nothing is copied. */
+  oldPathOf(newPath: string, oldParent: string): string | undefined {
+    const beside = join(oldParent, nameOf(newPath));
+    return this.movedFrom.get(newPath) ?? (this.vacated.has(beside) ? undefined : beside);
+  }
+
+  /** The same, and everything below it. */
+  addTree(newPath: string | undefined): void {
+    this.addEntry(newPath);
+    if (newPath !== undefined) this.trees.add(newPath);
+  }
+}

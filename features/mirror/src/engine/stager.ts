@@ -1,0 +1,300 @@
+import { FailureError } from '@rfs/base/failure';
+import type { CreateFileOptions, FileStatus } from '@rfs/client/dfs';
+import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
+import { type Attributes, attributesOf, differingAttributes, setAttributes } from './attributes.js';
+import { copyRange, crcOf, type OnBytes } from './content.js';
+import { join, STAGING } from './paths.js';
+import type { Changes, Tail } from './plan.js';
+import { MirrorRefused } from './refusal.js';
+import type { Scope } from './scope.js';
+import { checkPathLength, type Skipped, withoutTrees } from './skipped.js';
+import { claimStaging, tryAttributes } from './staging.js';
+import type { Tree } from './tree.js';
+import type { Workers } from './workers.js';
+
+/** The target may have lower limits for these than the source, or may not know them. */
+const LIMITED: readonly (keyof Attributes)[] = ['acl', 'xattrs', 'replication'];
+
+export interface StagerOptions {
+  /** The snapshot that the target will equal. */
+  readonly source: Tree;
+  readonly target: Tree;
+  readonly scope: Scope;
+  readonly workers: Workers;
+  readonly skipped: Skipped;
+  /** New files get the replication, block size and erasure coding that the target's settings give them. */
+  readonly usesTargetLayout: boolean;
+  readonly onBytes: OnBytes;
+  readonly onFile: () => void;
+}
+
+/**
+ * Compares the target with a snapshot of the source, and copies all new bytes into the staging directory. It changes nothing else.
+ * A new tree is staged as a whole, so a plan has one step for it. What an interrupted round has staged is checked and used.
+ */
+export class Stager {
+  private readonly options: StagerOptions;
+  private readonly source: Tree;
+  private readonly target: Tree;
+  private readonly changes: Changes = { vacated: [], placed: [], updates: [] };
+  /** New paths whose staging has not ended, or has failed. */
+  private readonly unstaged = new Set<string>();
+  private isTargetEncrypted = false;
+  /** What an interrupted round has left at the top of the staging directory. */
+  private leftovers = new Map<string, FileStatus>();
+
+  constructor(options: StagerOptions) {
+    this.options = options;
+    this.source = options.source;
+    this.target = options.target;
+  }
+
+  async run(): Promise<Changes> {
+    const { scope, workers } = this.options;
+    this.isTargetEncrypted = (await claimStaging(this.target)).isEncrypted;
+    this.leftovers = await this.target.list(STAGING);
+    await workers.each(scope.vacated.keys(), async (path) => {
+      const old = await this.target.status(path);
+      if (old !== undefined) this.changes.vacated.push({ path, id: old.fileId });
+    });
+    await this.compare('', await this.source.existing(''), '', await this.target.existing(''), false);
+    return withoutTrees(this.changes, this.unstaged);
+  }
+
+  /**
+   * Makes the changes by which `path` gets the entry `wanted`, while `old` is what it would get without any.
+   * Returns true if they change the parent directory.
+   */
+  private async compare(
+    path: string,
+    wanted: FileStatus | undefined,
+    oldPath: string | undefined,
+    old: FileStatus | undefined,
+    isWhole: boolean,
+  ): Promise<boolean> {
+    const { scope, skipped } = this.options;
+    const isMoved = scope.movedFrom.has(path);
+    const present = old === undefined || oldPath === undefined ? undefined : { path: oldPath, id: old.fileId };
+    let canArrive = false;
+    try {
+      if (isMoved) checkPathLength(this.target.absolute(path));
+      canArrive = true;
+      const isTree = (isWhole && !isMoved) || scope.hasTree(path);
+      if (!(wanted && old && present && (await this.keep(path, wanted, present.path, old, isTree)))) {
+        if (wanted !== undefined) await this.place(path, wanted);
+        if (present !== undefined && !isMoved) this.changes.vacated.push(present);
+        return true;
+      }
+    } catch (error) {
+      skipped.add(path, error);
+    }
+    if (present !== undefined && isMoved && canArrive) this.changes.placed.push({ ...present, to: path });
+    return isMoved;
+  }
+
+  /** Stages an entry that the plan will rename to `path`. */
+  private async place(path: string, wanted: FileStatus): Promise<void> {
+    const name = String(wanted.fileId);
+    const staged = join(STAGING, name);
+    this.unstaged.add(path);
+    checkPathLength(this.target.absolute(path));
+    const id = await this.stage(path, wanted, staged, this.leftovers.get(name));
+    this.unstaged.delete(path);
+    this.changes.placed.push({ path: staged, id, to: path });
+  }
+
+  /** Updates an entry of the target. Returns false if it must be replaced instead. */
+  private async keep(
+    path: string,
+    wanted: FileStatus,
+    oldPath: string,
+    old: FileStatus,
+    isWhole: boolean,
+  ): Promise<boolean> {
+    if (wanted.kind !== old.kind) return false;
+    if (wanted.kind === 'link') return wanted.linkTarget === old.linkTarget;
+    let tail: Tail | undefined;
+    if (wanted.kind === 'file') {
+      const hasGrown = wanted.lengthBytes > old.lengthBytes;
+      if ((hasGrown && old.isErasureCoded) || !(await this.isPrefix(old, wanted))) return false;
+      if (hasGrown) tail = await this.stageTail(wanted, old.lengthBytes);
+    }
+    // A directory that is compared in part is not skipped, because the entries that move into it would be deleted.
+    const isChanged =
+      wanted.kind === 'file'
+        ? tail !== undefined
+        : await this.compareEntries(path, oldPath, isWhole).catch((error) => this.options.skipped.failRound(error));
+    const attributes = await this.attributesFor(wanted);
+    const differing = differingAttributes(await attributesOf(this.target.client, old), attributes);
+    // Apache HDFS lets a user set any 64 bits as a time.
+    const hasOddTime = !Number.isSafeInteger(attributes.modifiedMs) || attributes.modifiedMs < 0;
+    if (hasOddTime || differing.some((name) => LIMITED.includes(name)))
+      await tryAttributes(this.target, wanted, attributes);
+    if (isChanged || differing.length > 0) {
+      this.changes.updates.push({ op: 'update', path, id: old.fileId, attributes, tail });
+    }
+    return true;
+  }
+
+  /** Returns true if the directory gains or loses entries. */
+  private async compareEntries(directory: string, oldDirectory: string, isWhole: boolean): Promise<boolean> {
+    const { scope, workers } = this.options;
+    const wantedEntries = isWhole ? await this.source.list(directory) : undefined;
+    const oldEntries = isWhole ? await this.target.list(oldDirectory) : undefined;
+    const names = new Set([
+      ...scope.namesIn(directory),
+      ...(wantedEntries?.keys() ?? []),
+      ...(oldEntries?.keys() ?? []),
+    ]);
+    let isChanged = false;
+    await workers.each(names, async (name) => {
+      const path = join(directory, name);
+      const oldPath = scope.oldPathOf(path, oldDirectory);
+      const wanted = wantedEntries?.get(name) ?? (await this.source.status(path));
+      const listed = oldPath === join(oldDirectory, name) ? oldEntries?.get(name) : undefined;
+      const old = oldPath === undefined ? undefined : (listed ?? (await this.target.status(oldPath)));
+      if (await this.compare(path, wanted, oldPath, old, isWhole)) isChanged = true;
+    });
+    return isChanged;
+  }
+
+  /** A greater length does not prove an append, and an equal one proves nothing: the file may have been truncated before. */
+  private async isPrefix(copy: FileStatus, file: FileStatus): Promise<boolean> {
+    const { source, target, onBytes } = this.options;
+    const { lengthBytes } = copy;
+    if (lengthBytes > file.lengthBytes || !(await target.client.isFileClosed(copy.path))) return false;
+    return (
+      (await crcOf(source.client, file, lengthBytes, onBytes)) ===
+      (await crcOf(target.client, copy, lengthBytes, onBytes))
+    );
+  }
+
+  /** Copies an entry with all that is below it, and returns the inode id of the copy. */
+  private async stage(
+    path: string,
+    wanted: FileStatus,
+    staged: string,
+    leftover: FileStatus | undefined,
+  ): Promise<number> {
+    const { client } = this.target;
+    const absolute = this.target.absolute(staged);
+    const isUsable = leftover !== undefined && (await this.canUse(leftover, wanted));
+    if (leftover !== undefined && !isUsable) await client.delete(absolute, true);
+    if (wanted.kind === 'link') {
+      await client.createSymlink(wanted.linkTarget!, absolute);
+      return (await this.target.existing(staged)).fileId;
+    }
+    const gainsEntries = wanted.kind === 'directory' && (await this.stageDirectory(path, staged, isUsable));
+    const isNewFile = wanted.kind === 'file' && !isUsable;
+    const copy = isNewFile
+      ? await this.copyFile(wanted, 0, staged, await this.layoutOf(wanted))
+      : await this.target.existing(staged);
+    const attributes = await this.attributesFor(wanted);
+    await setAttributes(client, copy, attributes, !isUsable);
+    if (gainsEntries) this.changes.updates.push({ op: 'update', path, id: copy.fileId, attributes });
+    return copy.fileId;
+  }
+
+  /** Stages an entry of a new directory. Nothing of one that is skipped stays there. */
+  private async stageInside(
+    path: string,
+    wanted: FileStatus,
+    staged: string,
+    leftover: FileStatus | undefined,
+  ): Promise<void> {
+    try {
+      await this.stage(path, wanted, staged, leftover);
+    } catch (error) {
+      this.options.skipped.add(path, error);
+      this.unstaged.add(path);
+      await this.target.client.delete(this.target.absolute(staged), true);
+    }
+  }
+
+  private async canUse(leftover: FileStatus, wanted: FileStatus): Promise<boolean> {
+    if (leftover.kind !== wanted.kind || wanted.kind === 'link') return false;
+    return (
+      wanted.kind === 'directory' || (leftover.lengthBytes === wanted.lengthBytes && this.isPrefix(leftover, wanted))
+    );
+  }
+
+  /** Returns true if entries of the target will move into the directory. */
+  private async stageDirectory(directory: string, staged: string, exists: boolean): Promise<boolean> {
+    const { scope, workers } = this.options;
+    const { client } = this.target;
+    if (!exists) await client.mkdirs(this.target.absolute(staged), 0o755, false);
+    const leftovers = exists ? await this.target.list(staged) : new Map<string, FileStatus>();
+    let gainsEntries = false;
+    await workers.each(await this.source.list(directory), async ([name, wanted]) => {
+      const path = join(directory, name);
+      const oldPath = scope.movedFrom.get(path);
+      if (oldPath === undefined) {
+        await this.stageInside(path, wanted, join(staged, name), leftovers.get(name));
+        leftovers.delete(name);
+      } else {
+        gainsEntries = true;
+        await this.compare(path, wanted, oldPath, await this.target.status(oldPath), false);
+      }
+    });
+    for (const { path } of leftovers.values()) await client.delete(path, true);
+    return gainsEntries;
+  }
+
+  private async stageTail(file: FileStatus, fromBytes: number): Promise<Tail> {
+    const path = join(STAGING, `${file.fileId}.tail`);
+    await this.copyFile(file, fromBytes, path, { overwrite: true });
+    return { path, fromBytes, toBytes: file.lengthBytes };
+  }
+
+  private async copyFile(
+    file: FileStatus,
+    fromBytes: number,
+    staged: string,
+    options: CreateFileOptions,
+  ): Promise<FileStatus> {
+    const { source, target, onBytes, onFile } = this.options;
+    if (file.isEncrypted && !this.isTargetEncrypted) {
+      throw new MirrorRefused(
+        `${file.path} is encrypted, and its copy would not be. Mirror into an encryption zone: see "rfs crypto -createZone"`,
+      );
+    }
+    const out = await target.client.create(target.absolute(staged), {
+      ...options,
+      createParent: false,
+      syncBlocks: true,
+    });
+    const crc = await copyRange(
+      { client: source.client, path: file.path, fromBytes, toBytes: file.lengthBytes },
+      out,
+      onBytes,
+    );
+    const copy = await target.existing(staged);
+    const isComplete = copy.lengthBytes === file.lengthBytes - fromBytes;
+    // The datanodes have no checksum of an encrypted file's plain text.
+    if (!isComplete || (!copy.isEncrypted && (await crcOf(target.client, copy, copy.lengthBytes, onBytes)) !== crc)) {
+      throw new FailureError(failure('IOException', `${copy.path} differs from ${file.path}, of which it is a copy`));
+    }
+    onFile();
+    return copy;
+  }
+
+  /** A file gets its block size and erasure coding when it is created. */
+  private async layoutOf({
+    path,
+    mode,
+    blockSizeBytes,
+    replication,
+    isErasureCoded,
+  }: FileStatus): Promise<CreateFileOptions> {
+    if (this.options.usesTargetLayout) return { mode };
+    if (!isErasureCoded) return { mode, blockSizeBytes, replication, ecPolicyName: REPLICATION_POLICY.name };
+    const { ecPolicy } = await this.source.client.blockLocations(path, 0, 1);
+    return { mode, blockSizeBytes, ecPolicyName: policyFromMessage(ecPolicy!).name };
+  }
+
+  private async attributesFor(wanted: FileStatus): Promise<Attributes> {
+    const attributes = await attributesOf(this.source.client, wanted);
+    return this.options.usesTargetLayout ? { ...attributes, replication: undefined } : attributes;
+  }
+}

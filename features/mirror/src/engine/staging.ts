@@ -1,0 +1,52 @@
+import { FailureError } from '@rfs/base/failure';
+import type { FileStatus } from '@rfs/client/dfs';
+import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
+import { type Attributes, setAttributes } from './attributes.js';
+import { join, STAGING } from './paths.js';
+import { controlPath } from './state.js';
+import type { Tree } from './tree.js';
+
+const MODE = 0o700;
+
+/** Creates the staging directory if it is missing. Only its owner may enter it, and it passes on no default ACL. */
+export async function createStaging(target: Tree): Promise<FileStatus> {
+  const path = target.absolute(STAGING);
+  await target.client.mkdirs(path, MODE, false);
+  const status = await target.existing(STAGING);
+  if (status.hasAcl) await target.client.attributes.removeAcl(path);
+  return status;
+}
+
+/**
+ * The same before a round stages anything. Who may write to the top of the target can put a directory of their own there, and
+ * would then read or exchange the staged files. So only one of this process's user is kept.
+ */
+export async function claimStaging(target: Tree): Promise<FileStatus> {
+  const owner = await ownName(target);
+  const isOwn = (status: FileStatus): boolean => status.kind === 'directory' && status.owner === owner;
+  const found = await target.status(STAGING);
+  if (found !== undefined && !(isOwn(found) && found.mode === MODE)) await target.client.delete(found.path, true);
+  const status = await createStaging(target);
+  if (isOwn(status)) return status;
+  throw new FailureError(failure('IOException', `${status.owner} has created ${status.path}, which is the mirror's`));
+}
+
+/** The name that the target's namenode gives this process's user. With Kerberos or a token, the client cannot be sure of it. */
+async function ownName(target: Tree): Promise<string | undefined> {
+  const probe = controlPath(target, 'owner-probe');
+  await target.client.delete(probe, true);
+  await target.client.mkdirs(probe, MODE, false);
+  return (await target.client.getFileInfo(probe))?.owner;
+}
+
+/** Sets attributes on an empty entry. So the target refuses them before the commit point, after which each step must succeed. */
+export async function tryAttributes(target: Tree, like: FileStatus, attributes: Attributes): Promise<void> {
+  const { client } = target;
+  const probe = join(STAGING, `${like.fileId}.probe`);
+  const path = target.absolute(probe);
+  await client.delete(path, true);
+  if (like.kind === 'directory') await client.mkdirs(path, MODE, false);
+  else await (await client.create(path, { createParent: false, ecPolicyName: REPLICATION_POLICY.name })).close();
+  await setAttributes(client, await target.existing(probe), attributes);
+}

@@ -1,0 +1,198 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FailureError } from '@rfs/base/failure';
+import { inodePath } from '@rfs/client/moving';
+import { STORAGE_XATTR } from '@rfs/protocol/attributes';
+import { failure } from '@rfs/protocol/exceptions';
+import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
+import { promote, promotionLosses, type Tree, verify } from '../engine/index.js';
+import { write } from './changes.js';
+import { assertEqualTrees } from './contents.js';
+import { killedRound, mirrorOptions, round } from './drill.js';
+import { copied, fill, textOf, useClusters } from './sites.fixture.js';
+
+const sites = useClusters([]);
+
+const isRenameTo = (end: string) => (method: string, request: unknown) =>
+  method === 'rename2' && (request as { dst: string }).dst.endsWith(end);
+
+test('a rename copies nothing, an append only its tail, and a restart nothing that is staged', async () => {
+  const [source, target] = await sites('/cheap', { 'd/log': 'one', 'd/other': 'two' });
+  await killedRound(
+    source,
+    target,
+    (method, request) => method === 'setTimes' && /\/\d+$/.test((request as { src: string }).src),
+  );
+  assert.deepEqual(await copied(source, target), { files: 0, bytes: 0 });
+  await source.client.rename2('/cheap/d', '/cheap/e');
+  await write(await source.client.append('/cheap/e/log'), 'more');
+  await source.client.createSymlink('e/log', '/cheap/link');
+  assert.deepEqual(await copied(source, target), { files: 1, bytes: 4 });
+  assert.equal(await textOf(target, 'e/log'), 'onemore');
+  await source.client.rename2('/cheap/e/other', '/cheap/other');
+  assert.deepEqual(await copied(source, target), { files: 0, bytes: 0 });
+  assert.equal((await target.status('e'))?.modifiedMs, (await source.status('e'))?.modifiedMs);
+  assert.equal((await target.status('link'))?.linkTarget, 'e/log');
+});
+
+test('a file that grows inside a snapshot is completed, although no diff shows it', async () => {
+  const [source, target] = await sites('/open');
+  const out = await source.client.create('/open/d/log', { replication: 1 });
+  const first = await round(source, target);
+  await write(out, 'late');
+  assert.equal(await textOf(source.snapshot(first), 'd/log'), 'late');
+  assert.equal((await verify(source, target, mirrorOptions(), assert.fail)).differenceCount, 0);
+  await source.client.rename2('/open/d', '/open/e');
+  await round(source, target);
+  await assertEqualTrees(source, target);
+});
+
+test('a file that is truncated and appended to its old length is copied again', async () => {
+  const [source, target] = await sites('/same-length', { f: 'old' });
+  await round(source, target);
+  await source.client.truncate('/same-length/f', 0);
+  await write(await source.client.append('/same-length/f'), 'new');
+  await round(source, target);
+  assert.equal(await textOf(target, 'f'), 'new');
+});
+
+test('a round whose diff fails compares all files, and copies only those that differ', async (t) => {
+  const [source, target] = await sites('/no-diff', { same: 'same', 'd/changed': 'old', gone: '' });
+  await round(source, target);
+  await fill(source, { 'd/changed': 'new' });
+  await source.client.delete('/no-diff/gone', false);
+  const tooLarge = new FailureError(failure('SnapshotException', 'The snapshot diff is too large'));
+  const { snapshots } = source.client;
+  const diff = snapshots.diff.bind(snapshots);
+  t.mock.method(snapshots, 'diff', (root: string, from: string, to?: string) =>
+    root === source.root ? Promise.reject(tooLarge) : diff(root, from, to),
+  );
+  assert.deepEqual(await copied(source, target), { files: 1, bytes: 3 });
+  await assertEqualTrees(source, target);
+});
+
+test('odd names, storage settings and a link in the place of a directory are copied, also after a kill', async () => {
+  const names = ['\ufeffa', 'a\nb', '__proto__', '%2e%2e', 'e/.rfs-mirror/1', 'e/.Trash/f', 'd/f'];
+  const [source, target] = await sites('/odd', Object.fromEntries(names.map((name) => [name, name])));
+  const [outside] = await sites('/outside', { f: 'untouched' });
+  await source.client.attributes.setXAttr('/odd/e', { ...STORAGE_XATTR, value: Buffer.from('{"compression":"lz4"}') });
+  await round(source, target);
+  await source.client.rename2('/odd/d/f', '/odd/e/f');
+  await source.client.delete('/odd/d', true);
+  await source.client.createSymlink('/outside', '/odd/d');
+  assert.equal(await killedRound(source, target, isRenameTo('-copy/d')), 'rename2');
+  await round(source, target);
+  assert.equal((await verify(source, target, mirrorOptions(), assert.fail)).differenceCount, 0);
+  assert.equal(await textOf(outside, 'f'), 'untouched');
+});
+
+test('what any user can make impossible to copy is skipped and named, and the rest is copied', async () => {
+  const [source, target] = await sites('/hostile', { 'd/secret': 'secret', 'd/good': 'good', moved: '' });
+  const unreadable = { namespace: Namespace.SECURITY, name: 'hdfs.unreadable.by.superuser', value: undefined };
+  await source.client.attributes.setXAttr('/hostile/d/secret', unreadable);
+  const deep = `/hostile/d${`/${'x'.repeat(249)}`.repeat(31)}`;
+  await source.client.mkdirs(`${deep}/${'y'.repeat(7999 - deep.length)}`);
+  await round(source, target);
+  await source.client.rename2('/hostile/moved', `${deep}/${'z'.repeat(7999 - deep.length)}`);
+  const said: string[] = [];
+  await round(source, target, { notify: (text) => said.push(text) });
+  assert.match(said.join(), /^Skipped: .*d\/secret \(Access is denied/);
+  assert.match(said.join(), /zzz \(Pathname too long/);
+  assert.equal(await textOf(target, 'd/good'), 'good');
+  assert.equal((await verify(source, target, mirrorOptions(), () => {})).differenceCount, 3);
+});
+
+test('a staging directory of somebody else is not used, and one that is deleted makes no snapshot', async () => {
+  const [source, target] = await sites('/staging');
+  const { client } = target;
+  const staging = target.absolute('.rfs-mirror');
+  await round(source, target);
+  await client.createSymlink('/elsewhere', staging);
+  const newest = await round(source, target);
+  await client.mkdirs(staging, 0o700);
+  await client.setOwner(staging, 'mallory', undefined);
+  await fill(source, { f: 'new' });
+  await killedRound(source, target, isRenameTo('/state.json'));
+  assert.notEqual((await target.existing('.rfs-mirror')).owner, 'mallory');
+  await client.delete(staging, true);
+  await assert.rejects(round(source, target), /has removed what was staged for .*\/f\./);
+  assert.equal(await promote(target, mirrorOptions()), newest);
+});
+
+test('a mirror that another superuser has begun goes on', async () => {
+  const [source, target] = await sites('/handed-over');
+  await round(source, target);
+  for await (const { path } of target.client.list('/system/mirror'))
+    await target.client.setOwner(`${path}/state.json`, 'predecessor', undefined);
+  await fill(source, { f: 'new' });
+  await round(source, target);
+  assert.equal(await textOf(target, 'f'), 'new');
+});
+
+test('nothing is deleted at the target when the owner of the source deletes the snapshot of the running round', async (t) => {
+  const [source, target] = await sites('/pulled', { f: 'one' });
+  await round(source, target);
+  const { snapshots } = source.client;
+  const create = snapshots.create.bind(snapshots);
+  let taken = '';
+  t.mock.method(snapshots, 'create', (directory: string, name: string) => {
+    taken = name;
+    return create(directory, name);
+  });
+  await write(await source.client.append('/pulled/f'), 'two');
+  const info = source.client.getFileLinkInfo.bind(source.client);
+  t.mock.method(source.client, 'getFileLinkInfo', async (path: string) => {
+    if (path.endsWith(`${taken}/f`) && taken !== '') await snapshots.remove('/pulled', taken);
+    return info(path);
+  });
+  await assert.rejects(round(source, target, { skipsFailed: true }), /Somebody has deleted the snapshot/);
+  assert.equal(await textOf(target, 'f'), 'one');
+});
+
+test('the target is excluded from background work until it is promoted, except for its own trash', async () => {
+  const [source, target] = await sites('/marked', { 'd/f': 'one' });
+  const excluded = () =>
+    Promise.all(
+      ['', 'd/f', 'd/.Trash/missing', '.Trash/f'].map((path) =>
+        target.client.entries.isInMirrorTarget(target.absolute(path)),
+      ),
+    );
+  await round(source, target);
+  await round(source, target);
+  assert.deepEqual(await excluded(), [true, true, true, false]);
+  // The mount and the tiering rules name files by their ids.
+  assert.equal(await target.client.entries.isInMirrorTarget(inodePath((await target.existing('d/f')).fileId)), true);
+  assert.equal(await source.client.entries.isInMirrorTarget(source.root), false);
+  await promote(target, mirrorOptions());
+  assert.deepEqual(await excluded(), [false, false, false, false]);
+});
+
+test('the dry run of a promotion names each kind of loss', async () => {
+  const files = {
+    appended: 'a',
+    rewritten: 'b',
+    'd/renamed': 'c',
+    deleted: 'd',
+    same: 'e',
+    '.Trash/f': 'f',
+    local: 'g',
+  };
+  const [source, target] = await sites('/losses', files);
+  const open = await source.client.create('/losses/open', { replication: 1 });
+  await round(source, target);
+  await write(open, 'late');
+  await write(await source.client.append('/losses/appended'), 'more');
+  await fill(source, { rewritten: 'B', 'new/deep/f': 'new' });
+  await source.client.rename2('/losses/d', '/losses/e');
+  await source.client.delete('/losses/deleted', false);
+  await target.client.delete(target.absolute('local'), false);
+  const listed = async (from?: Tree) =>
+    (await promotionLosses(from, target, mirrorOptions())).losses.map(
+      ({ kind, path }) => `${kind} ${path.slice(target.root.length + 1)}`,
+    );
+  assert.deepEqual(await listed(), ['lost local', 'open open']);
+  assert.deepEqual(await listed(source), [
+    ...['lost .Trash', 'lost .Trash/f', 'shortened appended', 'reverted deleted', 'reverted e', 'lost local'],
+    ...['lost new', 'lost new/deep', 'lost new/deep/f', 'open open', 'replaced rewritten'],
+  ]);
+});

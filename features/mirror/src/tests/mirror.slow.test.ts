@@ -1,0 +1,216 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { tmpdir, userInfo } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { Loss } from '@rfs/base/losses';
+import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
+import { ProcessCluster, runRfs } from '@rfs/testing/cluster';
+import { GuideSection } from '@rfs/testing/recovery/guide.fixture';
+import { Mirror, promote, type Tree, verify } from '../engine/index.js';
+import { write } from './changes.js';
+import { assertEqualTrees } from './contents.js';
+import { failOverAndBack, killAtEveryStep, killedRound, mirrorOptions, openTree, round } from './drill.js';
+import { at, copied, fill, textOf, useClusters } from './sites.fixture.js';
+
+const sites = useClusters([], ['dfs.namenode.fs-limits.max-xattr-size=200']);
+
+test('killed under random changes, the mirror leaves only equal snapshots; then a promotion and the way back', async () => {
+  const [source, target] = await sites('/drill');
+  const kills = await killAtEveryStep(source, target, 1, 5);
+  assert.ok(kills.has('rename2') && kills.size >= 4, [...kills.keys()].join());
+  await failOverAndBack(source, target, 1);
+});
+
+test("with the target's layout, a file gets another block size and is still equal", async () => {
+  const [source, target] = await sites('/layout', { f: 'x'.repeat(3000) });
+  await round(source, target, { usesTargetLayout: true });
+  assert.equal((await target.status('f'))?.blockSizeBytes, target.client.settings.blockSizeBytes);
+  assert.equal((await verify(source, target, mirrorOptions(), assert.fail)).differenceCount, 0);
+});
+
+test('verify names each difference, and a full round repairs them', async () => {
+  const [source, target] = await sites('/damaged', { bytes: 'old', lost: '', mode: '' });
+  const snapshot = await round(source, target);
+  await fill(target, { bytes: 'new', more: '' });
+  await target.client.delete('/damaged/lost', false);
+  await target.client.setPermission('/damaged/mode', 0o600);
+  await target.client.snapshots.remove('/damaged', snapshot);
+  await target.client.snapshots.create('/damaged', snapshot);
+  const found: string[] = [];
+  await verify(source, target, mirrorOptions(), (path, difference) => found.push(`${path}: ${difference}`));
+  assert.deepEqual(found.sort(), [
+    'bytes: it has other bytes',
+    'lost: only the source has it',
+    'mode: these differ: mode',
+    'more: only the target has it',
+  ]);
+  assert.deepEqual(await copied(source, target, true), { files: 2, bytes: 3 });
+  await assertEqualTrees(source, target);
+});
+
+test("the S3 gateway's description of an object names the version of the copy", async () => {
+  const [source, target] = await sites('/bucket', { object: 'bytes' });
+  const described = async ({ client }: Tree) =>
+    Buffer.from(JSON.stringify({ version: (await client.entries.get('/bucket/object'))?.version, etag: 'e' }));
+  await source.client.attributes.setXAttr('/bucket/object', {
+    namespace: Namespace.USER,
+    name: 's3.object',
+    value: await described(source),
+  });
+  await round(source, target);
+  const [xattr] = await target.client.attributes.xattrs('/bucket/object');
+  assert.deepEqual(Buffer.from(xattr!.value!), await described(target));
+  assert.equal((await verify(source, target, mirrorOptions(), assert.fail)).differenceCount, 0);
+});
+
+test('nothing is deleted for swapped arguments, another source, or a target with other data', async () => {
+  const [source, target] = await sites('/wrong', { f: 'original' });
+  const [other] = await sites('/other');
+  await assert.rejects(round(other, at(source, '/wrong')), /is not empty.*swapped/);
+  await assert.rejects(round(target, source), /is not a directory/);
+  await round(source, target);
+  await assert.rejects(round(target, source), /is itself a copy.*swapped/);
+  await assert.rejects(round(target, source, { start: 'overwrite' }), /is itself a copy/);
+  await assert.rejects(round(other, target), /is a copy of .*\/wrong, and .*\/other does not have its snapshot/);
+  await assert.rejects(round(other, source, { start: 'failback' }), /is no promoted copy/);
+  await assert.rejects(promote(source, mirrorOptions()), /is not the target of a mirror/);
+  // A source that is restored from a backup lacks the newest snapshot too.
+  await source.client.snapshots.remove('/wrong', (await source.snapshotNames())[0]!);
+  await assert.rejects(round(source, target), /restored from a backup/);
+  assert.deepEqual([await textOf(source, 'f'), await textOf(target, 'f')], ['original', 'original']);
+});
+
+test('nested directories are refused, also under another address of the cluster', async (t) => {
+  const [source, target] = await sites('/nested/in');
+  const alias = openTree(source.authority.replace('127.0.0.1', 'localhost'), '/');
+  t.after(() => alias.client.close());
+  for (const path of ['/nested/in', '/nested/in/copy', '/nested'])
+    await assert.rejects(round(source, at(alias, path)), /one contains the other/);
+  await assert.rejects(round(source, at(target, '/')), /cannot be a target/);
+});
+
+test('a write to the target stops the mirror, also in the middle of a round; an overwrite keeps it in a snapshot', async () => {
+  const [source, target] = await sites('/foreign', { f: 'one' });
+  await round(source, target);
+  await fill(target, { mine: 'kept' });
+  await assert.rejects(round(source, target), /Somebody else has written to .*: \.\/mine was created/);
+  await round(source, target, { start: 'overwrite' });
+  await assertEqualTrees(source, target);
+  const [saved, newest] = await target.snapshotNames();
+  assert.equal(await textOf(target.snapshot(saved!), 'mine'), 'kept');
+
+  await fill(source, { g: 'two' });
+  await killedRound(
+    source,
+    target,
+    (method, request) => method === 'rename2' && (request as { dst: string }).dst === '/foreign/g',
+  );
+  await target.client.setPermission('/foreign/f', 0o600);
+  await assert.rejects(round(source, target), /\.\/f was modified/);
+  assert.equal(await textOf(target, 'g'), 'two');
+  assert.equal(await promote(target, mirrorOptions()), newest);
+});
+
+test('a second mirror is kept out, and one that has lost its lock stops', async () => {
+  const [source, target] = await sites('/twice', { f: 'one' });
+  await Mirror.use(source, target, mirrorOptions({ holder: 'the first' }), async (first) => {
+    await assert.rejects(round(source, target), /is locked by the first/);
+    await assert.rejects(promote(target, mirrorOptions()), /is locked by the first/);
+    for (const path of await target.client.snapshots.openFiles('/system/mirror'))
+      await target.client.recoverLease(path);
+    await round(source, target, { holder: 'the second' });
+    await assert.rejects(first.round(), /the second has taken over/);
+  });
+});
+
+test('the commands of docs/guides/emergencies/disaster-recovery.md', async () => {
+  const [source, target] = await sites('/guide', { f: 'one' });
+  const guide = new GuideSection('A second site', { 'hdfs://main/data': source.uri, 'hdfs://spare/data': target.uri });
+  assert.match(await guide.run('rfs mirror --once', {}), /is complete; files copied: 1, bytes: 3/);
+  assert.match(await guide.run('rfs mirror verify', {}), /Compared 2 entries .*: all are equal/);
+  await fill(source, { late: 'unsent' });
+  const { recoveryPoint, losses } = JSON.parse(await guide.run('rfs mirror promote --dry-run', {}));
+  assert.deepEqual([Date.parse(recoveryPoint) > 0, losses.map(({ path }: Loss) => path)], [true, ['/guide/late']]);
+  assert.match(await guide.run('rfs mirror promote hdfs', {}), /^Affected paths: 0\n.*lost but not listed/m);
+  await fill(target, { f: 'two' });
+  for (const command of ['rfs mirror failback --dry-run', 'rfs mirror failback hdfs'])
+    assert.match(await guide.run(command, {}), /^ {2}lost +\/guide\/late: created after the recovery point/m);
+  await assertEqualTrees(target, source);
+  guide.checkAllRan();
+  const { code, err } = await runRfs(['mirror', '--overwrite', source.uri, target.uri]);
+  assert.deepEqual([code, /needs --once/.test(err)], [2, true]);
+});
+
+test('an attribute that the target refuses fails the round before its commit, or is skipped and tried again', async () => {
+  const [source, target] = await sites('/refused', { kept: 'old', moved: 'moved' });
+  await round(source, target);
+  const big = { namespace: Namespace.USER, name: 'big', value: Buffer.alloc(500) };
+  await fill(source, { 'new/bad/f': 'f', 'new/good': 'good' });
+  await source.client.rename2('/refused/moved', '/refused/new/bad/moved');
+  await source.client.attributes.setXAttr('/refused/kept', big);
+  await assert.rejects(
+    round(source, target),
+    /^FailureError: \.\/kept cannot be copied: The XAttr is too big.*--skip-failed$/,
+  );
+  await source.client.attributes.setXAttr('/refused/new/bad', big);
+  await round(source, target, { skipsFailed: true });
+  assert.deepEqual([await textOf(target, 'kept'), [...(await target.list('new')).keys()]], ['old', ['good']]);
+  for (const path of ['kept', 'new/bad']) await source.client.attributes.removeXAttr(source.absolute(path), big);
+  await source.client.rename2('/refused/new', '/refused/newer');
+  await round(source, target);
+  await assertEqualTrees(source, target);
+});
+
+test('a file with a corrupt block is named, and can be skipped', async (t) => {
+  const cluster = await ProcessCluster.start('--datanodes', '1');
+  const source = openTree(cluster.rpc, '/corrupt');
+  t.after(() => {
+    source.client.close();
+    return cluster.stop();
+  });
+  const [, target] = await sites('/corrupt');
+  for (const name of ['good', 'bad']) await write(await source.client.create(source.absolute(name)), name);
+  const { blocks } = await source.client.blockLocations('/corrupt/bad', 0, 1);
+  const { dir } = cluster.description.datanodes[0]!;
+  const replica = (await readdir(dir, { recursive: true })).find((path) =>
+    path.endsWith(`blk_${blocks[0]!.b.blockId}`),
+  );
+  await writeFile(join(dir, replica!), 'BAD');
+  const words = ['mirror', '-Ddfs.client.retry.window.base=1', '--once', source.uri, target.uri];
+  const failed = await runRfs(words);
+  assert.match(failed.err, /\.\/bad cannot be copied/);
+  const skipped = await runRfs([...words, '--skip-failed']);
+  assert.match(skipped.err, /^Skipped: \.\/bad /m);
+  assert.deepEqual([failed.code, skipped.code, [...(await target.list('')).keys()]], [1, 1, ['good']]);
+});
+
+test('two secure clusters with their own authorities, by certificates and by tokens; doctor names the target', async (t) => {
+  const clusters = await Promise.all([1, 2].map(() => ProcessCluster.start('--secure', '--datanodes', '1')));
+  t.after(() => Promise.all(clusters.map((cluster) => cluster.stop())));
+  const scratch = await mkdtemp(join(tmpdir(), 'rfs-mirror-'));
+  t.after(() => rm(scratch, { recursive: true }));
+  const [main, spare] = clusters.map(({ rpc, description: { conf, tls } }, number) => ({
+    uri: `hdfs://${rpc}/data`,
+    conf,
+    tls: tls!.directory,
+    token: join(scratch, `${number}.token`),
+    shell: { HADOOP_CONF_DIR: conf, RFS_TLS_DIRECTORY: tls!.directory },
+  }));
+  const rfs = async (environment: Record<string, string>, ...words: string[]): Promise<string> => {
+    const { code, out, err } = await runRfs(words, environment);
+    assert.equal(code, 0, err);
+    return out;
+  };
+  const both = ['--source-conf', main!.conf, '--target-conf', spare!.conf, main!.uri, spare!.uri];
+  await rfs(main!.shell, 'fs', '-put', '-p', main!.conf, '/data');
+  const certificates = ['--source-tls', main!.tls, '--target-tls', spare!.tls];
+  assert.match(await rfs(spare!.shell, 'mirror', '--once', ...certificates, ...both), /files copied: [1-9]/);
+  for (const { shell, token } of [main!, spare!])
+    await rfs(shell, 'token', 'create', userInfo().username, '--out', token);
+  const tokens = { HADOOP_TOKEN_FILE_LOCATION: `${main!.token},${spare!.token}` };
+  await rfs(main!.shell, 'fs', '-put', main!.token, '/data/more');
+  assert.match(await rfs(tokens, 'mirror', '--once', ...both), /files copied: 1,/);
+  assert.match(await rfs(tokens, 'mirror', 'verify', ...both), /all are equal/);
+  assert.match((await runRfs(['doctor'], spare!.shell)).out, /^ok +\/data is a mirror of .* is \d min old\.$/m);
+});

@@ -1,0 +1,212 @@
+import {
+  type AuditFilter,
+  itemsOf,
+  type PolicySet,
+  type Principals,
+  type Role,
+  type Tag,
+} from '@rfs/namenode/policy-engine';
+import type { Cluster } from './conditions.js';
+import { Findings } from './findings.js';
+import { JsonObject, PolicyError } from './json.js';
+import { MODEL, unknownFields } from './model.js';
+import { accessOf, checkPaths, policiesIn, principalsOf, resourceOf } from './policy.js';
+import { scheduleConditions } from './schedules.js';
+
+/** The documents that Ranger Admin has for a service. */
+export type DocumentKind = 'policies' | 'roles' | 'tags' | 'users';
+
+/** What the site's settings add to the documents. */
+export interface PluginSettings extends Cluster {
+  /**
+   * True for files, which people write: anything that Ranger would ignore is an error. For downloads it is a warning, because a
+   * newer Ranger Admin may send new fields, and new denials must still take effect.
+   */
+  readonly isStrict: boolean;
+  readonly fallsBack: boolean;
+  readonly utcOffsetMs: number;
+  readonly superUsers: readonly string[];
+  readonly superGroups: readonly string[];
+  /** Whether the groups that users have in Ranger count, beside their own ones or instead of them. */
+  readonly rangerGroups: 'none' | 'added' | 'only';
+}
+
+/** Checking the fields of an object takes about 1 µs. */
+const OBJECTS_PER_SLICE = 1024;
+
+/** A document must have one of these fields. Otherwise any JSON object would count as one without denials. */
+const TELLING_FIELDS: Record<DocumentKind, readonly string[]> = {
+  policies: ['policies', 'serviceDef'],
+  roles: ['rangerRoles', 'roleVersion'],
+  tags: ['serviceResources', 'tagVersion', 'op'],
+  users: ['userGroupMapping', 'userStoreVersion'],
+};
+
+/**
+ * Checks Ranger's documents, and reduces them to what decisions need. `read` is asked only for the documents that the
+ * policies depend on. `pause` is awaited between slices of the work. Throws PolicyError.
+ */
+export async function reducePolicies(
+  read: (kind: DocumentKind) => Promise<JsonObject>,
+  settings: PluginSettings,
+  pause = (): Promise<void> => Promise.resolve(),
+): Promise<PolicySet> {
+  const findings = new Findings(settings.isStrict);
+  const document = async (kind: DocumentKind): Promise<JsonObject> => {
+    const json = checkWhole(await read(kind), kind);
+    let count = 0;
+    for (const [holder, names] of unknownFields(json, MODEL[kind])) {
+      for (const name of names) findings.ignored(holder, unknownField(name));
+      if (++count % OBJECTS_PER_SLICE === 0) await pause();
+    }
+    return json;
+  };
+  const main = await document('policies');
+  // Ranger Admin leaves out an empty list.
+  if (settings.isStrict && !main.has('policies')) throw main.error('has no field "policies". Write [] for none');
+  const config = main.object('serviceConfig');
+  const rules = await rulesOf(main, settings, findings, pause);
+  const auditFilters = usableAuditFilters(config, findings);
+  const principals = [...[...rules.policies, ...rules.tagPolicies].flatMap(itemsOf), ...auditFilters];
+  const mapping = settings.rangerGroups === 'none' ? undefined : (await document('users')).object('userGroupMapping');
+  const privileged = listedIn(config, 'ranger.plugin.super');
+  const set: PolicySet = {
+    service: main.text('serviceName'),
+    version: main.number('policyVersion', 0),
+    fallsBack: settings.fallsBack,
+    utcOffsetMs: settings.utcOffsetMs,
+    privileged: {
+      users: [...settings.superUsers, ...privileged.users],
+      groups: [...settings.superGroups, ...privileged.groups],
+      roles: [],
+    },
+    ...rules,
+    tagged: main.has('tagPolicies') ? taggedIn(await document('tags'), findings) : [],
+    roles: principals.some(({ roles }) => roles.length > 0) ? rolesIn(await document('roles')) : [],
+    userGroups: mapping?.names.map((user) => [user, mapping.texts(user)]) ?? [],
+    usesOnlyRangerGroups: settings.rangerGroups === 'only',
+    auditFilters,
+  };
+  const { warnings } = findings;
+  return warnings.length === 0 ? set : { ...set, warnings };
+}
+
+function unknownField(name: string): string {
+  return `has the field "${name}", which Ranger 2.9 does not define`;
+}
+
+function checkWhole(document: JsonObject, kind: DocumentKind): JsonObject {
+  const fields = TELLING_FIELDS[kind];
+  if (!fields.some((name) => document.has(name))) throw document.error(`has none of the fields ${fields.join(', ')}`);
+  if (document.flag('isDelta') || document.objects('policyDeltas').length > 0) {
+    throw document.error('has only changes, and not the whole state');
+  }
+  return document;
+}
+
+async function rulesOf(
+  main: JsonObject,
+  cluster: Cluster,
+  findings: Findings,
+  pause: () => Promise<void>,
+): Promise<Pick<PolicySet, 'policies' | 'tagPolicies' | 'zones'>> {
+  const service = { serviceDef: main.object('serviceDef'), cluster, findings, pause, resourceName: 'path' } as const;
+  for (const resource of service.serviceDef.objects('resources')) {
+    const options = resource.object('matcherOptions');
+    if (options.option('ignoreCase') === 'true' || options.option('wildCard') === 'false') {
+      throw options.error('is not supported: paths are matched with wildcards, and with their case');
+    }
+  }
+  const [byName, tags] = [main.object('securityZones'), main.object('tagPolicies')];
+  const zones = byName.names.map((name) => {
+    const zone = byName.object(name);
+    const values = zone.objects('resources').flatMap((resource) => resource.texts('path'));
+    checkPaths(zone, values, findings);
+    const resource = { values, isRecursive: true, isExcludes: false };
+    return { name, resource, hasTagService: zone.flag('containsAssociatedTagService') };
+  });
+  let policies = await policiesIn(main, service);
+  for (const { name } of zones) policies = policies.concat(await policiesIn(byName.object(name), service, name));
+  const stray = policies.find(({ zone }) => zone !== '' && !byName.has(zone));
+  if (stray !== undefined) throw byName.error(`lacks the zone ${stray.zone} of the policy ${stray.id}`);
+  const tagPolicies = await policiesIn(tags, {
+    ...service,
+    serviceDef: tags.object('serviceDef'),
+    resourceName: 'tag',
+  });
+  return { policies, tagPolicies, zones };
+}
+
+function taggedIn(document: JsonObject, findings: Findings): PolicySet['tagged'] {
+  const [tags, tagIds] = [document.object('tags'), document.object('resourceToTagIds')];
+  const tagOf = (id: number): Tag => {
+    if (!tags.has(String(id))) throw tags.error(`lacks the tag ${id}`);
+    const tag = tags.object(String(id));
+    const expiry = tag.object('attributes').text('expiry_date');
+    const expiryMs = /^\d{4}\/\d\d\/\d\d$|^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(expiry)
+      ? Date.parse(expiry.replaceAll('/', '-'))
+      : Number.NaN;
+    const conditions = scheduleConditions(tag.objects('validityPeriods'));
+    return { type: tag.text('type'), expiryMs: Number.isNaN(expiryMs) ? null : expiryMs, conditions };
+  };
+  return document.objects('serviceResources').map((each) => {
+    const resource = resourceOf(each.object('resourceElements').object('path'));
+    checkPaths(each, resource.values, findings);
+    return { resource, tags: tagIds.numbers(String(each.number('id', -1))).map(tagOf) };
+  });
+}
+
+function rolesIn(document: JsonObject): Role[] {
+  const byName = new Map(document.objects('rangerRoles').map((role) => [role.text('name'), role]));
+  const membersOf = (name: string, kind: string): string[] =>
+    (byName.get(name)?.objects(kind) ?? []).map((member) => member.text('name'));
+  return [...byName.keys()].map((name) => {
+    // The loop over a Set also visits what it adds, and roles that contain each other only once.
+    const within = new Set([name]);
+    for (const role of within) for (const inner of membersOf(role, 'roles')) within.add(inner);
+    const all = (kind: string): string[] => [...new Set([...within].flatMap((role) => membersOf(role, kind)))];
+    return { name, users: all('users'), groups: all('groups') };
+  });
+}
+
+/** The users, groups and roles in the settings `PREFIX.users` and so on. */
+function listedIn(config: JsonObject, prefix: string): Principals {
+  const listed = (kind: string): string[] => config.text(`${prefix}.${kind}`).match(/[^,\s]+/g) ?? [];
+  return { users: listed('users'), groups: listed('groups'), roles: listed('roles') };
+}
+
+/** Invalid filters must not delay new denials. They are all dropped, so that nothing is missing from the audit log. */
+function usableAuditFilters(config: JsonObject, findings: Findings): AuditFilter[] {
+  try {
+    return auditFiltersOf(config);
+  } catch (error) {
+    if (!(error instanceof PolicyError)) throw error;
+    findings.warn(new PolicyError(`no audit filter applies, because ${error.message}`));
+    return [];
+  }
+}
+
+function auditFiltersOf(config: JsonObject): AuditFilter[] {
+  const key = 'ranger.plugin.audit.filters';
+  // Ranger writes this list with single quotes.
+  const given = JsonObject.parse(`{"filters": ${config.text(key).replaceAll("'", '"').trim() || '[]'}}`, key);
+  const filters = given.objects('filters').flatMap((filter): AuditFilter[] => {
+    for (const [holder, [name]] of unknownFields(filter, MODEL.auditFilter))
+      if (name !== undefined) throw holder.error(unknownField(name));
+    if (!filter.has('isAudited')) return [];
+    const resources = filter.object('resources');
+    return [
+      {
+        ...principalsOf(filter),
+        result: filter.text('accessResult'),
+        actions: filter.texts('actions'),
+        access: accessOf(filter.texts('accessTypes')),
+        resource: resources.has('path') ? resourceOf(resources.object('path')) : null,
+        isAudited: filter.flag('isAudited'),
+      },
+    ];
+  });
+  const excluded = listedIn(config, 'ranger.plugin.audit.exclude');
+  if (Object.values(excluded).flat().length === 0) return filters;
+  return [{ ...excluded, result: '', actions: [], access: 0, resource: null, isAudited: false }, ...filters];
+}

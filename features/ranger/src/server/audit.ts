@@ -1,0 +1,97 @@
+import {
+  ACCESS_BITS,
+  type AccessRequest,
+  type AuditFilter,
+  matcherOf,
+  type PolicyEngine,
+  type Verdict,
+} from '@rfs/namenode/policy-engine';
+
+/** A check of permissions, and its outcome. */
+export interface AuditedDecision {
+  readonly request: AccessRequest;
+  /** The path of the call. The request may be about one of its ancestors. */
+  readonly resource: string;
+  readonly allowed: boolean;
+  /** Undefined if no policy has decided. */
+  readonly verdict: Verdict | undefined;
+}
+
+export interface AuditAgent {
+  readonly hostName: string;
+  readonly clusterName: string;
+  /** Unique for this process. The ids of its records begin with it. */
+  readonly id: string;
+}
+
+/** The number of HDFS among Ranger's types of services. */
+const HDFS_REPO_TYPE = 1;
+
+/** Makes the lines of Ranger's audit log (AuthzAuditEvent as JSON). */
+export class RangerAudit {
+  private readonly agent: AuditAgent;
+  private readonly matchers = new WeakMap<AuditFilter, ReturnType<typeof matcherOf>>();
+  private count = 0;
+
+  constructor(agent: AuditAgent) {
+    this.agent = agent;
+  }
+
+  /**
+   * The line for a decision, without a line feed. Undefined if a filter or the deciding policy leaves it out.
+   * @param operation the name of the call in HDFS's audit log
+   * @param callerContext Hadoop's CallerContext of the call
+   */
+  lineOf(
+    engine: PolicyEngine,
+    operation: string,
+    decision: AuditedDecision,
+    callerContext?: string,
+  ): string | undefined {
+    const { request, resource, allowed, verdict } = decision;
+    const filter = engine.set.auditFilters.find((each) => this.matches(each, engine, operation, decision));
+    if (!(filter?.isAudited ?? verdict?.isAudited ?? true)) return undefined;
+    const number = this.count++;
+    return JSON.stringify({
+      repoType: HDFS_REPO_TYPE,
+      repo: engine.set.service,
+      reqUser: request.user,
+      evtTime: new Date(request.timeMs).toISOString().replace('T', ' ').slice(0, -1),
+      access: operation,
+      resource,
+      resType: 'path',
+      action: Object.entries(ACCESS_BITS).find(([, bit]) => request.access & bit)?.[0],
+      result: allowed ? 1 : 0,
+      agent: 'hdfs',
+      policy: verdict?.policyId ?? -1,
+      reason: request.path,
+      enforcer: verdict === undefined && engine.set.fallsBack ? 'hadoop-acl' : 'ranger-acl',
+      cliIP: request.address,
+      reqData: callerContext,
+      agentHost: this.agent.hostName,
+      logType: 'RangerAudit',
+      id: `${this.agent.id}-${number}`,
+      seq_num: number,
+      event_count: 1,
+      event_dur_ms: 0,
+      tags: [...new Set(engine.tagsOf(request).map(({ type }) => type))],
+      cluster_name: this.agent.clusterName,
+      zone_name: engine.zoneOf(request)?.name,
+      policy_version: verdict?.policyVersion,
+    });
+  }
+
+  /** RangerAuditPolicyEvaluator */
+  private matches(filter: AuditFilter, engine: PolicyEngine, operation: string, decision: AuditedDecision): boolean {
+    const { result, users, groups, roles, actions, access, resource } = filter;
+    const { request, allowed } = decision;
+    if (result !== '' && result !== (allowed ? 'ALLOWED' : 'DENIED')) return false;
+    if (users.length + groups.length + roles.length > 0 && !engine.includes(filter, request)) return false;
+    const isAnyAction = actions.length === 0 && access === 0;
+    if (!isAnyAction && !actions.includes(operation) && (access & request.access) === 0) return false;
+    if (resource === null) return true;
+    const matcher = this.matchers.get(filter) ?? matcherOf(resource);
+    this.matchers.set(filter, matcher);
+    return matcher(request);
+  }
+}

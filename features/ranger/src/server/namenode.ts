@@ -1,0 +1,107 @@
+import { hostname } from 'node:os';
+import { type Config, namenodeOptions } from '@rfs/base/config';
+import { type AuditedOperation } from '@rfs/namenode/clients';
+import type { PolicyStatus } from '@rfs/namenode/endpoints';
+import { type Decision, policiesOf } from '@rfs/namenode/namespace';
+import type { NamenodeFeature, OpenedNamenode, ServingNamenode } from '@rfs/namenode/node';
+import { openAuditFile } from '@rfs/namenode/node';
+import type { PolicyEngine } from '@rfs/namenode/policy-engine';
+import { undecidablePolicies } from '@rfs/namenode/policy-engine';
+import { rangerOptions as options } from '../settings.js';
+import { RangerAudit } from './audit.js';
+import { isRootGroup, PolicyPoller, type PollerSettings } from './poller.js';
+import { policySourceOf } from './source.js';
+
+export const namenode: NamenodeFeature = {
+  open: async (opened) => ({ policies: { audit: await openRangerAudit(opened) } }),
+  start(serving) {
+    const policies = startPolicies(serving);
+    return { status: () => ({ policies: policies() }) };
+  },
+};
+
+/** Opens Ranger's audit log, if the settings name a file for it. */
+async function openRangerAudit({ config, env: { log, random }, machine, metrics, lifecycle }: OpenedNamenode) {
+  const path = config.get(options.rangerAuditFile);
+  if (path === undefined) return undefined;
+  const file = await openAuditFile(path, config, log, lifecycle);
+  metrics.measureTotal(
+    'rfs_ranger_audit_lines_lost_total',
+    "Lines of Ranger's audit log that could not be written, because its disk is full or too slow",
+    () => file.lost,
+  );
+  const id = Buffer.from(random.fork('Ranger audit').bytes(16)).toString('hex');
+  const records = new RangerAudit({ hostName: hostname(), clusterName: config.get(options.rangerClusterName), id });
+  const contextLength = config.get(namenodeOptions.callerContextLength);
+  return ({ name, callerContext }: AuditedOperation, decision: Decision): void => {
+    const policies = policiesOf(machine.tree);
+    const line = policies && records.lineOf(policies.engine, name, decision, callerContext?.slice(0, contextLength));
+    if (line !== undefined) file.write(`${line}\n`);
+  };
+}
+
+/** Starts to poll for policies, if the settings name a source. Returns what reads their status. */
+function startPolicies({
+  config,
+  env,
+  machine,
+  group,
+  metrics,
+  proposer,
+  lifecycle,
+}: ServingNamenode): () => PolicyStatus | undefined {
+  const { clock, log } = env;
+  const source = policySourceOf(config, env);
+  const intervalMs = config.get(options.rangerPollMs);
+  let poller: PolicyPoller | undefined;
+  if (source !== undefined || config.get(options.dropsPolicies)) {
+    const settings = { source, intervalMs, plugin: pluginSettingsOf(config) };
+    poller = new PolicyPoller({ group, machine, proposer, clock, log }, settings);
+    lifecycle.add('PolicyPoller', () => poller?.close());
+  }
+  if (source !== undefined) {
+    metrics.measure('rfs_policies_interval_seconds', options.rangerPollMs.key, () => intervalMs / 1000);
+    metrics.measure(
+      'rfs_policies_age_seconds',
+      'Time since the source of the access policies last confirmed those in force; +Inf before the first ones',
+      () => (clock.nowMs() - (policiesOf(machine.tree)?.header.confirmedMs ?? Number.NEGATIVE_INFINITY)) / 1000,
+    );
+    metrics.measure(
+      'rfs_policies_version',
+      "Ranger's version of the access policies in force; -1 before the first ones",
+      () => policiesOf(machine.tree)?.engine.set.version ?? -1,
+    );
+    metrics.measureTotal(
+      'rfs_policies_failed_polls_total',
+      'Attempts of this namenode to update the access policies that have failed',
+      () => poller?.failureCount ?? 0,
+    );
+  }
+  const undecidable = new WeakMap<PolicyEngine, readonly string[]>();
+  return () => {
+    const stored = policiesOf(machine.tree);
+    const polling = isRootGroup(machine)
+      ? { source: source?.name, intervalMs, error: poller?.error }
+      : { source: 'the root nameservice', intervalMs, error: undefined };
+    if (stored === undefined) return source && { ...polling, inForce: undefined };
+    const { engine, header } = stored;
+    const { version, policies, tagPolicies, warnings = [] } = engine.set;
+    const found = undecidable.get(engine) ?? undecidablePolicies(engine.set);
+    undecidable.set(engine, found);
+    const count = policies.length + tagPolicies.length;
+    return { ...polling, inForce: { version, count, confirmedMs: header.confirmedMs, undecidable: found, warnings } };
+  };
+}
+
+function pluginSettingsOf(config: Config): PollerSettings['plugin'] {
+  const rangerGroups = config.get(options.usesRangerGroups) ? 'added' : 'none';
+  return {
+    fallsBack: config.get(options.rangerFallback) ?? config.get(options.policyFile) !== undefined,
+    isStrict: config.get(options.policyFile) !== undefined,
+    clusterName: config.get(options.rangerClusterName),
+    clusterType: config.get(options.rangerClusterType),
+    superUsers: config.get(options.rangerSuperUsers),
+    superGroups: config.get(options.rangerSuperGroups),
+    rangerGroups: config.get(options.usesOnlyRangerGroups) ? 'only' : rangerGroups,
+  };
+}

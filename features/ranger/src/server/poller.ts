@@ -1,0 +1,156 @@
+import { blake3 } from '@rfs/base/checksum';
+import type { Clock, Timer } from '@rfs/base/env';
+import { isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
+import type { Logger } from '@rfs/base/log';
+import type { Group } from '@rfs/namenode/consensus/replicator';
+import { CommandKind, type CommandMessage, policiesOf, type StateMachine } from '@rfs/namenode/namespace';
+import type { Proposer } from '@rfs/namenode/runtime';
+import { type DocumentKind, type JsonObject, type PluginSettings, reducePolicies } from '../policies/index.js';
+import type { PolicySource } from '../sources/index.js';
+
+/** The longest pause while the log has no policies, and users are refused. */
+const FIRST_RETRY_MS = 2000;
+/** The deadline for reading one document. */
+const READ_TIMEOUT_MS = 60_000;
+
+type Command = CommandMessage<typeof CommandKind.SET_POLICIES>;
+
+export interface PollerDeps {
+  readonly group: Pick<Group, 'leading' | 'watch'>;
+  readonly machine: Pick<StateMachine, 'tree' | 'federation'>;
+  readonly proposer: Pick<Proposer, 'proposeInternal'>;
+  readonly clock: Clock;
+  readonly log: Pick<Logger, 'info' | 'error'>;
+}
+
+export interface PollerSettings {
+  /** Without one, the policies in the log are removed. */
+  readonly source: PolicySource | undefined;
+  readonly intervalMs: number;
+  readonly plugin: Omit<PluginSettings, 'utcOffsetMs'>;
+}
+
+/** What the last successful poll has read, and made of it. */
+interface Polled {
+  readonly documents: ReadonlyMap<DocumentKind, JsonObject>;
+  readonly utcOffsetMs: number;
+  readonly command: Command;
+}
+
+/** False for an additional nameservice of a federation. It receives its policies from the root nameservice. */
+export function isRootGroup({ federation }: PollerDeps['machine']): boolean {
+  return (federation?.self ?? ROOT_GROUP) === ROOT_GROUP;
+}
+
+/**
+ * While this node leads the root nameservice, it reads the policies at an interval and puts each new version into the log. A poll counts only if
+ * all its documents are valid. After any error the log keeps what it has.
+ */
+export class PolicyPoller {
+  /** Why the last poll has failed; undefined after a successful one. */
+  error: string | undefined;
+  failureCount = 0;
+  private readonly deps: PollerDeps;
+  private readonly settings: PollerSettings;
+  private readonly unwatch: () => void;
+  private polled: Polled | undefined;
+  private timer: Timer | undefined;
+  /** Set while this node leads. It is aborted when that ends. */
+  private term: AbortController | undefined;
+
+  constructor(deps: PollerDeps, settings: PollerSettings) {
+    this.deps = deps;
+    this.settings = settings;
+    this.unwatch = deps.group.watch(() => this.lead(deps.group.leading));
+    this.lead(deps.group.leading);
+  }
+
+  close(): void {
+    this.unwatch();
+    this.lead(false);
+  }
+
+  private lead(leads: boolean): void {
+    if (leads === (this.term !== undefined)) return;
+    this.timer?.cancel();
+    this.term?.abort();
+    this.error = undefined;
+    this.term = leads ? new AbortController() : undefined;
+    if (this.term !== undefined) void this.run(this.term.signal);
+  }
+
+  private async run(term: AbortSignal): Promise<void> {
+    const { clock, log, machine } = this.deps;
+    const { source, intervalMs } = this.settings;
+    const reason = await this.poll(term).catch((error: Error) => error.message);
+    if (term.aborted) return;
+    if (reason !== undefined) this.failureCount++;
+    if (reason !== undefined && reason !== this.error) {
+      log.error('the access policies could not be updated; those in the log stay in force', { reason });
+    }
+    this.error = reason;
+    if (source === undefined && reason === undefined) return;
+    const pauseMs = machine.tree.authorizer === undefined ? Math.min(intervalMs, FIRST_RETRY_MS) : intervalMs;
+    this.timer = clock.setTimer(pauseMs, () => void this.run(term));
+  }
+
+  /** Resolves to the reason if the log has refused the policies. */
+  private async poll(term: AbortSignal): Promise<string | undefined> {
+    const { machine, proposer, log } = this.deps;
+    const { source } = this.settings;
+    if (!isRootGroup(machine)) return undefined;
+    const command = source === undefined ? { digest: '' } : await this.read(source, term);
+    term.throwIfAborted();
+    const { digest } = command;
+    const isNew = digest !== (policiesOf(machine.tree)?.header.digest ?? '');
+    const result = await new Promise((done) =>
+      proposer.proposeInternal(CommandKind.SET_POLICIES, isNew ? command : { digest }, {
+        applied: done,
+        refused: done,
+      }),
+    );
+    if (isFailure(result)) return result.message;
+    if (isNew) log.info('the access policies have changed', { version: policiesOf(machine.tree)?.engine.set.version });
+    return undefined;
+  }
+
+  private async read(source: PolicySource, term: AbortSignal): Promise<Command> {
+    const before = this.polled;
+    const documents = new Map<DocumentKind, JsonObject>();
+    const read = async (kind: DocumentKind): Promise<JsonObject> => {
+      const document = documents.get(kind) ?? (await this.readOne(source, kind, before?.documents.get(kind), term));
+      documents.set(kind, document);
+      return document;
+    };
+    const utcOffsetMs = -new Date(this.deps.clock.nowMs()).getTimezoneOffset() * 60_000;
+    let isSame = before?.utcOffsetMs === utcOffsetMs;
+    for (const [kind, document] of before?.documents ?? []) isSame &&= (await read(kind)) === document;
+    if (before !== undefined && isSame) return before.command;
+    const pause = (): Promise<void> => new Promise((resume) => this.deps.clock.setTimer(0, resume));
+    const set = await reducePolicies(read, { ...this.settings.plugin, utcOffsetMs }, pause);
+    const policies = Buffer.from(JSON.stringify(set));
+    const command = { digest: Buffer.from(blake3(policies)).toString('hex'), policies };
+    this.polled = { documents, utcOffsetMs, command };
+    return command;
+  }
+
+  private async readOne(
+    source: PolicySource,
+    kind: DocumentKind,
+    known: JsonObject | undefined,
+    term: AbortSignal,
+  ): Promise<JsonObject> {
+    term.throwIfAborted();
+    const reading = new AbortController();
+    const abort = (): void => reading.abort(new Error(`there was no answer within ${READ_TIMEOUT_MS / 1000} s`));
+    const timer = this.deps.clock.setTimer(READ_TIMEOUT_MS, abort);
+    term.addEventListener('abort', abort);
+    try {
+      return await source.read(kind, known, reading.signal);
+    } finally {
+      timer.cancel();
+      term.removeEventListener('abort', abort);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+/** Runs the suites of engines and stores on PostgreSQL and the stand-in for TiKV, or only on the URL in RFS_TEST_STORE. */
+
+import assert from 'node:assert/strict';
+import { after, type TestContext } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import { silentLogger } from '@rfs/base/log';
+import { seededRandom } from '@rfs/base/system';
+import { ThreadConnection } from '@rfs/namenode/store';
+import { remoteStoreSuite } from '@rfs/namenode/store/remote/remote-store.suite';
+import { remoteStore } from '../feature.js';
+import { engineSuite } from './engine.suite.js';
+import { openEngine } from './open-engine.js';
+import { startPostgres, startStandIn } from './servers.fixture.js';
+
+const MAX_REGIONS = 6;
+const SHAKE_PERIOD_MS = 100;
+
+let stores = 0;
+
+/** @param prepare gets the name of each new store */
+function suiteOn(title: string, base: string, prepare?: (t: TestContext, name: string) => void): void {
+  const place = (): { name: string; url: string } => {
+    const name = `test_${Date.now()}_${stores++}`;
+    const url = base.startsWith('tikv:')
+      ? base.replace(/^(tikv:\/\/[^/]+\/)[^?]*/, `$1${name}`)
+      : `${base}${base.includes('?') ? '&' : '?'}table=${name}`;
+    return { name, url };
+  };
+  remoteStoreSuite(title, () => {
+    const { url } = place();
+    return () =>
+      new ThreadConnection(
+        { url, thread: remoteStore.storeDriver!.thread, timeoutMs: 60_000 },
+        silentLogger,
+        assert.ifError,
+      );
+  });
+  engineSuite(title, async (t) => {
+    const { name, url } = place();
+    prepare?.(t, name);
+    return async () => {
+      const engine = await openEngine({ url, timeoutMs: 60_000 });
+      t.after(() => engine.close());
+      return engine;
+    };
+  });
+}
+
+/** Splits, merges and moves the regions of a store until the test ends. */
+function shakeRegions(standIn: Awaited<ReturnType<typeof startStandIn>>, t: TestContext, name: string): void {
+  const random = seededRandom(stores);
+  const split = () => {
+    const key = random.below(2) === 0 ? `0${random.below(6000)}` : String.fromCharCode(random.below(256));
+    return `split ${Buffer.from(`rfs/${name}/r${key}`, 'latin1').toString('hex')}`;
+  };
+  let isOver = false;
+  const shake = async (): Promise<void> => {
+    while (!isOver) {
+      const { regions } = await standIn.tell(split());
+      if (regions > MAX_REGIONS) await standIn.tell('merge');
+      await standIn.tell('move');
+      await setTimeout(SHAKE_PERIOD_MS);
+    }
+  };
+  const shaking = shake();
+  t.after(() => {
+    isOver = true;
+    return shaking;
+  });
+}
+
+const given = process.env.RFS_TEST_STORE;
+if (given !== undefined) {
+  suiteOn('the given store', given);
+} else {
+  const standIn = await startStandIn();
+  const postgres = startPostgres();
+  after(standIn.stop);
+  after(() => postgres.run('down'));
+  suiteOn('PostgreSQL', postgres.url);
+  suiteOn('TiKV, while regions change', `tikv://${standIn.pd}/any`, (t, name) => shakeRegions(standIn, t, name));
+}

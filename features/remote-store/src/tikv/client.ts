@@ -1,0 +1,70 @@
+import type { Clock } from '@rfs/base/env';
+import { type Mutation, TwoPhaseCommit } from './commit.js';
+import { Deadline } from './deadline.js';
+import { Pd } from './pd.js';
+import { Regions } from './regions.js';
+import { advanceSafePoint } from './safe-point.js';
+import { Snapshot } from './snapshot.js';
+import type { Transport } from './transport.js';
+
+export interface TikvOptions {
+  /** `host:port` of some members of PD. */
+  readonly pd: readonly string[];
+  readonly transport: Transport;
+  readonly clock: Clock;
+  /** For a snapshot with all its reads, or a transaction with all its attempts. */
+  readonly timeoutMs: number;
+}
+
+/** A client of TiKV's transactional API (version 1). It connects when it is used. */
+export class TikvClient {
+  private readonly options: TikvOptions;
+  private readonly regions: Regions;
+
+  constructor(options: TikvOptions) {
+    this.options = options;
+    this.regions = new Regions(options.transport, new Pd(options.transport, options.pd));
+  }
+
+  /** Has every transaction that was committed before this call. */
+  async snapshot(): Promise<Snapshot> {
+    const deadline = this.newDeadline();
+    return new Snapshot(this.regions, await this.regions.pd.timestamp(deadline), deadline);
+  }
+
+  /**
+   * Runs an optimistic transaction with snapshot isolation. If another has written one of its keys meanwhile, it starts
+   * again. After a rejection the outcome is unknown.
+   * @param decide returns what to write, each key once. The first is the primary key.
+   * @returns false if `decide` has returned nothing to write
+   */
+  async transact(decide: (snapshot: Snapshot) => Promise<readonly Mutation[]>): Promise<boolean> {
+    const { regions } = this;
+    const deadline = this.newDeadline();
+    for (let attempt = 0; ; attempt++) {
+      const startTs = await regions.pd.timestamp(deadline);
+      const [primary, ...secondaries] = await decide(new Snapshot(regions, startTs, deadline));
+      if (primary === undefined) return false;
+      if (await new TwoPhaseCommit(regions, startTs, primary, secondaries, deadline).run()) return true;
+      await deadline.backOff(attempt, 'other transactions write the same keys');
+    }
+  }
+
+  /**
+   * Allows TiKV to remove versions that were replaced more than `keepMs` ago. This holds for the whole cluster, so it
+   * breaks the older snapshots of everybody who uses it. A TiDB does it itself.
+   */
+  advanceSafePoint(keepMs: number): Promise<void> {
+    return advanceSafePoint(this.regions, keepMs, () => this.newDeadline());
+  }
+
+  /** Running operations fail. */
+  close(): void {
+    this.regions.pd.close();
+    this.options.transport.close();
+  }
+
+  private newDeadline(): Deadline {
+    return new Deadline(this.options.clock, this.options.timeoutMs);
+  }
+}

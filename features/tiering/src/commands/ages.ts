@@ -1,0 +1,10 @@
+import { types } from '@rfs/base/config';
+import { Mistake } from '@rfs/cli/commands/dfsadmin';
+
+/** The value of an option such as `-after 30d`, in ms. Throws Mistake. */
+export function parseAge(option: string, text: string): number {
+  // A number without a unit is too easily meant as another one.
+  const ageMs = /[a-z]$/.test(text) ? types.duration('ms').parse(text) : undefined;
+  if (ageMs === undefined) throw new Mistake(`${option} needs a time with a unit, such as 30d or 12h, not ${text}.`);
+  return ageMs;
+}

@@ -1,0 +1,108 @@
+import { types } from '@rfs/base/config';
+import type { Admin } from '@rfs/cli/commands/dfsadmin';
+import { Mistake, type Output, popValue, requiredPath, type Verb, verbCommand } from '@rfs/cli/commands/dfsadmin';
+import { ageText } from '@rfs/cli/text';
+import { DfsLifecycle } from '@rfs/client/dfs';
+import type { LifecycleRule } from '@rfs/protocol/attributes';
+import { parseAge } from './ages.js';
+
+const VERBS: Readonly<Record<string, Verb>> = {
+  '-set': {
+    usage:
+      '-path <directory> [-id <name>] [-prefix <text>] [-expire <time>] [-abortUploads <time>] [-largerThan <size>] [-smallerThan <size>]',
+    help: 'Adds a rule, or replaces the one with this name. Files expire when they were not modified for a time, such as 30d.',
+    parse(words) {
+      const word = requiredPath(words);
+      const rule = ruleFrom(words);
+      return (admin) => change(admin, word, (rules) => [...rules.filter(({ id }) => id !== rule.id), rule]);
+    },
+  },
+  '-get': {
+    usage: '-path <directory>',
+    help: 'Shows the rules of a directory.',
+    parse(words) {
+      const word = requiredPath(words);
+      return (admin) => show(admin, word);
+    },
+  },
+  '-unset': {
+    usage: '-path <directory> [-id <name>]',
+    help: 'Removes one rule of a directory, or all.',
+    parse(words) {
+      const word = requiredPath(words);
+      const name = popValue(words, '-id');
+      return (admin) =>
+        change(admin, word, (rules) => {
+          if (name === undefined) return [];
+          if (!rules.some(({ id }) => id === name)) throw new Mistake(`${word} has no rule with the name ${name}.`);
+          return rules.filter(({ id }) => id !== name);
+        });
+    },
+  },
+};
+
+function ruleFrom(words: string[]): LifecycleRule {
+  const optional = (option: string, parse: (option: string, text: string) => number): number | undefined => {
+    const text = popValue(words, option);
+    return text === undefined ? undefined : parse(option, text);
+  };
+  const rule = {
+    id: popValue(words, '-id') ?? 'default',
+    isEnabled: true,
+    prefix: popValue(words, '-prefix') ?? '',
+    largerThanBytes: optional('-largerThan', parseSize),
+    smallerThanBytes: optional('-smallerThan', parseSize),
+    expireAfterMs: optional('-expire', parseAge),
+    abortUploadsAfterMs: optional('-abortUploads', parseAge),
+  };
+  if ((rule.expireAfterMs ?? rule.abortUploadsAfterMs) === undefined)
+    throw new Mistake('Please specify -expire, -abortUploads or both.');
+  if (rule.abortUploadsAfterMs !== undefined && (rule.largerThanBytes ?? rule.smallerThanBytes) !== undefined)
+    throw new Mistake('An upload has no size yet. Set -abortUploads in a rule of its own.');
+  if (rule.prefix.startsWith('/'))
+    throw new Mistake('-prefix is relative to the directory, and has no slash at its start.');
+  return rule;
+}
+
+function parseSize(option: string, text: string): number {
+  const bytes = types.size(0).parse(text);
+  if (bytes === undefined) throw new Mistake(`${option} needs a size, such as 100m, not ${text}.`);
+  return bytes;
+}
+
+async function change(
+  admin: Admin,
+  word: string,
+  edit: (rules: readonly LifecycleRule[]) => LifecycleRule[],
+): Promise<Output> {
+  const { calls, path } = admin.at(word);
+  const lifecycle = new DfsLifecycle(calls);
+  await lifecycle.set(path, edit((await lifecycle.get(path))?.rules ?? []));
+  return show(admin, word);
+}
+
+async function show(admin: Admin, word: string): Promise<Output> {
+  const { calls, path } = admin.at(word);
+  const found = await new DfsLifecycle(calls).get(path);
+  if (found === undefined) return { text: `${path} has no lifecycle rules\n`, json: null };
+  const { serverDefaults } = await calls.call('getServerDefaults', {});
+  const fate = serverDefaults.trashInterval ? "go to that user's trash" : 'are deleted, because fs.trash.interval is 0';
+  const head = `The rules of ${path} act as ${found.owner}. Expired files ${fate}.\n`;
+  return { text: head + found.rules.map(ruleLine).join(''), json: { path, ...found } };
+}
+
+function ruleLine(rule: LifecycleRule): string {
+  const { largerThanBytes, smallerThanBytes, expireAfterMs, abortUploadsAfterMs } = rule;
+  const parts = [
+    !rule.isEnabled && 'disabled',
+    rule.prefix !== '' && `prefix ${rule.prefix}`,
+    largerThanBytes !== undefined && `larger than ${largerThanBytes} bytes`,
+    smallerThanBytes !== undefined && `smaller than ${smallerThanBytes} bytes`,
+    expireAfterMs !== undefined && `files expire after ${ageText(expireAfterMs)}`,
+    abortUploadsAfterMs !== undefined && `uploads are aborted after ${ageText(abortUploadsAfterMs)}`,
+  ];
+  return `  ${rule.id}: ${parts.filter(Boolean).join(', ')}\n`;
+}
+
+/** `rfs lifecycle`: the rules that expire files and abandoned uploads. */
+export const lifecycle = verbCommand('lifecycle', VERBS, ['FileNotFoundException']);

@@ -1,0 +1,101 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { FailureError } from '@rfs/base/failure';
+import { printable } from '@rfs/base/text';
+import { exitCodeOf, Progress, type StatusName } from '@rfs/cli/commands/balancer';
+import { Admin, popFlag } from '@rfs/cli/commands/dfsadmin';
+import { eachFile } from '@rfs/cli/commands/ec';
+import { takeGeneric } from '@rfs/cli/hadoop';
+import { refuse, UsageError } from '@rfs/cli/options';
+import { interruptible, type Terminal } from '@rfs/cli/terminal';
+import { type FoundFile, filesBelow } from '@rfs/client/moving';
+import type { Command } from '@rfs/cli/contract';
+import { Mover, type MoverCounts, noMoves } from '../mover.js';
+
+const USAGE = `Usage: rfs mover [-fs hdfs://host:port] [--json] [-p <files/dirs> | -f <local file>]
+
+Moves replicas to the storage types of their files' storage policies. For superusers. Ctrl-C stops it without harm.
+Datanodes limit its bandwidth as for the balancer ("rfs dfsadmin -setBalancerBandwidth").
+
+  -p <files/dirs>   the paths, separated by spaces; by default /
+  -f <local file>   a file with one path on each line
+`;
+
+/** The files whose replicas are moved at a time. */
+const WIDTH = 8;
+
+/** HDFS's last lines (Mover.run). */
+const ENDINGS: { readonly [S in StatusName]?: string } = {
+  SUCCESS: 'Mover Successful: all blocks satisfy the specified storage policy. Exiting...',
+  NO_MOVE_BLOCK: "Some blocks can't be moved. Exiting...",
+  NO_MOVE_PROGRESS: 'Failed to move some blocks. Run the mover again. Exiting...',
+  INTERRUPTED: 'Stopped. Run the mover again to go on.',
+};
+
+/** `rfs mover`: with HDFS's options and exit codes. It also works with Apache's servers. */
+export const mover: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    let admin: Admin | undefined;
+    try {
+      const generic = takeGeneric(args);
+      const words = [...generic.rest];
+      if (words.some((word) => ['-help', '--help', '-h'].includes(word))) {
+        terminal.out(USAGE);
+        return 0;
+      }
+      const isJson = popFlag(words, '--json') || generic.json;
+      const paths = pathsFrom(words, context.workingDirectory);
+      admin = new Admin(generic, context);
+      const { status, counts } = await moveAll(admin, terminal, paths);
+      if (counts.lastProblem !== undefined) terminal.err(`${printable(counts.lastProblem)}\n`);
+      const text = `Moved ${counts.movedReplicas} replica(s) with ${counts.movedBytes} bytes.\n${ENDINGS[status]}\n`;
+      terminal.out(isJson ? `${JSON.stringify({ status, ...counts })}\n` : text);
+      return exitCodeOf(status);
+    } catch (error) {
+      const code = refuse('rfs mover', error, terminal);
+      if (error instanceof UsageError) return exitCodeOf('ILLEGAL_ARGUMENTS');
+      return error instanceof FailureError ? exitCodeOf('IO_EXCEPTION') : code;
+    } finally {
+      admin?.close();
+    }
+  },
+};
+
+function pathsFrom([option, ...values]: readonly string[], workingDirectory: string): readonly string[] {
+  if (option === undefined) return ['/'];
+  if (option === '-p' && values.length > 0) return values;
+  if (option !== '-f' || values.length !== 1) throw new UsageError('Give -p with paths, or -f with one file');
+  try {
+    const lines = readFileSync(resolve(workingDirectory, values[0] as string), 'utf8').split('\n');
+    return lines.map((line) => line.trim()).filter((line) => line !== '');
+  } catch (error) {
+    throw new UsageError(`The list of paths cannot be read: ${(error as Error).message}`);
+  }
+}
+
+async function moveAll(admin: Admin, terminal: Terminal, words: readonly string[]) {
+  const counts = noMoves();
+  const failed = (file: FoundFile, reason: string): void => {
+    counts.failedMoves++;
+    counts.lastProblem = `${file.path}: ${reason}`;
+  };
+  const isComplete = await interruptible(async (stop) => {
+    for (const word of words) {
+      const { path } = admin.at(word);
+      const connector = admin.connector(word);
+      const moving = new Mover(connector, stop, counts);
+      const { lengthBytes } = await connector.files.getContentSummary(path);
+      const progress = new Progress(terminal, connector.clock, word, lengthBytes);
+      const work = (file: FoundFile) => moving.satisfy(file).then(() => progress.advance(file.status.length));
+      await eachFile(filesBelow(connector.namenodes, path), WIDTH, work, failed).finally(() => progress.end());
+    }
+    return !stop.aborted;
+  });
+  return { status: isComplete ? statusOf(counts) : 'INTERRUPTED', counts };
+}
+
+function statusOf({ failedMoves, withoutTarget }: MoverCounts): StatusName {
+  if (failedMoves > 0) return 'NO_MOVE_PROGRESS';
+  return withoutTarget > 0 ? 'NO_MOVE_BLOCK' : 'SUCCESS';
+}

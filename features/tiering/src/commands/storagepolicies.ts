@@ -1,0 +1,163 @@
+import { posix } from 'node:path';
+import type { Admin } from '@rfs/cli/commands/dfsadmin';
+import {
+  Mistake,
+  type Output,
+  popValue,
+  required,
+  requiredPath,
+  type Verb,
+  verbCommand,
+} from '@rfs/cli/commands/dfsadmin';
+import { ageText } from '@rfs/cli/text';
+import { parseTieringRule, RULE_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+import {
+  type BlockStoragePolicyProto,
+  type StorageTypeProto,
+  storageTypeName,
+  XAttrSetFlagProto,
+} from '@rfs/protocol/messages';
+import { parseAge } from './ages.js';
+
+const PATH_TO_SET = 'Please specify the path for setting the storage policy.';
+
+const VERBS: Readonly<Record<string, Verb>> = {
+  '-listPolicies': {
+    usage: '',
+    help: 'Lists all storage policies.',
+    parse: () => async (admin) => {
+      const { policies } = await admin.namenodes.call('getStoragePolicies', {});
+      const lines = policies.map((policy) => `\t${policyText(policy)}\n`);
+      return { text: `Block Storage Policies:\n${lines.join('')}`, json: policies.map(({ name }) => name) };
+    },
+  },
+  '-setStoragePolicy': {
+    usage: '-path <path> -policy <policy>',
+    help: 'Sets the storage types for the blocks at and below a path. Existing blocks do not move by this.',
+    parse(words) {
+      const word = required(words, '-path', PATH_TO_SET);
+      const policyName = required(words, '-policy', 'Please specify the policy name.');
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        await calls.call('setStoragePolicy', { src: path, policyName });
+        return { text: `Set storage policy ${policyName} on ${word}\n`, json: { path, policy: policyName } };
+      };
+    },
+  },
+  '-getStoragePolicy': {
+    usage: '-path <path>',
+    help: 'Shows the storage policy of a path.',
+    parse(words) {
+      const word = requiredPath(words);
+      return (admin) => getStoragePolicy(admin, word);
+    },
+  },
+  '-unsetStoragePolicy': {
+    usage: '-path <path>',
+    help: "Takes a path's own storage policy away; that of the directory above holds then.",
+    parse(words) {
+      const word = required(words, '-path', 'Please specify the path from which the storage policy will be unset.');
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        await calls.call('unsetStoragePolicy', { src: path });
+        return { text: `Unset storage policy from ${word}\n`, json: { path } };
+      };
+    },
+  },
+  '-satisfyStoragePolicy': {
+    usage: '-path <path>',
+    help: 'Asks the cluster to move the blocks to the storage types of their policy. "rfs mover" does it and waits.',
+    parse(words) {
+      const word = required(words, '-path', PATH_TO_SET);
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        await calls.call('satisfyStoragePolicy', { src: path });
+        return { text: `Scheduled blocks to move based on the current storage policy on ${word}\n`, json: { path } };
+      };
+    },
+  },
+  '-setRule': {
+    usage: '-path <directory> -after <time> [-policy <policy>] [-ecPolicy <policy>]',
+    help: 'The cluster gives these policies to files that were not modified for a time, such as 30d, and moves them.',
+    parse(words) {
+      const word = requiredPath(words);
+      const rule = ruleFrom(words);
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        const xAttr = { ...RULE_XATTR, value: Buffer.from(JSON.stringify(rule)) };
+        const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
+        await calls.call('setXAttr', { src: path, xAttr, flag });
+        return ruleOutput(path, rule);
+      };
+    },
+  },
+  '-getRule': {
+    usage: '-path <path>',
+    help: 'Shows the rule for a path: that of the nearest directory with one.',
+    parse(words) {
+      const word = requiredPath(words);
+      return (admin) => getRule(admin, word);
+    },
+  },
+  '-unsetRule': {
+    usage: '-path <directory>',
+    help: 'Removes the rule of a directory. Files keep the policies that they have got.',
+    parse(words) {
+      const word = requiredPath(words);
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        await calls.call('removeXAttr', { src: path, xAttr: RULE_XATTR });
+        return { text: `Unset the rule of ${word}\n`, json: { path } };
+      };
+    },
+  },
+};
+
+async function getStoragePolicy(admin: Admin, word: string): Promise<Output> {
+  const { calls, path } = admin.at(word);
+  const { fs } = await calls.call('getFileInfo', { src: path });
+  if (fs === undefined) throw new Mistake(`File/Directory does not exist: ${word}`, 2);
+  const { policies } = await calls.call('getStoragePolicies', {});
+  const policy = policies.find(({ policyId }) => policyId === fs.storagePolicy);
+  const text = policy === undefined ? ' is unspecified' : `:\n${policyText(policy)}`;
+  return { text: `The storage policy of ${word}${text}\n`, json: { path, policy: policy?.name ?? null } };
+}
+
+/** BlockStoragePolicy.toString */
+export function policyText(policy: BlockStoragePolicyProto): string {
+  const names = (list: { readonly storageTypes: readonly StorageTypeProto[] } | undefined): string =>
+    `[${(list?.storageTypes ?? []).map(storageTypeName).join(', ')}]`;
+  return (
+    `BlockStoragePolicy{${policy.name}:${policy.policyId}, storageTypes=${names(policy.creationPolicy)}, ` +
+    `creationFallbacks=${names(policy.creationFallbackPolicy)}, ` +
+    `replicationFallbacks=${names(policy.replicationFallbackPolicy)}}`
+  );
+}
+
+function ruleFrom(words: string[]): TieringRule {
+  const after = required(words, '-after', 'Please specify with -after how long files must be unmodified.');
+  const afterMs = parseAge('-after', after);
+  const [storagePolicy, ecPolicy] = [popValue(words, '-policy'), popValue(words, '-ecPolicy')];
+  if (!storagePolicy && !ecPolicy) throw new Mistake('Please specify -policy, -ecPolicy or both.');
+  return { afterMs, storagePolicy, ecPolicy };
+}
+
+function ruleOutput(path: string, rule: TieringRule): Output {
+  const policies = [rule.storagePolicy, rule.ecPolicy].filter((name) => name !== undefined).join(' and ');
+  const text = `Files below ${path} that were not modified for ${ageText(rule.afterMs)} get ${policies}\n`;
+  return { text, json: { path, ...rule } };
+}
+
+async function getRule(admin: Admin, word: string): Promise<Output> {
+  const { calls, path } = admin.at(word);
+  for (let src = path; ; src = posix.dirname(src)) {
+    const { xAttrs } = await calls.call('getXAttrs', { src, xAttrs: [] });
+    const found = xAttrs.find(({ namespace, name }) => namespace === RULE_XATTR.namespace && name === RULE_XATTR.name);
+    const rule = parseTieringRule(found?.value);
+    if (rule !== undefined) return ruleOutput(src, rule);
+    if (src === '/') return { text: `No rule applies to ${word}, as far as you may see rules\n`, json: null };
+  }
+}
+
+/** `rfs storagepolicies`: HDFS's StoragePolicyAdmin, and the tiering rules of rfs. */
+export const storagepolicies = verbCommand('storagepolicies', VERBS, ['FileNotFoundException']);

@@ -1,0 +1,36 @@
+import { posix } from 'node:path';
+import { LruCache } from '@rfs/base/collections';
+import type { NamenodeCalls } from '@rfs/client/namenodes';
+import { parseStorageSettings, STORAGE_XATTR, type StorageSettings } from '@rfs/protocol/attributes';
+
+/** A walk in depth-first order needs only the ancestors of a few files. */
+const CACHED_DIRECTORIES = 1000;
+/** The names of the root directory. */
+const ROOTS = ['/', '/.reserved/raw'];
+
+/** The settings that are set on the path itself. Throws FailureError. */
+export async function ownSettings(namenodes: NamenodeCalls, src: string): Promise<StorageSettings> {
+  const { xAttrs } = await namenodes.call('getXAttrs', { src, xAttrs: [] });
+  const { namespace, name } = STORAGE_XATTR;
+  return parseStorageSettings(xAttrs.find((each) => each.namespace === namespace && each.name === name)?.value) ?? {};
+}
+
+/** The settings that hold for paths. Those of directories are cached, so use one object for one walk. */
+export class InheritedSettings {
+  private readonly namenodes: NamenodeCalls;
+  private readonly directories = new LruCache<string, StorageSettings>(CACHED_DIRECTORIES);
+
+  constructor(namenodes: NamenodeCalls) {
+    this.namenodes = namenodes;
+  }
+
+  /** Each field comes from the nearest inode that sets it. Throws FailureError. */
+  async of(path: string): Promise<StorageSettings> {
+    const own = await ownSettings(this.namenodes, path);
+    if (ROOTS.includes(path)) return own;
+    const parent = posix.dirname(path);
+    const inherited = this.directories.get(parent) ?? (await this.of(parent));
+    this.directories.set(parent, inherited);
+    return { ...inherited, ...own };
+  }
+}

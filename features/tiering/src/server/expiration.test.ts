@@ -1,0 +1,226 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { TestGroup } from '@rfs/namenode/node/group.fixture';
+import {
+  IMPLICIT_ATTRIBUTE,
+  LIFECYCLE_XATTR,
+  type LifecycleRule,
+  MIRROR_TARGET_XATTR,
+  OBJECT_ATTRIBUTE,
+  STAGING_PREFIX,
+  UPLOAD_ATTRIBUTE,
+} from '@rfs/protocol/attributes';
+import type { ClientService } from '@rfs/protocol/service';
+import { ExpirationPass } from './expiration.js';
+
+const HOUR_MS = 3_600_000;
+const ROOT = { user: 'root' };
+const HOURLY = { id: 'r', isEnabled: true, prefix: '', expireAfterMs: HOUR_MS };
+const TRASH = '/user/alice/.Trash/Current';
+
+function setUp() {
+  const group = new TestGroup();
+  const node = group.node(1);
+  const mkdirs = (src: string, perm = 0o755, context = {}) =>
+    assert.ok(node.call('mkdirs', { src, masked: { perm }, createParent: true }, context).response, src);
+  const open = (src: string, context = {}) => {
+    const request = {
+      src,
+      masked: { perm: 0o644 },
+      clientName: 'c',
+      createFlag: 3,
+      createParent: true,
+      replication: 1,
+    };
+    assert.ok(
+      node.call('create', { ...request, blockSize: 1 << 20, cryptoProtocolVersion: [] }, context).response,
+      src,
+    );
+  };
+  const write = (src: string, context = {}) => {
+    open(src, context);
+    assert.ok(node.call('complete', { src, clientName: 'c' }, context).response?.result, src);
+  };
+  const exists = (src: string) => node.call('getFileInfo', { src }, ROOT).response?.fs !== undefined;
+  /** Runs a pass over /d. `before` is called before each of its calls. */
+  const pass = async (rules: LifecycleRule[], { retentionMs = HOUR_MS, before = (_method: string) => {} } = {}) => {
+    const told: string[] = [];
+    const service: ClientService = {
+      stateId: node.service.stateId,
+      call: (method, request, context, sink) => {
+        before(method);
+        node.service.call(method, request, context, sink);
+      },
+    };
+    const trash = { retentionMs, homes: '/user', besideSnapshots: true };
+    const deps = { service, machine: node.machine, clock: group.clock, defer: setImmediate, trash, umask: 0o022 };
+    const tell = (what: string) => void told.push(what);
+    const job = { isWanted: () => true, skips: () => false, removed: tell, failed: tell };
+    await new ExpirationPass(deps, job, '/d', { owner: 'alice', rules }).run();
+    return told;
+  };
+  mkdirs('/d', 0o777);
+  return { group, node, mkdirs, open, write, exists, pass, age: () => group.clock.advance(HOUR_MS + 1) };
+}
+
+test('old files with the prefix go to the trash; open ones, new ones and others stay', async () => {
+  const { node, open, write, exists, pass, age } = setUp();
+  for (const name of ['logs/a', 'logs/deep/b', 'logs.c', 'other', '.Trash/x']) write(`/d/${name}`);
+  age();
+  write('/d/logs/new');
+  open('/d/logs/open');
+  node.call('setTimes', { src: '/d/logs/open', mtime: 1, atime: 1 });
+  assert.deepEqual(
+    await pass([
+      { ...HOURLY, isEnabled: false },
+      { ...HOURLY, largerThanBytes: 0 },
+      { ...HOURLY, smallerThanBytes: 0 },
+    ]),
+    [],
+  );
+  assert.deepEqual(
+    await pass([
+      { ...HOURLY, prefix: 'logs/' },
+      { ...HOURLY, prefix: '.T' },
+    ]),
+    ['file', 'file'],
+  );
+  for (const name of ['logs/a', 'logs/deep/b']) assert.ok(!exists(`/d/${name}`) && exists(`${TRASH}/d/${name}`), name);
+  for (const name of ['logs.c', 'other', 'logs/new', 'logs/open', '.Trash/x']) assert.ok(exists(`/d/${name}`), name);
+});
+
+test('a directory goes with its last file, and one with settings of its own stays as no S3 object', async () => {
+  const { node, mkdirs, write, exists, pass, age } = setUp();
+  mkdirs('/d/private/below');
+  for (const name of ['2020/01/f', '2020/02/f', 'private/below/f', 'put/f', 'used/old']) write(`/d/${name}`);
+  mkdirs('/d/empty');
+  node.call('setPermission', { src: '/d/private', permission: { perm: 0o700 } });
+  node.call('setXAttr', { src: '/d/put', xAttr: { namespace: 0, name: OBJECT_ATTRIBUTE }, flag: 1 });
+  age();
+  write('/d/used/new');
+  assert.deepEqual(await pass([HOURLY]), Array(5).fill('file'));
+  assert.deepEqual(['/d/2020', '/d/private/below', '/d/empty', '/d/used/new'].map(exists), [false, false, true, true]);
+  const marks = (src: string) => node.call('listXAttrs', { src }).response?.xAttrs.map(({ name }) => name);
+  assert.deepEqual(['/d/private', '/d/put', '/d/empty'].map(marks), [[IMPLICIT_ATTRIBUTE], [OBJECT_ATTRIBUTE], []]);
+});
+
+test('what is in the trash already is not replaced, also if a file is in the way of a directory', async () => {
+  const { group, write, exists, pass, age } = setUp();
+  for (const path of ['/d/a', '/d/b/c', `${TRASH}/d/a`, `${TRASH}/d/b`]) write(path);
+  age();
+  await pass([HOURLY]);
+  const now = group.clock.nowMs();
+  for (const name of ['a', 'b', `a${now}`, `b${now}/c`]) assert.ok(exists(`${TRASH}/d/${name}`), name);
+});
+
+for (const retentionMs of [0, HOUR_MS]) {
+  test(`a file that changes after it was listed stays, with a trash of ${retentionMs} ms`, async () => {
+    const { group, node, write, exists, pass, age } = setUp();
+    const changes = [
+      () => write('/d/f'),
+      () => node.call('setTimes', { src: '/d/f', mtime: group.clock.nowMs(), atime: 1 }),
+      () => node.call('append', { src: '/d/f', clientName: 'c' }),
+    ];
+    for (const change of changes) {
+      write('/d/f');
+      age();
+      const before = (method: string) => void (['delete', 'rename2'].includes(method) && change());
+      assert.deepEqual([await pass([HOURLY], { retentionMs, before }), exists('/d/f')], [[], true]);
+    }
+    node.call('complete', { src: '/d/f', clientName: 'c' });
+    age();
+    assert.deepEqual(await pass([HOURLY], { retentionMs }), ['file']);
+    assert.deepEqual([exists('/d/f'), exists(`${TRASH}/d/f`)], [false, retentionMs > 0]);
+  });
+}
+
+test('a rule removes only what the owner may, and nothing after a change of the owner', async () => {
+  const { node, write, exists, pass, age } = setUp();
+  write('/d/bobs/f', { user: 'bob' });
+  node.call('setPermission', { src: '/d/bobs', permission: { perm: 0o755 } }, ROOT);
+  age();
+  assert.match((await pass([HOURLY])).join(), /^\/d\/bobs\/f: Permission denied: user=alice/);
+  write('/d/mine');
+  age();
+  node.call('setOwner', { src: '/d', username: 'root' }, ROOT);
+  assert.match((await pass([HOURLY])).join(), /no longer owns it/);
+  assert.ok(exists('/d/bobs/f') && exists('/d/mine'));
+});
+
+test('a snapshot keeps an expired file, which goes to the trash beside it', async () => {
+  const { node, write, exists, pass, age } = setUp();
+  write('/d/f');
+  node.call('allowSnapshot', { snapshotRoot: '/d' }, ROOT);
+  node.call('createSnapshot', { snapshotRoot: '/d', snapshotName: 's' });
+  age();
+  assert.deepEqual([await pass([HOURLY]), await pass([HOURLY])], [['file'], []]);
+  assert.ok(exists('/d/.snapshot/s/f') && exists('/d/.Trash/alice/Current/d/f'));
+});
+
+test('a rule does not enter a protected directory', async () => {
+  const { node, write, pass, age } = setUp();
+  write('/d/kept/f');
+  node.services.active.services.setLimits({ ...node.machine.limits, protectedDirectories: '/d/kept' }, () => undefined);
+  age();
+  assert.deepEqual(await pass([HOURLY]), []);
+});
+
+test('a new leader whose clock is ahead does not make files old', async () => {
+  const { node, write, pass, age } = setUp();
+  write('/d/f');
+  Object.assign(node.machine.state, { appliedTerm: 2 });
+  age();
+  assert.deepEqual(await pass([HOURLY]), []);
+});
+
+test('abandoned uploads are removed by their keys, and a directory that only has such a name is not', async () => {
+  const { node, write, exists, pass, age } = setUp();
+  const staged = (name: string) => `/d/${STAGING_PREFIX}${name}`;
+  for (const [name, key] of [['old', 'tmp/k'], ['other', 'k'], ['busy', 'tmp/k'], ['fake']] as const) {
+    write(`${staged(name)}/part`);
+    const xAttr = { namespace: 0, name: UPLOAD_ATTRIBUTE, value: Buffer.from(JSON.stringify({ key })) } as const;
+    if (key !== undefined) node.call('setXAttr', { src: staged(name), xAttr, flag: 1 });
+  }
+  age();
+  write(`${staged('busy')}/next`);
+  assert.deepEqual(await pass([HOURLY]), []);
+  assert.deepEqual(await pass([{ id: 'u', isEnabled: true, prefix: 'tmp/', abortUploadsAfterMs: HOUR_MS }]), [
+    'upload',
+  ]);
+  assert.deepEqual(['old', 'other/part', 'busy/part', 'fake/part'].map(staged).map(exists), [false, true, true, true]);
+});
+
+test('only the owner and superusers set rules, only for the owner, and copying all attributes leaves them out', () => {
+  const { node } = setUp();
+  const set = (
+    owner: string,
+    context = {},
+    rule: object = { id: '', isEnabled: true, prefix: '', expireAfterMs: 1 },
+  ) => {
+    const value = Buffer.from(JSON.stringify({ owner, rules: [rule] }));
+    return node.call('setXAttr', { src: '/d', xAttr: { ...LIFECYCLE_XATTR, value }, flag: 3 }, context).refusal?.code;
+  };
+  assert.equal(set('alice', { user: 'bob' }), 'AccessControlException');
+  assert.equal(set('root'), 'HadoopIllegalArgumentException');
+  assert.equal(set('alice', {}, { id: '' }), 'HadoopIllegalArgumentException');
+  assert.deepEqual([set('alice'), set('alice', ROOT)], [undefined, undefined]);
+  const removal = node.call('removeXAttr', { src: '/d', xAttr: LIFECYCLE_XATTR }, { user: 'bob' });
+  assert.equal(removal.refusal?.code, 'AccessControlException');
+  assert.equal(node.call('getXAttrs', { src: '/d', xAttrs: [LIFECYCLE_XATTR] }).response?.xAttrs.length, 1);
+  assert.deepEqual(node.call('getXAttrs', { src: '/d', xAttrs: [] }, ROOT).response?.xAttrs, []);
+});
+
+test('a rule changes nothing in the target of a mirror, and moves nothing into a trash there', async () => {
+  const { node, mkdirs, write, exists, pass, age } = setUp();
+  const mark = (src: string) => {
+    const xAttr = { ...MIRROR_TARGET_XATTR, value: Buffer.from('hdfs://main/d') };
+    assert.ok(node.call('setXAttr', { src, xAttr, flag: 1 }, ROOT).response);
+  };
+  for (const path of ['/d/copy/f', '/d/own']) write(path);
+  mkdirs('/user', 0o777, ROOT);
+  for (const path of ['/d/copy', '/user']) mark(path);
+  age();
+  assert.deepEqual(await pass([HOURLY]), [`/d/own: the trash ${TRASH} is in the target of a mirror`]);
+  assert.deepEqual(await pass([HOURLY], { retentionMs: 0 }), ['file']);
+  assert.deepEqual(['/d/copy/f', '/d/own', '/user/alice'].map(exists), [true, false, false]);
+});

@@ -1,0 +1,246 @@
+import { posix } from 'node:path';
+import type { Clock } from '@rfs/base/env';
+import { FailureError, orThrow } from '@rfs/base/failure';
+import { inodePath, SYSTEM_DIRECTORY } from '@rfs/client/moving';
+import type { TrashSettings } from '@rfs/namenode/active';
+import { callInternally } from '@rfs/namenode/clients';
+import type { NextTurn } from '@rfs/namenode/consensus/replicator';
+import { ageAtLeader, type StateMachine } from '@rfs/namenode/namespace';
+import {
+  fieldsOf,
+  IMPLICIT_ATTRIBUTE,
+  isStaging,
+  type Lifecycle,
+  OBJECT_ATTRIBUTE,
+  UPLOAD_ATTRIBUTE,
+} from '@rfs/protocol/attributes';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  HdfsFileStatusProto_FileType as FileType,
+  type RfsEntryProto,
+  snapshottablePaths,
+  trashRootIn,
+  XAttrProto_XAttrNamespaceProto as XAttrNamespace,
+} from '@rfs/protocol/messages';
+import type { ClientMethod, ClientService, RequestOf, ResponseOf } from '@rfs/protocol/service';
+
+export interface ExpirationDeps {
+  readonly service: ClientService;
+  readonly machine: StateMachine;
+  readonly clock: Clock;
+  readonly defer: NextTurn;
+  readonly trash: Pick<TrashSettings, 'retentionMs' | 'homes' | 'besideSnapshots'>;
+  /** Tells the usual mode of a directory from one that somebody has chosen. */
+  readonly umask: number;
+}
+
+/** What a pass asks and tells the service that runs it. */
+export interface ExpirationJob {
+  /** False when the pass must end: the rules have changed, or this node no longer leads. */
+  isWanted(): boolean;
+  /** True for an inode that another nameservice or other rules look after. */
+  skips(inodeId: number): boolean;
+  removed(what: 'file' | 'upload'): void;
+  failed(reason: string): void;
+}
+
+const PAGE_ENTRIES = 200;
+const TRASH_MODE = 0o700;
+/** XAttrSetFlagProto */
+const CREATE_OR_REPLACE = 3;
+/** The refusals which mean that an entry was changed or removed after it was listed. The next pass sees it again. */
+const OVERTAKEN = ['InvalidPathHandleException', 'FileNotFoundException', 'PathIsNotEmptyDirectoryException'];
+
+/**
+ * One pass of lifecycle rules over their directory. It makes the calls of a client, as the directory's owner, so it removes
+ * only what that user could remove. Each removal names the state in which the entry was listed, and is refused when it is
+ * applied if the entry has changed or is open.
+ */
+export class ExpirationPass {
+  private readonly deps: ExpirationDeps;
+  private readonly job: ExpirationJob;
+  private readonly top: string;
+  private readonly lifecycle: Lifecycle;
+
+  constructor(deps: ExpirationDeps, job: ExpirationJob, directory: string, { owner, rules }: Lifecycle) {
+    this.deps = deps;
+    this.job = job;
+    this.top = directory;
+    this.lifecycle = { owner, rules: rules.filter((rule) => rule.isEnabled) };
+  }
+
+  async run(): Promise<void> {
+    // The files of a directory that was moved to a trash wait for the trash emptier.
+    if (this.top.split('/').includes('.Trash')) return;
+    await this.reporting(this.top, async () => {
+      const { fs } = await this.call('getFileInfo', { src: this.top });
+      if (fs?.owner === this.lifecycle.owner) return void (await this.walk(''));
+      const text = `its lifecycle rules act as ${this.lifecycle.owner}, who no longer owns it. Set them again`;
+      throw new FailureError(failure('AccessControlException', text));
+    });
+  }
+
+  /**
+   * Returns true if a file below the directory has expired.
+   * @param directoryKey the path relative to the directory of the rules: empty, or with a slash at its end
+   */
+  private async walk(directoryKey: string): Promise<boolean> {
+    const directory = posix.join(this.top, directoryKey, '.');
+    if (await this.isInMirrorTarget(directory)) return false;
+    let hasExpired = false;
+    for await (const entry of this.entriesOf(directory)) {
+      const key = directoryKey + entry.name;
+      const path = posix.join(this.top, key);
+      if (entry.isOpen || this.job.skips(entry.fileId)) continue;
+      await this.reporting(path, async () => {
+        if (isStaging(entry.name)) await this.abortIfAbandoned(key, path, entry);
+        else if (entry.fileType === FileType.IS_FILE)
+          hasExpired = (await this.expireIfOld(key, path, entry)) || hasExpired;
+        else if (entry.childCount > 0 && this.enters(`${key}/`, path) && (await this.walk(`${key}/`))) {
+          hasExpired = true;
+          await this.prune(path, entry);
+        }
+      });
+    }
+    return hasExpired;
+  }
+
+  /**
+   * Removes a directory whose last file has expired, as the S3 gateway does after a Delete. One that must stay is marked as
+   * implicit. Otherwise S3 would list it as an object that nobody has put.
+   */
+  private async prune(src: string, { version }: RfsEntryProto): Promise<void> {
+    const rfsQuery = { xattrNames: [IMPLICIT_ATTRIBUTE, OBJECT_ATTRIBUTE], umask: this.deps.umask };
+    const { rfsEntry: entry } = await this.call('getFileInfo', { src, rfsQuery });
+    const has = (name: string) => entry?.xattrs.some((xattr) => xattr.name === name);
+    if (entry?.version !== version || entry.childCount > 0 || has(OBJECT_ATTRIBUTE)) return;
+    const isBucket = posix.dirname(src) === '/';
+    if (isBucket) return;
+    if (!entry.hasOwnSettings) await this.call('delete', { src, recursive: false, rfsIfVersion: version });
+    else if (!has(IMPLICIT_ATTRIBUTE)) {
+      const xAttr = { namespace: XAttrNamespace.USER, name: IMPLICIT_ATTRIBUTE, value: Buffer.from('true') };
+      await this.call('setXAttr', { src, xAttr, flag: CREATE_OR_REPLACE });
+    }
+  }
+
+  private async isInMirrorTarget(src: string): Promise<boolean> {
+    return (await this.call('getFileInfo', { src, rfsChecksMirror: true })).rfsIsInMirrorTarget === true;
+  }
+
+  private enters(key: string, path: string): boolean {
+    const isProtected = this.deps.machine.limits.protectedDirectories.split(',').includes(path);
+    if (isProtected || path === SYSTEM_DIRECTORY || path.endsWith('/.Trash')) return false;
+    return this.lifecycle.rules.some(({ prefix }) => key.startsWith(prefix) || prefix.startsWith(key));
+  }
+
+  private isOlder({ modifiedMs }: RfsEntryProto, ageMs: number | undefined): boolean {
+    const { machine, clock } = this.deps;
+    return ageMs !== undefined && ageAtLeader(machine.state, modifiedMs, clock.nowMs()) > ageMs;
+  }
+
+  private async expireIfOld(key: string, src: string, file: RfsEntryProto): Promise<boolean> {
+    const isExpired = this.lifecycle.rules.some(
+      ({ prefix, largerThanBytes = -1, smallerThanBytes = Number.POSITIVE_INFINITY, expireAfterMs }) =>
+        key.startsWith(prefix) &&
+        file.lengthBytes > largerThanBytes &&
+        file.lengthBytes < smallerThanBytes &&
+        this.isOlder(file, expireAfterMs),
+    );
+    if (!isExpired) return false;
+    if (this.deps.trash.retentionMs <= 0) await this.delete(src, file);
+    else {
+      const dst = await this.placeInTrash(src);
+      await this.call('rename2', { src, dst, overwriteDest: false, moveToTrash: true, rfsIfUnchanged: file });
+    }
+    this.job.removed('file');
+    return true;
+  }
+
+  /** Makes the directories for a file in the trash, and returns a free path there (TrashPolicyDefault.moveToTrash). */
+  private async placeInTrash(src: string): Promise<string> {
+    const { homes, besideSnapshots } = this.deps.trash;
+    const { owner } = this.lifecycle;
+    const snapshottable = besideSnapshots ? snapshottablePaths(await this.call('getSnapshottableDirListing', {})) : [];
+    const above = snapshottable.find((each) => src.startsWith(posix.join(each, '/')));
+    const { zone } = await this.call('getEZForPath', { src: posix.dirname(src) });
+    let path = `${trashRootIn(above, zone?.path, owner, `${homes}/${owner}`)}/Current`;
+    if (await this.isInMirrorTarget(path))
+      throw new FailureError(failure('IOException', `the trash ${path} is in the target of a mirror`));
+    const names = src.split('/').slice(1);
+    for (const [depth, name] of names.entries()) {
+      const { fs } = await this.call('getFileInfo', { src: `${path}/${name}` });
+      const isUsable = fs === undefined || (fs.fileType === FileType.IS_DIR && depth < names.length - 1);
+      path += isUsable ? `/${name}` : `/${name}${Math.floor(this.deps.clock.nowMs())}`;
+    }
+    await this.call('mkdirs', { src: posix.dirname(path), masked: { perm: TRASH_MODE }, createParent: true });
+    return path;
+  }
+
+  /**
+   * Removes a staged file, or a multipart upload with its parts. The name is no proof, because a user can rename a tree
+   * that they may not delete. So only a directory with the attribute of an upload is emptied, and only of files.
+   */
+  private async abortIfAbandoned(ownKey: string, path: string, staged: RfsEntryProto): Promise<void> {
+    const isFile = staged.fileType === FileType.IS_FILE;
+    const key = isFile ? ownKey : fieldsOf(staged.xattrs[0]?.value).key;
+    const isAbandoned = this.lifecycle.rules.some(
+      (rule) =>
+        typeof key === 'string' && key.startsWith(rule.prefix) && this.isOlder(staged, rule.abortUploadsAfterMs),
+    );
+    if (!isAbandoned) return;
+    if (isFile) await this.delete(path, staged);
+    else {
+      // By its id, because another directory could take its name.
+      const directory = inodePath(staged.fileId);
+      for await (const part of this.entriesOf(directory)) {
+        // A part that is newer than the listing of the upload shows that its client is back.
+        if (part.isOpen || !this.lifecycle.rules.some((rule) => this.isOlder(part, rule.abortUploadsAfterMs))) return;
+        if (part.fileType === FileType.IS_FILE) await this.delete(`${directory}/${part.name}`, part);
+      }
+      await this.call('delete', { src: path, recursive: false, rfsIfVersion: staged.version });
+    }
+    this.job.removed('upload');
+  }
+
+  private async delete(src: string, seen: RfsEntryProto): Promise<void> {
+    await this.call('delete', { src, recursive: false, rfsIfUnchanged: seen });
+  }
+
+  /** The entries of a directory, as long as the pass is wanted. */
+  private async *entriesOf(src: string): AsyncGenerator<RfsEntryProto, void> {
+    for (let from = '', hasMore = true; hasMore && this.job.isWanted(); ) {
+      // Reads are answered at once, and clients must get their turn.
+      await new Promise<void>((resolve) => this.deps.defer(resolve));
+      const rfsRange = { query: { xattrNames: [UPLOAD_ATTRIBUTE] }, prefix: '', from, limit: PAGE_ENTRIES };
+      const { rfsPage } = await this.call('getListing', {
+        src,
+        startAfter: new Uint8Array(0),
+        needLocation: false,
+        rfsRange,
+      });
+      for (const entry of rfsPage?.entries ?? []) {
+        if (!this.job.isWanted()) return;
+        from = `${entry.name}${entry.fileType === FileType.IS_DIR ? '/' : ''}\0`;
+        yield entry;
+      }
+      hasMore = rfsPage?.hasMore === true;
+    }
+  }
+
+  /** A refusal of the work on one path does not end the pass. */
+  private async reporting(path: string, work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      if (!OVERTAKEN.includes(error.failure.code)) this.job.failed(`${path}: ${error.message}`);
+    }
+  }
+
+  /** Throws FailureError. Removals are written to the audit log. */
+  private async call<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+    const address = method === 'delete' || method === 'rename2' ? '127.0.0.1' : undefined;
+    const client = { service: this.deps.service, user: this.lifecycle.owner, address };
+    return orThrow(await callInternally(client, method, request));
+  }
+}

@@ -1,0 +1,374 @@
+import type { Timer } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import type { Metrics } from '@rfs/base/metrics';
+import { RowMiss } from '@rfs/base/store';
+import {
+  type FoundFile,
+  filesBelow,
+  inodePath,
+  type NamenodeConnector,
+  needsConversion,
+  usablePolicy,
+} from '@rfs/client/moving';
+import { storagePolicyByName, type Tiered, tieredAfter } from '@rfs/namenode/namespace';
+import { type Lifecycle, SATISFY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
+import { Mover } from '../mover.js';
+import { StorageOptimizer } from '../optimizer/index.js';
+import { type ExpirationDeps, ExpirationPass } from './expiration.js';
+
+export interface TieringSettings {
+  /** The time between two passes over the files of a rule. */
+  readonly intervalMs: number;
+  /** The time between two passes over the files with storage settings. */
+  readonly storageIntervalMs: number;
+  /** For files that a rule makes replicated. */
+  readonly replication: number;
+}
+
+export interface TieringDeps extends ExpirationDeps {
+  /** True while this node leads and is not in safe mode. */
+  readonly isActive: () => boolean;
+  /** A superuser's connection to this namenode. The caller closes it. */
+  readonly connect: () => NamenodeConnector;
+  /** Gives a file another policy. Its bytes must not pass through this process. Throws FailureError. */
+  readonly convert: (file: FoundFile, policy: ErasureCodingPolicy, stop: AbortSignal) => Promise<unknown>;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+}
+
+const CHECK_MS = 1000;
+/** The marks that one check looks at. The next one goes on behind them. */
+const MARKS_PER_CHECK = 100;
+/** The default of dfs.storage.policy.satisfier.retry.max.attempts. */
+const MAX_PASSES = 3;
+/** The pause after a round in which a request could not be ended. */
+const RETRY_MS = 60_000;
+
+const METRICS = {
+  converted: { kind: 'counter', name: 'rfs_tiering_converted_files_total', help: 'Files that rules have converted' },
+  moved: { kind: 'counter', name: 'rfs_tiering_moved_bytes_total', help: 'Bytes moved to other storage types' },
+  failed: {
+    kind: 'counter',
+    name: 'rfs_tiering_failures_total',
+    help: 'Files and replicas that could not be moved, compressed or shared',
+  },
+  expired: {
+    kind: 'counter',
+    name: 'rfs_lifecycle_expired_files_total',
+    help: 'Files that lifecycle rules have removed',
+  },
+  aborted: {
+    kind: 'counter',
+    name: 'rfs_lifecycle_aborted_uploads_total',
+    help: 'Uploads that lifecycle rules have removed',
+  },
+  refused: {
+    kind: 'counter',
+    name: 'rfs_lifecycle_failures_total',
+    help: 'Paths that lifecycle rules could not list or remove',
+  },
+} as const;
+
+/** The marks that get a pass every `intervalMs`, and as soon as they have changed. */
+type RuleKind = 'rule' | 'lifecycle';
+
+/** What a job works with. `stop` is aborted when the job is no longer wanted. */
+interface Job {
+  readonly connector: NamenodeConnector;
+  readonly stop: AbortSignal;
+  readonly failures: Failures;
+}
+
+/** What a job could not do. */
+interface Failures {
+  count: number;
+  last: string | undefined;
+}
+
+/**
+ * Moves data in the background while this node leads: for satisfyStoragePolicy (HDFS's StoragePolicySatisfier), for
+ * the tiering and lifecycle rules of directories, and for compression and deduplication.
+ * One job of each kind runs at a time. It is a client of the filesystem, and all its state is in the namespace, so the
+ * next leader starts where data is still misplaced.
+ */
+export class TieringService {
+  private readonly deps: TieringDeps;
+  private readonly settings: TieringSettings;
+  private readonly counters;
+  private readonly running = new Map<string, AbortController>();
+  /** For each kind of rule and directory: the rule of its last pass, and when the next pass is due. */
+  private readonly passes = new Map<`${RuleKind} ${number}`, { readonly rule: string; readonly dueMs: number }>();
+  private satisfyMs = 0;
+  private storageMs = 0;
+  private afterId = 0;
+  private timer: Timer | undefined;
+
+  constructor(deps: TieringDeps, settings: TieringSettings) {
+    this.deps = deps;
+    this.settings = settings;
+    this.counters = deps.metrics.declare(METRICS);
+  }
+
+  start(): void {
+    this.timer = this.deps.clock.setTimer(CHECK_MS, () => {
+      if (this.deps.isActive()) this.deps.machine.misses.orMiss(() => this.check());
+      else this.stopJobs();
+      this.start();
+    });
+  }
+
+  close(): void {
+    this.timer?.cancel();
+    this.stopJobs();
+  }
+
+  private stopJobs(): void {
+    for (const job of this.running.values()) job.abort();
+    this.passes.clear();
+    this.storageMs = 0;
+  }
+
+  private check(): void {
+    const { machine, clock } = this.deps;
+    for (let marks = 0; marks < MARKS_PER_CHECK; marks++) {
+      const tiered = tieredAfter(machine.tree, this.afterId);
+      this.afterId = tiered?.id ?? 0;
+      if (tiered === undefined) return;
+      if (tiered.request !== undefined && clock.monotonicMs() >= this.satisfyMs) {
+        this.run('satisfier', (job) => this.satisfyAll(job));
+      }
+      if (tiered.hasStorageSettings && clock.monotonicMs() >= this.storageMs) {
+        this.run('storage', (job) => this.optimizeAll(job));
+      }
+      this.runIfDue('rule', tiered, (job, isWanted) => this.applyRule(job, tiered, isWanted));
+      this.runIfDue('lifecycle', tiered, (job, isWanted) => this.expire(job, tiered, isWanted));
+    }
+  }
+
+  /** Starts a pass for a rule. It is wanted as long as the directory has this rule and this path. */
+  private runIfDue(kind: RuleKind, tiered: Tiered, pass: (job: Job, isWanted: () => boolean) => Promise<void>): void {
+    if (tiered[kind] === undefined) return;
+    const { clock } = this.deps;
+    const key = `${kind} ${tiered.id}` as const;
+    const textOf = (marks: Tiered | undefined): string => JSON.stringify([marks?.path, marks?.[kind]]);
+    const rule = textOf(tiered);
+    const last = this.passes.get(key);
+    if (last?.rule === rule && clock.monotonicMs() < last.dueMs) return;
+    this.run(kind, (job) =>
+      pass(job, () => !job.stop.aborted && textOf(this.current(tiered.id)) === rule).finally(() => {
+        if (!job.stop.aborted) this.passes.set(key, { rule, dueMs: clock.monotonicMs() + this.settings.intervalMs });
+      }),
+    );
+  }
+
+  /** Starts a job, unless one of its kind is running. What has failed is logged in one line at its end. */
+  private run(kind: string, work: (job: Job) => Promise<void>): void {
+    if (this.running.has(kind)) return;
+    const controller = new AbortController();
+    const connector = this.deps.connect();
+    this.running.set(kind, controller);
+    const failures: Failures = { count: 0, last: undefined };
+    void work({ connector, stop: controller.signal, failures })
+      .catch((error: unknown) => {
+        if (!controller.signal.aborted) this.deps.log.warn('a tiering job has failed', { kind, reason: String(error) });
+      })
+      .finally(() => {
+        connector.close();
+        this.running.delete(kind);
+        const { count, last } = failures;
+        const what =
+          kind === 'lifecycle'
+            ? 'lifecycle rules could not remove some files'
+            : 'tiering could not move some files or replicas';
+        if (count > 0) this.deps.log.warn(what, { kind, count, lastCause: last });
+      });
+  }
+
+  /** For jobs. One that misses a row of a remote store fails, and a later check starts it again. */
+  private after(id: number): Tiered | undefined {
+    const tiered = this.deps.machine.misses.orMiss(() => tieredAfter(this.deps.machine.tree, id));
+    if (tiered instanceof RowMiss) throw tiered;
+    return tiered;
+  }
+
+  /** The marks of the inode as they are now. */
+  private current(id: number): Tiered | undefined {
+    const tiered = this.after(id - 1);
+    return tiered?.id === id ? tiered : undefined;
+  }
+
+  /** One round over all requests. So none waits for ever behind one that always fails, or that is made again and again. */
+  private async satisfyAll(job: Job): Promise<void> {
+    const { clock } = this.deps;
+    for (let at = this.after(0); at !== undefined; at = this.after(at.id)) {
+      job.stop.throwIfAborted();
+      if (at.request === undefined) continue;
+      try {
+        await this.satisfy(job, at);
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        // The inode was deleted or moved meanwhile.
+        if (this.current(at.id)?.path !== at.path) continue;
+        this.fail(job, 1, `${at.path}: ${error.message}`);
+        this.satisfyMs = clock.monotonicMs() + RETRY_MS;
+      }
+    }
+  }
+
+  private fail({ failures }: Job, count: number, reason: string | undefined): void {
+    this.counters.failed.inc(count);
+    failures.count += count;
+    failures.last = reason ?? failures.last;
+  }
+
+  private async satisfy(job: Job, tiered: Tiered): Promise<void> {
+    const { id, request } = tiered;
+    const isWanted = (): boolean => this.current(id)?.request !== undefined;
+    for (let pass = 0; pass < MAX_PASSES; pass++) {
+      const files = filesBelow(job.connector.namenodes, tiered.path);
+      if ((await this.pass(job, files, isWanted, (file, mover) => mover.satisfy(file))) === 0) break;
+    }
+    if (this.current(id)?.request === request)
+      await job.connector.files.attributes.removeXAttr(inodePath(id), SATISFY_XATTR);
+  }
+
+  /** One pass over all files with storage settings, so that equal blocks are found across directories. */
+  private async optimizeAll(job: Job): Promise<void> {
+    const optimizer = new StorageOptimizer(job.connector, job.stop);
+    try {
+      await this.pass(
+        job,
+        this.filesWithSettings(job),
+        () => true,
+        (file) => optimizer.index(file),
+      );
+      await this.pass(
+        job,
+        this.filesWithSettings(job),
+        () => true,
+        (file) => optimizer.optimize(file),
+      );
+      for (const problem of optimizer.problems) this.fail(job, 1, problem);
+    } finally {
+      this.storageMs = this.deps.clock.monotonicMs() + this.settings.storageIntervalMs;
+    }
+  }
+
+  private async *filesWithSettings(job: Job): AsyncGenerator<FoundFile, void> {
+    const hasSettings = (id: number): boolean => this.current(id)?.hasStorageSettings === true;
+    for (let at = this.after(0); at !== undefined; at = this.after(at.id)) {
+      try {
+        if (at.hasStorageSettings) yield* this.ownFiles(job, at.path, hasSettings);
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        this.fail(job, 1, `${at.path}: ${error.message}`);
+      }
+    }
+  }
+
+  /** Each nameservice has the marks of shared directories, and looks after its own files below them. */
+  private isForeign(id = 0): boolean {
+    const { machine } = this.deps;
+    const { federation } = machine;
+    if (federation === undefined) return false;
+    const shared = federation.shared.get(id);
+    return shared
+      ? !shared.ownersBelow.includes(federation.self)
+      : machine.misses.orMiss(() => machine.tree.byId(id)) === undefined;
+  }
+
+  private async *ownFiles(job: Job, path: string, skips: (id: number) => boolean): AsyncGenerator<FoundFile, void> {
+    for await (const file of filesBelow(job.connector.namenodes, path, (id) => this.isForeign(id) || skips(id))) {
+      if (!this.isForeign(file.status.fileId)) yield file;
+    }
+  }
+
+  private expire({ failures }: Job, { path, lifecycle }: Tiered, isWanted: () => boolean): Promise<void> {
+    const { expired, aborted, refused } = this.counters;
+    const job = {
+      isWanted,
+      // The nearest rules count.
+      skips: (id: number) => this.isForeign(id) || this.current(id)?.lifecycle !== undefined,
+      removed: (what: 'file' | 'upload') => (what === 'file' ? expired : aborted).inc(),
+      failed: (reason: string) => {
+        refused.inc();
+        failures.count++;
+        failures.last = reason;
+      },
+    };
+    return new ExpirationPass(this.deps, job, path, lifecycle as Lifecycle).run();
+  }
+
+  private async applyRule(job: Job, tiered: Tiered, isWanted: () => boolean): Promise<void> {
+    const { clock } = this.deps;
+    const { path } = tiered;
+    const rule = tiered.rule as TieringRule;
+    // The nearest rule counts.
+    const files = this.ownFiles(job, path, (below) => this.current(below)?.rule !== undefined);
+    try {
+      // Without enough datanodes, each pass would copy all files in vain.
+      const { ecPolicy } = rule;
+      const policy =
+        ecPolicy === undefined ? undefined : await usablePolicy(job.connector, ecPolicy, this.settings.replication);
+      await this.pass(job, files, isWanted, async (file, mover) => {
+        if (clock.nowMs() - file.status.modification_time < rule.afterMs) return;
+        await this.tier(job, file, rule.storagePolicy, policy, mover);
+      });
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      this.fail(job, 1, `${path}: ${error.message}`);
+    }
+  }
+
+  private async tier(
+    { connector, stop }: Job,
+    file: FoundFile,
+    policyName: string | undefined,
+    policy: ErasureCodingPolicy | undefined,
+    mover: Mover,
+  ): Promise<void> {
+    const src = inodePath(file.status.fileId);
+    const setsPolicy = policyName !== undefined && storagePolicyByName(policyName)?.id !== file.status.storagePolicy;
+    const converts = policy !== undefined && needsConversion(file, policy);
+    if ((setsPolicy || converts) && (await connector.files.entries.isInMirrorTarget(src))) return;
+    // The policy comes first, so that a conversion writes to the right storages at once.
+    if (setsPolicy) await connector.namenodes.call('setStoragePolicy', { src, policyName });
+    if (converts) {
+      await this.deps.convert(file, policy, stop);
+      this.counters.converted.inc();
+    } else if (policyName !== undefined) await mover.satisfy(file);
+  }
+
+  /** Works on one file after another. Returns the number of failures. */
+  private async pass(
+    job: Job,
+    files: AsyncIterable<FoundFile>,
+    isWanted: () => boolean,
+    work: (file: FoundFile, mover: Mover) => Promise<void>,
+  ): Promise<number> {
+    const { connector, stop } = job;
+    const mover = new Mover(connector, stop);
+    const { counts } = mover;
+    let failedFiles = 0;
+    for await (const file of files) {
+      stop.throwIfAborted();
+      if (!isWanted()) break;
+      const before = counts.movedBytes;
+      try {
+        await work(file, mover);
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        // A file that is deleted or renamed meanwhile is no failure.
+        if (error.failure.code === 'FileNotFoundException') continue;
+        failedFiles++;
+        counts.lastProblem = `${file.path}: ${error.message}`;
+      }
+      this.counters.moved.inc(counts.movedBytes - before);
+    }
+    const failures = failedFiles + counts.failedMoves + counts.withoutTarget;
+    this.fail(job, failures, counts.lastProblem);
+    return failures;
+  }
+}

@@ -1,0 +1,23 @@
+import { option, types } from '@rfs/base/config';
+
+/** Settings of tiering rules and conversions (docs/guides/data/erasure-coding.md). */
+export const tieringOptions = {
+  tieringIntervalMs: option({
+    key: 'rfs.tiering.interval',
+    type: types.duration('ms', 1000),
+    default: '1h',
+    help: 'The time between two passes over the files below a directory with tiering or lifecycle rules.',
+  }),
+  tieringBytesPerSecond: option({
+    key: 'rfs.tiering.bandwidth',
+    type: types.size(1024),
+    default: '32m',
+    help: 'The bytes per second that the leader reads when rules convert files. It reads each file and its copy.',
+  }),
+  storageIntervalMs: option({
+    key: 'rfs.storage.interval',
+    type: types.duration('ms', 1000),
+    default: '10m',
+    help: 'The time between two passes that compress and deduplicate the files which "rfs storage set" has marked.',
+  }),
+};

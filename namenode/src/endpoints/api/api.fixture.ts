@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { silentLogger } from '@rfs/base/log';
+import { MissScope } from '@rfs/base/store';
+import { systemClock } from '@rfs/base/system';
+import { failure } from '@rfs/protocol/exceptions';
+import type { RouteAccess } from '@rfs/protocol/http';
+import { HttpAuthenticator } from '@rfs/protocol/http';
+import type { ClientService } from '@rfs/protocol/service';
+import { Activity } from '../../admin/activity/activity.js';
+import type { ClusterStats } from '../../blocks/types.js';
+import { DescribeGroupResponseProto } from '../../generated/raft.js';
+import { Caller } from '../../namespace/permissions/caller.js';
+import { openHttp } from '../http/server.js';
+import { SNAPSHOT } from '../http/snapshot.fixture.js';
+import type { AdminApi, ApiExtension } from './api.js';
+import { openAdminApi } from './api.js';
+
+/** Answers only msync. Other calls fail with a message that describes them. */
+export const ECHO_SERVICE: ClientService = {
+  stateId: 1,
+  call: (method, request, context, sink) =>
+    method === 'msync'
+      ? sink.reply({} as never)
+      : sink.fail(
+          failure(
+            context.user === 'unlucky' ? 'StandbyException' : 'IOException',
+            `${method} ${JSON.stringify(request)} ${context.user}`,
+          ),
+        ),
+};
+
+const metrics = { contentType: 'text/plain', text: () => Promise.resolve('') };
+
+interface PortOptions {
+  readonly extend?: (api: AdminApi) => ApiExtension;
+  readonly routeAccess?: RouteAccess | undefined;
+  /** Returns the address of another namenode that leads. */
+  readonly leader?: (() => string | undefined) | undefined;
+}
+
+/** Opens the HTTP port of a namenode that has only the API. */
+export async function openApiPort(t: TestContext, { extend = () => ({}), routeAccess = {}, leader }: PortOptions = {}) {
+  const members = (): DescribeGroupResponseProto['members'] =>
+    [`127.0.0.1:${endpoint?.port}`, leader?.() ?? ''].map((http, index) => ({
+      member: { id: index + 1, name: `nn${index + 1}`, role: 1, rpc: 'h:1', http, peer: undefined },
+      voter: true,
+      matchIndex: undefined,
+      reachable: undefined,
+    }));
+  const group = (): DescribeGroupResponseProto => ({
+    clusterId: 'CID',
+    self: 1,
+    leader: leader === undefined ? 1 : leader() === undefined ? 0 : 2,
+    term: 1,
+    firstIndex: 1,
+    lastIndex: 1,
+    committedIndex: 1,
+    appliedIndex: 1,
+    leading: leader === undefined,
+    fetchedPercent: undefined,
+    release: '1.0.0',
+    datanodes: [],
+    members: members(),
+  });
+  const listeners = new Set<() => void>();
+  const view = { snapshot: () => SNAPSHOT };
+  const { api, complete } = openAdminApi({
+    service: ECHO_SERVICE,
+    misses: new MissScope(),
+    clock: systemClock,
+    view,
+    group,
+    watchGroup: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    activity: new Activity({
+      clock: systemClock,
+      stats: () => ({}) as ClusterStats,
+      fileCount: () => 0,
+      leading: () => true,
+    }),
+    federation: { neighbours: () => undefined, status: () => undefined, ownersOf: () => [] },
+    orders: {
+      transfer: (_to, done) => done(undefined),
+      remove: (member, done) => done(failure('IOException', member)),
+    },
+    datanodes: {
+      addressesOf: (word) =>
+        SNAPSHOT.datanodes.map(({ ipAddr, xferPort }) => `${ipAddr}:${xferPort}`).filter((name) => name === word),
+      set: () => Promise.resolve(undefined),
+      checkNotExcluded: () => undefined,
+    },
+    checkDatanodeStop: (knownDatanodes, _isPermanent, done) =>
+      done({ reasons: [], files: [], knownDatanodes, knownNamenodes: [] }),
+    refresh: { groups: () => undefined, proxyUsers: () => Promise.resolve(undefined) },
+    findKnown: (_caller, paths, done) => done(new Set(paths)),
+    otherNameservices: () => [],
+    throttles: () => new Map(),
+    readAccess: ({ user }, _query, done) => done(failure('AccessControlException', user)),
+    callers: {
+      userPattern: { text: '[a-z.]+', whole: /^[a-z.]+$/ },
+      resolve: ({ user }, _operation, done) => done(new Caller(user, ['staff'], user === 'root')),
+    },
+    scheme: 'http',
+    askPeer: (address, path, init, login) =>
+      fetch(`http://${address}${path}${typeof login === 'object' ? `&user.name=${login.identity.user}` : ''}`, init),
+    logger: { error: assert.fail },
+    feed: {
+      oldest: () => undefined,
+      newest: (_caller, done) => done(0),
+      open: () => ({ next: 1, isAtEnd: true, read: () => undefined }),
+      watch: () => undefined,
+    },
+    defer: setImmediate,
+    replication: 3,
+    homePrefix: '/home',
+  });
+  const { plugin, paths, overviewAt } = complete([extend(api)]);
+  const options = {
+    http: { host: '127.0.0.1', port: 0 },
+    authenticator: new HttpAuthenticator({
+      staticUser: 'dr.who',
+      authorize: (user, realUser, _address, done) =>
+        done(realUser === 'proxy' ? undefined : failure('AuthorizationException', `${realUser} ${user}`)),
+    }),
+    view,
+    metrics,
+    logger: silentLogger,
+    plugins: [plugin],
+  };
+  const endpoint = await openHttp({ ...options, overviewAt, routeAccess: [routeAccess] });
+  t.after(() => endpoint.close());
+  const address = `127.0.0.1:${endpoint.port}`;
+  const ask = async (path: string, init: RequestInit = {}) => {
+    const response = await fetch(`http://${address}${path}`, init);
+    return { status: response.status, headers: response.headers, text: await response.text() };
+  };
+  const changed = (): void => {
+    for (const listener of listeners) listener();
+  };
+  return { address, ask, changed, paths };
+}

@@ -1,0 +1,230 @@
+import type { OutgoingHttpHeaders } from 'node:http';
+import { Permits } from '@rfs/base/collections';
+import type { Clock, Timer } from '@rfs/base/env';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { type MissScope, RowMiss } from '@rfs/base/store';
+import { failure } from '@rfs/protocol/exceptions';
+import { loginOf, refuse } from '@rfs/protocol/http';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { Caller } from '../../../namespace/index.js';
+import { CooperativeScheduler, storeUnavailable } from '../../../runtime/index.js';
+import { type Nameservices, partAskedIn } from '../../nameservices.js';
+import { type CallerOptions, callerOf } from '../callers.js';
+import { refuseOthers } from '../endpoint.js';
+import { MergedStream } from './merged-stream.js';
+import { type EventRange, rangeOf } from './range.js';
+import { type EventSource, EventStream } from './stream.js';
+
+/** The changes of the namespace, as this namenode has them. */
+export interface ChangeFeed {
+  /** The index from which on events are kept; undefined while there is no filesystem. */
+  oldest(): number | undefined;
+  /** Finds the index of the newest change that any namenode has acknowledged. */
+  newest(caller: Caller, done: (index: number | Failure) => void): void;
+  open(question: { readonly caller: Caller; readonly below: string; readonly from: number }): EventSource;
+  /** Calls the listener after each applied batch of the log. */
+  watch(listener: () => void): void;
+}
+
+export interface ChangesOptions {
+  readonly misses: MissScope;
+  readonly clock: Clock;
+  readonly defer: (action: () => void) => void;
+  readonly logger: Pick<Logger, 'error'>;
+  readonly feed: ChangeFeed;
+  readonly callers: CallerOptions;
+  readonly nameservices?: Nameservices;
+}
+
+/** The path of the events. */
+export const EVENTS_PATH = '/events';
+
+/** New changes are sent together after this time, because one write per change and reader would be expensive. */
+const GATHER_MS = 50;
+/** The longest time that one reader may use the event loop before it yields to the next one. */
+const SLICE_MS = 5;
+const BEAT_MS = 15_000;
+const MAX_READERS = 1000;
+const MAX_OF_ONE_USER = 250;
+const GONE = 410;
+
+/** Serves the changes of the namespace as server-sent events. */
+export class ChangeStreams {
+  private readonly options: ChangesOptions;
+  private readonly streams = new Map<FastifyReply['raw'], EventStream>();
+  private readonly merged = new Set<MergedStream>();
+  /** The number of nameservices that the open streams know. */
+  private nameserviceCount = 1;
+  private readonly permits = new Permits({
+    what: 'readers of events',
+    max: MAX_READERS,
+    maxPerUser: MAX_OF_ONE_USER,
+  });
+  /** The streams that may have something to send. Users are served round-robin, and so are the streams of each. */
+  private readonly ready = new Set<EventStream>();
+  private readonly scheduler: CooperativeScheduler;
+  private timer: Timer | null = null;
+  private heartbeatTimer: Timer | null = null;
+  /** The newest reader. The namenode asks in this name whether it has the newest changes. */
+  private lastCaller: Caller | undefined;
+  private isChecking = false;
+
+  constructor(options: ChangesOptions) {
+    this.options = options;
+    this.scheduler = new CooperativeScheduler(options.misses, options.clock, options.defer, options.logger);
+    options.feed.watch(() => {
+      this.countNameservices();
+      if (this.streams.size > 0) this.timer ??= options.clock.setTimer(GATHER_MS, this.resume);
+    });
+  }
+
+  addTo(scope: FastifyInstance): void {
+    refuseOthers(scope, EVENTS_PATH, ['GET']);
+    scope.get(EVENTS_PATH, { exposeHeadRoute: false }, async (request, reply) => {
+      const refusal = await this.start(request, reply);
+      if (refusal === undefined) return reply;
+      return refuse(reply, refusal, refusal.code === 'MissingEventsException' ? GONE : undefined);
+    });
+    scope.addHook('preClose', (done) => {
+      this.timer?.cancel();
+      this.heartbeatTimer?.cancel();
+      for (const stream of this.streams.values()) stream.stop();
+      for (const stream of this.merged) stream.abort();
+      done();
+    });
+  }
+
+  private async start(request: FastifyRequest, reply: FastifyReply): Promise<Failure | undefined> {
+    const { feed, callers, clock } = this.options;
+    const caller = await callerOf(request, callers);
+    if (isFailure(caller)) return caller;
+    const count = this.countNameservices();
+    const wanted = rangeOf(request, count);
+    if (isFailure(wanted)) return wanted;
+    const isPart = partAskedIn(request) !== undefined;
+    if (count > 1 && !isPart) return this.startMerged(request, reply, caller, wanted);
+    const notLeading = isPart ? this.options.nameservices?.gatherer.checkPart(undefined) : undefined;
+    if (notLeading !== undefined) return notLeading;
+    const { below, follows } = wanted;
+    let newest: number | Failure | undefined;
+    if (!follows || wanted.from === 'now') newest = await new Promise((done) => feed.newest(caller, done));
+    if (isFailure(newest)) return newest;
+    if (count !== this.nameserviceCount) return failure('RetriableException', 'A nameservice has just been added');
+    const oldest = this.options.misses.orMiss(() => feed.oldest());
+    if (oldest instanceof RowMiss) return storeUnavailable();
+    if (oldest === undefined) return failure('RetriableException', 'There is no filesystem yet');
+    const from = wanted.from === 'now' ? (newest ?? 0) + 1 : Math.max(1, wanted.from[0] ?? oldest);
+    if (from < oldest) return missing(from, oldest);
+    const response = reply.raw;
+    // The client may have gone while the newest index was looked up. Then there is no `close` event any more.
+    const isGone = response.destroyed;
+    const full = isGone ? undefined : this.permits.acquire(caller.user);
+    if (full !== undefined) return failure('RetriableException', full);
+
+    reply.hijack();
+    if (isGone) return undefined;
+    writeHead(reply);
+    // With this id, a reader whose connection breaks before the first event resumes at the right position.
+    response.write(`retry: 1000\nid: ${from - 1}\n\n`);
+    const stream = new EventStream(
+      caller.user,
+      response,
+      feed.open({ caller, below, from }),
+      follows ? undefined : newest,
+      clock,
+      this.wake,
+    );
+    this.streams.set(response, stream);
+    response.on('close', () => {
+      this.streams.delete(response);
+      this.permits.release(caller.user);
+    });
+    this.lastCaller = caller;
+    this.heartbeatTimer ??= clock.setTimer(BEAT_MS, this.beat);
+    this.wake(stream);
+    return undefined;
+  }
+
+  private async startMerged(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    { user }: Caller,
+    range: EventRange,
+  ): Promise<Failure | undefined> {
+    const { nameservices, clock } = this.options;
+    const response = reply.raw;
+    const full = response.destroyed ? 'The reader has gone' : this.permits.acquire(user);
+    if (full !== undefined) return failure('RetriableException', full);
+    const stream = new MergedStream(response, range, clock);
+    this.merged.add(stream);
+    response.on('close', () => {
+      this.merged.delete(stream);
+      this.permits.release(user);
+    });
+    const refusal = await stream.open(nameservices as Nameservices, loginOf(request).identity);
+    if (refusal !== undefined) return refusal;
+    reply.hijack();
+    if (response.destroyed) return undefined;
+    writeHead(reply);
+    stream.start();
+    return undefined;
+  }
+
+  /** A stream would miss the events of a new nameservice. So it is broken off, and its reader asks again. */
+  private countNameservices(): number {
+    const count = this.options.nameservices?.gatherer.count ?? 1;
+    if (count !== this.nameserviceCount)
+      for (const stream of [...this.streams.values(), ...this.merged]) stream.abort();
+    this.nameserviceCount = count;
+    return count;
+  }
+
+  private readonly resume = (): void => {
+    this.timer = null;
+    for (const stream of this.streams.values()) this.wake(stream);
+  };
+
+  private readonly wake = (stream: EventStream): void => {
+    if (this.ready.has(stream)) return;
+    this.ready.add(stream);
+    const step = (): boolean => {
+      this.ready.delete(stream);
+      // A stream that has more to send goes to the end of the queue.
+      if (stream.go(this.options.clock.monotonicMs() + SLICE_MS)) this.wake(stream);
+      return true;
+    };
+    this.scheduler.addForClient({ step }, () => stream.abort(), stream.user);
+  };
+
+  /**
+   * Gives the readers a sign of life, but only if this namenode has the newest changes. Otherwise they would wait here
+   * while another namenode has events for them.
+   */
+  private readonly beat = (): void => {
+    const { feed, clock } = this.options;
+    this.heartbeatTimer = this.streams.size === 0 ? null : clock.setTimer(BEAT_MS, this.beat);
+    if (this.heartbeatTimer === null || this.lastCaller === undefined || this.isChecking) return;
+    this.isChecking = true;
+    feed.newest(this.lastCaller, (newest) => {
+      this.isChecking = false;
+      if (isFailure(newest)) return;
+      for (const stream of this.streams.values()) stream.beat();
+    });
+  };
+}
+
+function writeHead(reply: FastifyReply): void {
+  reply.raw.writeHead(200, {
+    ...(reply.getHeaders() as OutgoingHttpHeaders),
+    'Content-Type': 'text/event-stream; charset=utf-8',
+  });
+}
+
+function missing(from: number, oldest: number): Failure {
+  return failure(
+    'MissingEventsException',
+    `Events from index ${from} on are no longer kept; the oldest is ${oldest}. Export the namespace with ` +
+      '"rfs meta export", and continue after the index that it prints',
+  );
+}

@@ -1,0 +1,31 @@
+import { failure } from '@rfs/protocol/exceptions';
+import type { ControlHandlers } from '../participant.js';
+import type { CreateController, FederationController } from './monitor.js';
+import type { LoadReporter, NamenodeHost } from './reporter.js';
+
+export interface ControlDeps {
+  readonly createController?: CreateController | undefined;
+  readonly host: NamenodeHost;
+}
+
+const NO_CONTROLLER = failure('StandbyException', 'The controller does not run on this namenode');
+
+/** A namenode's answers to the controller, and the controller's to spares. */
+export function controlHandlers(
+  reporter: LoadReporter | undefined,
+  host: NamenodeHost | undefined,
+  controller: () => FederationController | undefined,
+): ControlHandlers {
+  return {
+    load: (request, sink) => (reporter ? sink.reply(reporter.report(request)) : sink.fail(NO_CONTROLLER)),
+    releaseSpare: ({ name }, sink) =>
+      host
+        ? host.release(name, (refusal) => (refusal ? sink.fail(refusal) : sink.reply({})))
+        : sink.fail(NO_CONTROLLER),
+    announceSpare: ({ name }, sink) => {
+      const answer = controller()?.announced(name);
+      if (answer === undefined) sink.fail(NO_CONTROLLER);
+      else sink.reply(answer);
+    },
+  };
+}

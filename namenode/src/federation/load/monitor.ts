@@ -1,0 +1,62 @@
+import type { Clock } from '@rfs/base/env';
+import type { Logger } from '@rfs/base/log';
+import { RfsControllerStatusProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
+import { AnnounceSpareResponseProto } from '../../generated/load.js';
+import { runLoop, Sleepers, type Task } from '../../runtime/index.js';
+import type { Coordinator } from '../coordinator/index.js';
+import type { FederationLinks } from '../links/protocol.js';
+import { Survey } from './survey.js';
+
+const ROUND_MS = 1000;
+const DEFAULT_HALF_LIFE_MS = 10_000;
+
+/** Gives advice about subtrees and members. It is an optional feature. */
+export interface FederationController {
+  /** The half-life of the rates that the namenodes measure. */
+  readonly halfLifeMs: number;
+  /** Called once in each round, with the loads in the order of the mount table. */
+  review(loads: readonly RfsNameserviceLoadProto[]): void;
+  /** @param hasPaths false leaves out everything that names a path */
+  status(hasPaths?: boolean): RfsControllerStatusProto;
+  /** Answers a spare namenode that waits for a nameservice. */
+  announced(spare: string): AnnounceSpareResponseProto;
+  /** Carries out a piece of the current advice. Throws FailureError. */
+  follow(adviceId: string, user: string): Task<void>;
+}
+
+export type CreateController = (coordinator: Coordinator, survey: Survey) => FederationController;
+
+interface MonitorDeps {
+  readonly coordinator: Coordinator;
+  readonly links: FederationLinks;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly createController: CreateController | undefined;
+}
+
+/** Collects the load and the health of all nameservices, and distributes them. It runs at the root group's leader, for one term. */
+export class LoadMonitor {
+  readonly controller: FederationController | undefined;
+  private readonly rounds: Sleepers;
+
+  constructor({ coordinator, links, clock, logger, createController }: MonitorDeps) {
+    const survey = new Survey(links, clock);
+    this.controller = createController?.(coordinator, survey);
+    this.rounds = new Sleepers(clock);
+    runLoop('load monitor', this.work(coordinator, survey), logger);
+  }
+
+  close(): void {
+    this.rounds.close();
+  }
+
+  private *work(coordinator: Coordinator, survey: Survey): Task<void> {
+    for (;;) {
+      const { nameservices } = coordinator.federation.table;
+      const loads = survey.loads(nameservices);
+      this.controller?.review(loads);
+      survey.ask(nameservices, loads, this.controller?.halfLifeMs ?? DEFAULT_HALF_LIFE_MS);
+      yield* this.rounds.sleep(ROUND_MS);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+// What a namenode offers to optional features (features/README.md). None of it is on the path of a call.
+
+import type { Config } from '@rfs/base/config';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Metrics } from '@rfs/base/metrics';
+import type { RouteAccess } from '@rfs/protocol/http';
+import type { ClientService } from '@rfs/protocol/service';
+import type { BlockManager } from '../blocks/index.js';
+import type { PolicyGateDeps } from '../clients/index.js';
+import type { Group } from '../consensus/replicator/index.js';
+import type { AdminApi, ApiExtension, BackupStatus, PolicyStatus } from '../endpoints/index.js';
+import type { CreateController } from '../federation/index.js';
+import type { Backups } from '../federation/index.js';
+import type { Decision, StateMachine } from '../namespace/index.js';
+import type { CooperativeScheduler, Proposer, ScanScheduler } from '../runtime/index.js';
+import type { StoreLocation } from '../store/index.js';
+import type { NamenodeEnv } from './env.js';
+
+/** The part of a feature that runs in each namenode. */
+export interface NamenodeFeature {
+  /** Who may call each HTTP route of the feature. A route that is not listed prevents the start. */
+  readonly routeAccess?: RouteAccess;
+  /** Runs when the store is open, before the namenode serves any call. An error prevents the start. */
+  open?(namenode: OpenedNamenode): Promise<CoreDependencies>;
+  /** Runs when the RPC port is open, before the HTTP port opens. */
+  start?(namenode: ServingNamenode): StartedFeature | Promise<StartedFeature>;
+}
+
+export interface OpenedNamenode {
+  readonly config: Config;
+  readonly env: NamenodeEnv;
+  /** Closes what the feature has opened, in reverse order. */
+  readonly lifecycle: Lifecycle;
+  readonly metrics: Metrics;
+  /** The namespace. A feature only reads it. */
+  readonly machine: StateMachine;
+}
+
+export interface ServingNamenode extends OpenedNamenode {
+  /** ClientProtocol for the whole tree, in this process or at `rpcAddress` (host:port). */
+  readonly service: ClientService;
+  readonly rpcAddress: string;
+  readonly proposer: Proposer;
+  /** A background job runs while `group.leading` is true. */
+  readonly group: Group;
+  /** The block map. A feature only reads it. */
+  readonly blocks: BlockManager;
+  /** The queues for long reads of the block map and of the namespace. */
+  readonly scheduler: CooperativeScheduler;
+  readonly scans: ScanScheduler;
+  readonly state: StateAccess;
+  readonly api: AdminApi;
+}
+
+/** Access to a pinned state of the namespace. */
+export interface StateAccess {
+  /** The argument of `openView`, with which another thread reads what is durable. */
+  readonly location: () => StoreLocation;
+  /** Calls back when everything that has been applied is durable. */
+  readonly whenDurable: (done: (error: Error | null) => void) => void;
+  /** Reads the rows of all nameservices at one epoch. */
+  readonly backups: Pick<Backups, 'take'>;
+  /** The name directories that have not failed. */
+  readonly directories: () => readonly string[];
+  /** Audits a decision of the access policies that has refused a read of this state. */
+  readonly auditDenial: (operation: string, denial: Decision) => void;
+}
+
+/** The optional dependencies of the core's services. At most one feature supplies each. */
+export interface CoreDependencies {
+  /** Present if the feature puts access policies into the log. */
+  readonly policies?: Pick<PolicyGateDeps, 'audit'>;
+  readonly createController?: CreateController;
+}
+
+export interface StartedFeature extends ApiExtension {
+  /** The feature's evidence for the health verdict. */
+  readonly status?: () => FeatureStatus;
+}
+
+export interface FeatureStatus {
+  readonly backups?: BackupStatus | undefined;
+  readonly policies?: PolicyStatus | undefined;
+}

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { stateHash } from '../../namespace/index.js';
+import { headOf, MemoryEngine } from '../../store/index.js';
+import { copyState } from './copy-state.js';
+import { remoteSource, remoteTarget } from './state-ends.js';
+
+const POSITION = { clusterId: 'CID', index: 7, term: 2, checksum: 9 };
+const ROWS = 5000;
+
+async function storeWith(prefix: string): Promise<MemoryEngine> {
+  const engine = new MemoryEngine();
+  const rows = Array.from({ length: ROWS }, (_, at) => ({
+    key: Buffer.from(`${prefix}${at}`),
+    value: Buffer.from('v'),
+  }));
+  const undo = { key: Uint8Array.of(0xff, 1), value: Uint8Array.of(1) };
+  await engine.commit(undefined, Buffer.from(headOf({ ...POSITION, undoEnd: 1 }).text), [...rows, undo]);
+  return engine;
+}
+
+async function copy(from: MemoryEngine, to: MemoryEngine, meanwhile: (phase: string) => void = () => undefined) {
+  return copyState(await remoteSource(from), await remoteTarget(to), meanwhile);
+}
+
+test('an interrupted migration leaves a store that nobody uses, and the next one replaces its rows', async () => {
+  const [first, second, target] = [await storeWith('a'), await storeWith('b'), new MemoryEngine()];
+  await assert.rejects(copy(first, target, () => assert.fail('killed')));
+  await assert.rejects(remoteSource(target), /has not ended/);
+  assert.deepEqual(await copy(second, target), { index: 7, rows: ROWS, hash: stateHash(second.rows) });
+  assert.equal(stateHash(target.rows), stateHash(second.rows));
+  assert.equal(target.rows.get(Uint8Array.of(0xff, 1)), undefined);
+  assert.deepEqual((await remoteSource(target)).position, headOf({ ...POSITION, undoEnd: 0 }));
+});
+
+test('a store that holds a namespace is not overwritten', async () => {
+  await assert.rejects(copy(await storeWith('a'), await storeWith('b')), /already holds cluster CID/);
+});
+
+test('a namenode that still writes to the old store ends the migration', async () => {
+  const source = await storeWith('a');
+  const write = () => void source.commit(source.head, Buffer.from('later'), []);
+  await assert.rejects(copy(source, new MemoryEngine(), write), /Stop all namenodes/);
+});
+
+test('a new store that loses a row is not finished', async () => {
+  const target = new MemoryEngine();
+  const lose = () => target.rows.write((writer) => writer.delete(Buffer.from('a1')));
+  await assert.rejects(copy(await storeWith('a'), target, lose), /other rows than were written \(4999 of 5000\)/);
+  await assert.rejects(remoteSource(target), /has not ended/);
+});
+
+test('rows that somebody else has put into the new store are not removed', async () => {
+  const target = new MemoryEngine();
+  target.rows.write((writer) => writer.put(Buffer.from('theirs'), Buffer.from('v')));
+  await assert.rejects(copy(await storeWith('a'), target), /is not empty/);
+  assert.equal(target.head, undefined);
+});

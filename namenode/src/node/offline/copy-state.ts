@@ -1,0 +1,153 @@
+import { type Config, namenodeOptions as options, parseStoreUrl, withoutPassword } from '@rfs/base/config';
+import { StartRefused } from '@rfs/base/failure';
+import { Lifecycle } from '@rfs/base/lifecycle';
+import type { Store } from '@rfs/base/store';
+import { hasEntry, Journal } from '../../consensus/journal/index.js';
+import { rosterIn } from '../../consensus/replicator/index.js';
+import { StateHash } from '../../namespace/index.js';
+import { openLmdbStore, type Row } from '../../store/index.js';
+import type { OfflineEnv } from '../env.js';
+import { type NameDirectories, openUsedNameDirectories } from '../storage/directories/name-directories.js';
+import { engineSettings, storeDriverOf } from '../storage/remote-state.js';
+import { openStateDirectory } from '../storage/state-directory.js';
+import { settled } from '../storage/storage.js';
+import {
+  localSource,
+  localTarget,
+  type Position,
+  pagesOf,
+  type ReadPage,
+  remoteSource,
+  remoteTarget,
+  type Source,
+  type Target,
+} from './state-ends.js';
+
+/** In place of a URL: LMDB in the name directory. */
+export const LOCAL_STORE = 'local';
+
+/** Is told after each page how many rows have been copied, and then how many have been read back. */
+export type MigrationProgress = (phase: 'copied' | 'checked', rows: number) => void;
+
+export interface Migrated {
+  /** The last log entry of the state. */
+  readonly index: number;
+  readonly rows: number;
+  readonly hash: number;
+}
+
+/**
+ * Copies the namespace from the store of this configuration into another. The namenode must not be running. The old store
+ * is not changed, and after any failure this can be run again. Throws StartRefused, or the error of a store.
+ * @param to a URL, or {@link LOCAL_STORE}
+ */
+export async function migrateStore(
+  config: Config,
+  env: OfflineEnv,
+  to: string,
+  progress: MigrationProgress,
+): Promise<Migrated> {
+  const from = config.get(options.store) || LOCAL_STORE;
+  if (to !== LOCAL_STORE && parseStoreUrl(to) === undefined) {
+    throw new StartRefused(`"${withoutPassword(to)}" is neither ${LOCAL_STORE} nor ${options.store.type.expects}`);
+  }
+  if (from === to) {
+    throw new StartRefused(`${options.store.key} must name the old store, and --migrate-store the new one`);
+  }
+  const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
+  try {
+    const directories = await openUsedNameDirectories(config, env, lifecycle);
+    const { source } = await openSource(config, env, directories, lifecycle);
+    if (source.position.index === 0) throw new StartRefused(`the old store (${withoutPassword(from)}) is empty`);
+    const target =
+      to === LOCAL_STORE
+        ? await localTarget(env.disk, directories.first)
+        : await remoteTarget(await connectToStore(config, env, to, lifecycle));
+    return await copyState(source, target, progress);
+  } finally {
+    await lifecycle.close();
+  }
+}
+
+/** The store of a stopped namenode, checked against its journal. `local` is undefined for a remote one. Throws StartRefused. */
+export async function openSource(
+  config: Config,
+  env: OfflineEnv,
+  directories: NameDirectories,
+  lifecycle: Lifecycle,
+): Promise<{ readonly source: Source; readonly local: Store | undefined }> {
+  const url = config.get(options.store);
+  const openLocal = (path: string) =>
+    lifecycle.open(
+      'store',
+      () => openLmdbStore(path),
+      (store) => settled((done) => store.close(done)),
+    );
+  const local = url === '' ? await openLocal(await openStateDirectory(env.disk, directories.first, env)) : undefined;
+  const source = local ? localSource(local) : await remoteSource(await connectToStore(config, env, url, lifecycle));
+  await withJournal(env, directories.journal, async (journal) =>
+    checkJournal(journal, directories.journal, source.position),
+  );
+  return { source, local };
+}
+
+/** Opens the engine of a remote store, which `lifecycle` closes. */
+export function connectToStore(config: Config, env: OfflineEnv, url: string, lifecycle: Lifecycle) {
+  return lifecycle.open(
+    'connection to a store',
+    () => storeDriverOf(env).open({ ...engineSettings(config), url }, env.log),
+    (engine) => engine.close(),
+  );
+}
+
+/** Opens the journal of a stopped namenode while `read` runs. */
+export async function withJournal<T>(
+  { disk, clock, random }: OfflineEnv,
+  directory: string,
+  read: (journal: Journal) => Promise<T>,
+): Promise<T> {
+  const ignore = () => undefined;
+  const observer = { durable: ignore, full: ignore, failed: ignore, wrote: ignore };
+  const journal = Journal.open({ disk, directory, clock, random: random.fork('migration'), observer });
+  return read(journal).finally(() => new Promise<void>((closed) => journal.close(() => closed())));
+}
+
+/** Copies all rows, reads them back, and finishes the target only if the hashes are equal. */
+export async function copyState(source: Source, target: Target, progress: MigrationProgress): Promise<Migrated> {
+  const scan = async (phase: 'copied' | 'checked', page: ReadPage, take?: (rows: readonly Row[]) => Promise<void>) => {
+    const hash = new StateHash();
+    let rows = 0;
+    for await (const some of pagesOf(page)) {
+      for (const { key, value } of some) hash.add(key, value);
+      await take?.(some);
+      rows += some.length;
+      progress(phase, rows);
+    }
+    return { rows, hash: hash.value };
+  };
+  const copied = await scan('copied', source.page, (rows) =>
+    target.write((put) => {
+      for (const { key, value } of rows) put(key, value);
+    }),
+  );
+  const checked = await scan('checked', target.page);
+  if (checked.hash !== copied.hash) {
+    throw new Error(
+      `the new store returns other rows than were written (${checked.rows} of ${copied.rows}). Do not use it`,
+    );
+  }
+  await target.finish(source.position);
+  return { index: source.position.index, ...copied };
+}
+
+/** The journal must go on from the state. Otherwise the old store is a stale one, or that of another cluster. */
+function checkJournal(journal: Journal, directory: string, state: Position): void {
+  const { firstIndex, lastIndex } = journal;
+  const clusterId = rosterIn(journal)?.clusterId;
+  if (state.index === 0 ? firstIndex <= 1 : hasEntry(journal, state) && clusterId === state.clusterId) return;
+  throw new StartRefused(
+    `the old store holds cluster ${state.clusterId} up to log entry ${state.index}, which is not in the journal in ${directory} ` +
+      `(cluster ${clusterId ?? 'none'}, entries ${firstIndex} to ${lastIndex}). Check ${options.store.key}, and run this ` +
+      'on the namenode that was the leader last',
+  );
+}

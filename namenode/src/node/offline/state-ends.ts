@@ -1,0 +1,153 @@
+import { join } from 'node:path';
+import type { Disk } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import type { Store } from '@rfs/base/store';
+import { forgetInstalled, stateDirectory } from '../../consensus/state-transfer/index.js';
+import { appliedIn, openStored } from '../../namespace/index.js';
+import {
+  bytesOf,
+  type Head,
+  headOf,
+  MIGRATING_HEAD,
+  makeLmdbStore,
+  openLmdbStore,
+  parseHead,
+  type RemoteEngine,
+  type Row,
+  readHead,
+  removeLmdbStore,
+  textOf,
+  type Write,
+} from '../../store/index.js';
+import { unmarkRemote } from '../storage/state-directory.js';
+import { settled } from '../storage/storage.js';
+
+/** The state that a store holds. */
+export type Position = Omit<Head, 'text' | 'undoEnd'>;
+
+/** Reads some rows of the namespace from this key on, in order; none at the end. */
+export type ReadPage = (from: Uint8Array) => Promise<readonly Row[]>;
+
+export interface Source {
+  readonly position: Position;
+  readonly page: ReadPage;
+}
+
+/** The target begins empty, and no namenode uses it before `finish`. */
+export interface Target {
+  readonly page: ReadPage;
+  /** Writes the rows that `fill` gives to `put`, which copies them. */
+  write(fill: (put: (key: Uint8Array, value: Uint8Array) => void) => void): Promise<void>;
+  finish(position: Position): Promise<void>;
+}
+
+const PAGE = { to: Uint8Array.of(0xff), reverse: false, maxRows: 4096, maxBytes: 2 << 20 };
+/** After the rows of the namespace come the undo rows and the heartbeat. */
+const END_OF_ALL = Uint8Array.of(0xff, 0xff);
+/** So many bytes of rows wait for LMDB at most. It is faster with large transactions. */
+const MAX_BACKLOG_BYTES = 16 << 20;
+
+export async function* pagesOf(page: ReadPage): AsyncGenerator<readonly Row[]> {
+  for (let rows = await page(Uint8Array.of(0)); rows.length > 0; ) {
+    yield rows;
+    rows = await page(Uint8Array.from([...rows.at(-1)!.key, 0]));
+  }
+}
+
+function localPages(store: Store): ReadPage {
+  return (from) => {
+    const rows: Row[] = [];
+    let bytes = 0;
+    store.range(from, PAGE.to, (key, value) => {
+      bytes += key.length + value.length;
+      return rows.push({ key: Buffer.from(key), value: Buffer.from(value) }) < PAGE.maxRows && bytes < PAGE.maxBytes;
+    });
+    return Promise.resolve(rows);
+  };
+}
+
+export function localSource(store: Store): Source {
+  const position = { ...appliedIn(store), clusterId: openStored(store)?.groupId ?? '', checksum: 0 };
+  return { position, page: localPages(store) };
+}
+
+/** A new LMDB store in the name directory, which in the end replaces the one that is there. */
+export async function localTarget(disk: Disk, directory: string): Promise<Target & { finish(): Promise<void> }> {
+  const path = join(directory, 'store.migrating');
+  removeLmdbStore(path);
+  await makeLmdbStore(disk, path);
+  const store = openLmdbStore(path);
+  return {
+    page: localPages(store),
+    write: (fill) => {
+      store.write((writer) => fill((key, value) => writer.put(key, value)));
+      return store.backlogBytes < MAX_BACKLOG_BYTES ? Promise.resolve() : settled((done) => store.whenDurable(done));
+    },
+    finish: async () => {
+      await settled((done) => store.close(done));
+      const final = join(directory, stateDirectory(undefined));
+      removeLmdbStore(final);
+      forgetInstalled(disk, directory);
+      disk.rename(path, final);
+      disk.syncDirectorySync(directory);
+      unmarkRemote(disk, directory);
+    },
+  };
+}
+
+const changedMeanwhile = () =>
+  new StartRefused('somebody else writes to the remote store. Stop all namenodes, and run this again');
+
+function remotePages(engine: RemoteEngine, expectedHead: () => string | undefined, to = PAGE.to): ReadPage {
+  return async (from) => {
+    const { head, ranges } = await engine.read({ keys: [], ranges: [{ ...PAGE, from, to }] });
+    if ((head && textOf(head)) !== expectedHead()) throw changedMeanwhile();
+    return ranges[0]!.rows;
+  };
+}
+
+export async function remoteSource(engine: RemoteEngine): Promise<Source> {
+  const head = parseHead(await readHead(engine));
+  return { position: head, page: remotePages(engine, () => head.text) };
+}
+
+/** Throws StartRefused if `remoteTarget` must not overwrite the store. Changes nothing, and returns the head. */
+export async function checkRemoteTarget(engine: RemoteEngine, replaces: boolean): Promise<string | undefined> {
+  const head = await readHead(engine);
+  if (head !== undefined && !head.startsWith(MIGRATING_HEAD) && !replaces) {
+    const { clusterId, index } = parseHead(head);
+    throw new StartRefused(
+      `the new store already holds cluster ${clusterId} up to log entry ${index}. Use another name or table in its URL`,
+    );
+  }
+  if (head === undefined && (await remotePages(engine, () => head)(Uint8Array.of(0))).length > 0) {
+    throw new StartRefused('the new store is not empty. Use another name or table in its URL');
+  }
+  return head;
+}
+
+/**
+ * The target must be empty, or hold what an interrupted migration or restore has left. That is removed.
+ * @param replaces a namespace that is there is removed too
+ */
+export async function remoteTarget(engine: RemoteEngine, replaces = false): Promise<Target> {
+  let head = await checkRemoteTarget(engine, replaces);
+  const isInterrupted = head?.startsWith(MIGRATING_HEAD) === true;
+  // The count goes on, so that a late commit of the interrupted migration finds another head.
+  let count = isInterrupted ? Number(head?.slice(MIGRATING_HEAD.length)) : 0;
+  const commit = async (writes: readonly Write[], next = `${MIGRATING_HEAD} ${++count}`): Promise<void> => {
+    if (!(await engine.commit(head === undefined ? head : bytesOf(head), bytesOf(next), writes)))
+      throw changedMeanwhile();
+    head = next;
+  };
+  const page = remotePages(engine, () => head);
+  await commit([]);
+  for await (const rows of pagesOf(remotePages(engine, () => head, END_OF_ALL)))
+    await commit(rows.map(({ key }) => ({ key, value: null })));
+  const write: Target['write'] = (fill) => {
+    const rows: Row[] = [];
+    fill((key, value) => rows.push({ key: Buffer.from(key), value: Buffer.from(value) }));
+    return commit(rows);
+  };
+  return { page, write, finish: (position) => commit([], headOf({ ...position, undoEnd: 0 }).text) };
+}

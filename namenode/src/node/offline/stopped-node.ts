@@ -1,0 +1,71 @@
+// What the procedures on the state of a stopped namenode share.
+
+import { join } from 'node:path';
+import { Config, namenodeOptions as options } from '@rfs/base/config';
+import { removeEntries, writePrivateFile } from '@rfs/base/disk';
+import type { Clock } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import { Lifecycle } from '@rfs/base/lifecycle';
+import type { RemoteEngine } from '../../store/index.js';
+import { isInUse, MIGRATING_HEAD, parseHead, readHead } from '../../store/index.js';
+import type { OfflineEnv } from '../env.js';
+import { RESTORING, removeDurably } from '../storage/directories/files.js';
+import { lockNameDirectories } from '../storage/directories/name-directories.js';
+import { connectToStore } from './copy-state.js';
+
+/** The entries of a name directory that a restore replaces. The cluster secret and the logs stay. */
+export const STATE_FILES = /^(?:journal|store|state-|installed-state|copies|remote-store|out-of-date)/;
+
+/** Runs `work`, and then closes what it has opened. Throws StartRefused on a journal node. */
+export async function whileStopped<Result>(
+  config: Config,
+  { clock, log }: OfflineEnv,
+  work: (lifecycle: Lifecycle) => Promise<Result>,
+): Promise<Result> {
+  if (config.get(options.role) === 'journal')
+    throw new StartRefused('a journal node has no namespace, so it cannot continue alone. Run this on a namenode');
+  const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
+  return work(lifecycle).finally(() => lifecycle.close());
+}
+
+/** Undefined without a remote store. Throws StartRefused for one that a running group uses. */
+export async function openRemote(
+  config: Config,
+  env: OfflineEnv,
+  lifecycle: Lifecycle,
+): Promise<RemoteEngine | undefined> {
+  if (config.get(options.store) === '') return undefined;
+  const engine = await connectToStore(config, env, config.get(options.store), lifecycle);
+  await checkUnused(engine, env.clock);
+  return engine;
+}
+
+/** The lock on the name directory shows only that this one namenode has stopped. */
+async function checkUnused(engine: RemoteEngine, clock: Clock): Promise<void> {
+  if (!(await isInUse(engine, clock))) return;
+  throw new StartRefused(
+    'a running group of namenodes uses the remote store, and a second group would make them stop. Stop all of them first, ' +
+      `or give ${options.store.key} the URL of a copy`,
+  );
+}
+
+/** Undefined for a store that is empty, or has only a part of a namespace. */
+export async function clusterOfStore(engine: RemoteEngine): Promise<string | undefined> {
+  const head = await readHead(engine);
+  return head === undefined || head.startsWith(MIGRATING_HEAD) ? undefined : parseHead(head).clusterId;
+}
+
+/** Deletes the state that a restore has written and that no start has used, so that this namenode joins a group. */
+export function discardRestoredState(config: Config, env: OfflineEnv): Promise<void> {
+  return whileStopped(config, env, async (lifecycle) => {
+    const directories = await lockNameDirectories(config, env, lifecycle);
+    await emptyDirectories(directories);
+    for (const directory of directories) removeDurably(env.disk, directory, RESTORING);
+  });
+}
+
+/** The namenode does not start until the caller has removed the marker RESTORING. */
+export async function emptyDirectories(directories: readonly string[]): Promise<void> {
+  for (const directory of directories) writePrivateFile(join(directory, RESTORING), '');
+  for (const directory of directories) await removeEntries(directory, STATE_FILES);
+}

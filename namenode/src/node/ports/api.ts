@@ -1,0 +1,90 @@
+import { httpSchemeOf, namenodeOptions as options } from '@rfs/base/config';
+import { checkDatanodeStop, findKnown, readAccess } from '../../admin/index.js';
+import { EventReader, internalContext } from '../../clients/index.js';
+import { describeGroup } from '../../consensus/peers/index.js';
+import { checkNotExcluded } from '../../datanodes/index.js';
+import type { AdminApiOptions } from '../../endpoints/index.js';
+import { openAdminApi } from '../../endpoints/index.js';
+import { oldestEvent } from '../../namespace/index.js';
+import type { Namenode } from './namenode.js';
+
+/** What the API shares with the other services of the HTTP port. */
+type Shared = Required<Pick<AdminApiOptions, 'view' | 'askPeer' | 'nameservices'>>;
+
+/** Connects the admin API to the namenode. */
+export function adminApiOf(namenode: Namenode, { view, askPeer, nameservices }: Shared) {
+  const { config, env, core, running } = namenode;
+  return openAdminApi({
+    ...clusterOptions(namenode),
+    ...treeOptions(namenode),
+    misses: core.machine.misses,
+    feed: feedOf(namenode),
+    view,
+    askPeer,
+    nameservices,
+    service: running.services.service,
+    callers: {
+      userPattern: config.get(options.webUserPattern),
+      resolve: (identity, operation, done) => running.callers.resolveIdentity(identity, operation, done),
+    },
+    scheme: httpSchemeOf(config),
+    replication: config.get(options.replication),
+    homePrefix: config.get(options.homePrefix),
+    clock: env.clock,
+    logger: env.log,
+    defer: env.defer,
+  });
+}
+
+/** The state of namenodes and datanodes, and what an operator can do with them. */
+function clusterOptions({ env, core, running }: Namenode) {
+  const { activity, adminStates, federation } = running.services;
+  return {
+    group: () => describeGroup(core),
+    watchGroup: (listener) => core.group.watch(listener),
+    activity,
+    throttles: () => running.services.routing.callQueue.throttles,
+    otherNameservices: () => {
+      const { self, table } = core.machine.federation ?? {};
+      const others = table?.nameservices.filter(({ isRemoved }, number) => !isRemoved && number !== self) ?? [];
+      return others.flatMap(({ members }) => members.map(({ http }) => http));
+    },
+    orders: core.membershipManager,
+    federation: federation.view,
+    datanodes: {
+      addressesOf: (word) =>
+        core.blocks.datanodeReport('ALL').flatMap((each) => (each.isNamed(word) ? [each.name] : [])),
+      set: (names, action, who) => adminStates.set(names, action, who),
+      checkNotExcluded: (name) => checkNotExcluded(running.hosts, name),
+    },
+    refresh: {
+      groups: () => running.callers.refresh(),
+      proxyUsers: () => running.impersonation.refresh(env.reread),
+    },
+  } satisfies Partial<AdminApiOptions>;
+}
+
+/** The long reads of the namespace. */
+function treeOptions({ core: { machine, blocks }, running }: Namenode) {
+  const { scheduler, scans } = running.services.runtime;
+  return {
+    checkDatanodeStop: (names, isPermanent, done) =>
+      checkDatanodeStop({ machine, blocks, scheduler }, names, isPermanent, done),
+    findKnown: (caller, paths, done) => findKnown({ machine, scans }, caller, paths, done),
+    readAccess: (asker, query, done) => readAccess({ machine, scans, callers: running.callers }, asker, query, done),
+  } satisfies Partial<AdminApiOptions>;
+}
+
+function feedOf({ core: { machine }, running }: Namenode): AdminApiOptions['feed'] {
+  const { service } = running.services;
+  const { events } = running.services.clients;
+  return {
+    oldest: () => oldestEvent(machine.tree),
+    newest: (caller, done) => {
+      const reply = (_response: unknown, stateId = machine.appliedIndex): void => done(stateId);
+      service.call('msync', {}, internalContext(caller.user), { reply, fail: done });
+    },
+    open: (question) => new EventReader(events, machine, question),
+    watch: (listener) => running.services.watchApplied(listener),
+  };
+}

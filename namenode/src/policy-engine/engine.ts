@@ -1,0 +1,172 @@
+import { allHold, type Circumstances } from './conditions.js';
+import {
+  ACCESS_BITS,
+  type Item,
+  type Policy,
+  type PolicySet,
+  type Principals,
+  type Tag,
+  type Zone,
+} from './policy-set.js';
+import type { AccessRequest, Verdict } from './request.js';
+import { ResourceIndex } from './resource-index.js';
+
+const BITS = Object.values(ACCESS_BITS);
+const PRIVILEGED: Verdict = {
+  allowed: true,
+  policyId: -1,
+  policyVersion: 0,
+  policyName: "Ranger's super.users or super.groups",
+  isAudited: true,
+};
+
+/** A policy whose resource matches a request. */
+interface Candidate {
+  readonly policy: Policy;
+  /** The tag through which it matches. */
+  readonly tag?: Tag;
+}
+
+/**
+ * Answers questions as Ranger 2.9's RangerPolicyEngineImpl does, but fails closed: what rfs cannot evaluate counts in
+ * favour of a denial. An answer depends only on the policies and the question.
+ */
+export class PolicyEngine {
+  readonly set: PolicySet;
+  private readonly zones = new ResourceIndex<Zone>();
+  private readonly policies = new ResourceIndex<Candidate>();
+  private readonly tags = new ResourceIndex<readonly Tag[]>();
+  private readonly tagPolicies = new Map<string, Policy[]>();
+  private readonly roles: ReadonlyMap<string, { readonly users: Set<string>; readonly groups: Set<string> }>;
+  private readonly userGroups: ReadonlyMap<string, readonly string[]>;
+
+  constructor(set: PolicySet) {
+    this.set = set;
+    for (const zone of set.zones) this.zones.add(zone.resource, zone);
+    for (const { resource, tags } of set.tagged) this.tags.add(resource, tags);
+    for (const policy of set.policies) for (const resource of policy.resources) this.policies.add(resource, { policy });
+    for (const policy of set.tagPolicies) {
+      for (const type of new Set(policy.resources.flatMap(({ values }) => values))) {
+        this.tagPolicies.set(type, [...(this.tagPolicies.get(type) ?? []), policy]);
+      }
+    }
+    this.roles = new Map(
+      set.roles.map(({ name, users, groups }) => [name, { users: new Set(users), groups: new Set(groups) }]),
+    );
+    this.userGroups = new Map(set.userGroups);
+  }
+
+  /**
+   * Undefined when no policy decides. Each access type must be allowed, perhaps by another policy. Beside other types,
+   * `execute` only must not be denied.
+   */
+  decide(request: AccessRequest): Verdict | undefined {
+    if (this.includes(this.set.privileged, request)) return PRIVILEGED;
+    const tags = this.tagsOf(request);
+    const candidates = this.candidatesFor(request, tags);
+    if (candidates.length === 0) return undefined;
+    const ofTags = tags.length > 0 ? candidates.filter(({ tag }) => tag !== undefined) : undefined;
+    let allowing: Verdict | undefined;
+    let isUndecided = false;
+    for (const bit of BITS) {
+      if ((request.access & bit) === 0) continue;
+      // Ranger lets an override policy on a path lift a tag's denial or not, as the order of its evaluation happens to be.
+      const byTags = ofTags && this.decideOne(ofTags, request, tags, bit);
+      const verdict = byTags?.allowed === false ? byTags : this.decideOne(candidates, request, tags, bit);
+      if (verdict?.allowed === false) return verdict;
+      allowing ??= verdict;
+      isUndecided ||= verdict === undefined && bit !== ACCESS_BITS.execute;
+    }
+    return isUndecided ? undefined : allowing;
+  }
+
+  /** The security zone of the path. A path in several zones is in none. */
+  zoneOf(request: AccessRequest): Zone | undefined {
+    const zones = this.zones.find(request);
+    return zones.every((zone) => zone === zones[0]) ? zones[0] : undefined;
+  }
+
+  /** The tags of the path, without those that are outside of their validity periods. */
+  tagsOf(request: AccessRequest): readonly Tag[] {
+    const found = this.tags.find(request);
+    if (found.length === 0) return [];
+    const circumstances = { request, utcOffsetMs: this.set.utcOffsetMs, tags: [], tag: undefined };
+    return found.flat().filter(({ conditions }) => allHold(conditions, circumstances) !== false);
+  }
+
+  /** Whether the user of a request is among the principals. */
+  includes({ users, groups, roles }: Principals, request: AccessRequest): boolean {
+    const { user, owner } = request;
+    for (const name of users)
+      if (name === user || name === '{USER}' || (name === '{OWNER}' && user === owner)) return true;
+    if (groups.length === 0 && roles.length === 0) return false;
+    const own = this.groupsOf(request);
+    for (const name of groups) if (name === 'public' || own.includes(name)) return true;
+    return roles.some((name) => {
+      const role = this.roles.get(name);
+      return role && (role.users.has(user) || role.groups.has('public') || own.some((each) => role.groups.has(each)));
+    });
+  }
+
+  private groupsOf({ user, groups }: AccessRequest): readonly string[] {
+    const inRanger = this.userGroups.get(user);
+    if (this.set.usesOnlyRangerGroups) return inRanger ?? [];
+    return inRanger === undefined ? groups : [...groups, ...inRanger];
+  }
+
+  private candidatesFor(request: AccessRequest, tags: readonly Tag[]): Candidate[] {
+    const zone = this.zoneOf(request);
+    const candidates = this.policies.find(request).filter(({ policy }) => policy.zone === (zone?.name ?? ''));
+    const tagZone = zone?.hasTagService ? zone.name : '';
+    for (const tag of tags) {
+      for (const policy of [...(this.tagPolicies.get(tag.type) ?? []), ...(this.tagPolicies.get('*') ?? [])]) {
+        if (policy.zone === tagZone) candidates.push({ policy, tag });
+      }
+    }
+    return candidates;
+  }
+
+  /** The highest priority with an answer wins, and there a denial. */
+  private decideOne(
+    candidates: readonly Candidate[],
+    request: AccessRequest,
+    tags: readonly Tag[],
+    bit: number,
+  ): Verdict | undefined {
+    let best: Policy | undefined;
+    let allowed = false;
+    for (const { policy, tag } of candidates) {
+      if (best !== undefined && policy.priority < best.priority) continue;
+      const answer = this.answerOf(policy, { request, utcOffsetMs: this.set.utcOffsetMs, tags, tag }, bit);
+      if (answer === undefined || (policy.priority === best?.priority && (answer || !allowed))) continue;
+      best = policy;
+      allowed = answer;
+    }
+    if (best === undefined) return undefined;
+    return {
+      allowed,
+      policyId: best.id,
+      policyVersion: best.version,
+      policyName: best.name,
+      isAudited: best.isAudited,
+    };
+  }
+
+  /** True if the policy allows one access type, and false if it denies it. */
+  private answerOf(policy: Policy, circumstances: Circumstances, bit: number): boolean | undefined {
+    const applies = allHold(policy.conditions, circumstances);
+    if (applies === false) return undefined;
+    const matches = (items: readonly Item[], ifUnknown: boolean): boolean =>
+      items.some(
+        (item) =>
+          (item.access & bit) !== 0 &&
+          this.includes(item, circumstances.request) &&
+          (allHold(item.conditions, circumstances) ?? ifUnknown),
+      );
+    if (matches(policy.deny, true) && !matches(policy.denyExceptions, false)) return false;
+    if (matches(policy.allow, false) && !matches(policy.allowExceptions, true)) {
+      return applies && allHold(circumstances.tag?.conditions ?? [], circumstances);
+    }
+    return policy.deniesAllElse ? false : undefined;
+  }
+}

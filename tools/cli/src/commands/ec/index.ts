@@ -1,0 +1,169 @@
+import { resolve } from 'node:path';
+import { policyFromMessage, policyMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import type { CommandContext } from '../../contract/index.js';
+import type { Admin } from '../dfsadmin/connection.js';
+import { popFlag, popValue } from '../dfsadmin/text/args.js';
+import { Mistake, type Output, required, requiredPath, type Verb, verbCommand } from '../dfsadmin/verbs.js';
+import { convert } from './convert.js';
+import { readPolicyFile } from './policy-file.js';
+
+/** The value of -policy, or `replication` for -replicate. */
+function policyOption(words: string[]): string | undefined {
+  const [name, replicate] = [popValue(words, '-policy'), popFlag(words, '-replicate')];
+  if (replicate && name !== undefined) throw new Mistake('-replicate and -policy cannot be used at the same time', 2);
+  return replicate ? REPLICATION_POLICY.name : name;
+}
+
+/** A verb that changes the state of a policy. `after` follows the name in HDFS's text. */
+function changeState(verb: 'enable' | 'disable' | 'remove', after: string, help: string): Verb {
+  return {
+    usage: '-policy <policy>',
+    help,
+    parse(words) {
+      const name = required(words, '-policy', 'Please specify the policy name.');
+      return async ({ namenodes }, { terminal }) => {
+        await namenodes.call(`${verb}ErasureCodingPolicy`, { ecPolicyName: name });
+        if (verb === 'enable') {
+          const { response } = await namenodes.call('getECTopologyResultForPolicies', { policies: [name] });
+          const warning = `Warning: The cluster setup does not support EC policy ${name}. Reason: `;
+          if (!response.isSupported) terminal.err(`${warning}${response.resultMessage}\n`);
+        }
+        return { text: `Erasure coding policy ${name}${after}\n`, json: { policy: name } };
+      };
+    },
+  };
+}
+
+const VERBS: Readonly<Record<string, Verb>> = {
+  '-listPolicies': { usage: '', help: 'Lists all erasure coding policies.', parse: () => listPolicies },
+  '-addPolicies': {
+    usage: '-policyFile <file>',
+    help: "Adds the policies in a file like Hadoop's user_ec_policies.xml. They are disabled at first.",
+    parse(words) {
+      const file = required(words, '-policyFile', 'Please specify the path with -policyFile.');
+      return (admin, context) => addPolicies(admin, context, file);
+    },
+  },
+  '-enablePolicy': changeState('enable', ' is enabled', 'Allows directories and new files to get a policy.'),
+  '-disablePolicy': changeState('disable', ' is disabled', 'Forbids that. What has the policy keeps it.'),
+  '-removePolicy': changeState('remove', 'is removed', 'Removes a user-defined policy. What has it keeps it.'),
+  '-getPolicy': {
+    usage: '-path <path>',
+    help: 'Shows the policy of a file, or that of new files in a directory.',
+    parse(words) {
+      const word = requiredPath(words);
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        const { ecPolicy } = await calls.call('getErasureCodingPolicy', { src: path });
+        const name = ecPolicy && policyFromMessage(ecPolicy).name;
+        const text = name ?? `The erasure coding policy of ${word} is unspecified`;
+        return { text: `${text}\n`, json: { path, policy: name ?? null } };
+      };
+    },
+  },
+  '-setPolicy': {
+    usage: '-path <path> [-policy <policy>] [-replicate]',
+    help: 'Sets the policy for new files below a directory. With -replicate they are replicated, whatever is set above.',
+    refused: 3,
+    parse(words) {
+      const [word, name] = [requiredPath(words), policyOption(words)];
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        await calls.call('setErasureCodingPolicy', { src: path, ecPolicyName: name });
+        const policy = `${name ?? 'default'} erasure coding policy`;
+        const text = `Set ${policy} on ${word}\n${await existingFiles(admin, word, 'setting', policy)}`;
+        return { text, json: { path, policy: name ?? 'default' } };
+      };
+    },
+  },
+  '-unsetPolicy': {
+    usage: '-path <path>',
+    help: "Takes a directory's own policy away; that of the directory above holds then.",
+    parse(words) {
+      const word = requiredPath(words);
+      return async (admin) => {
+        const { calls, path } = admin.at(word);
+        await calls.call('unsetErasureCodingPolicy', { src: path });
+        const warning = await existingFiles(admin, word, 'unsetting', 'replicated data.');
+        return { text: `Unset erasure coding policy from ${word}\n${warning}`, json: { path } };
+      };
+    },
+  },
+  '-convert': {
+    usage: '-path <path> -policy <policy>|-replicate [-readersClosed] [-ignoreRacks]',
+    help:
+      'Recodes the closed files at and below a path in place. For superusers. Ctrl-C stops it without harm. ' +
+      '-readersClosed says that no program has the files open. -ignoreRacks accepts that they no longer survive the ' +
+      'loss of a rack.',
+    unwrapped: ['HadoopIllegalArgumentException'],
+    parse(words) {
+      const [word, name] = [requiredPath(words), policyOption(words)];
+      if (name === undefined) throw new Mistake('Please specify -policy or -replicate.');
+      const waivers = { readersClosed: popFlag(words, '-readersClosed'), ignoreRacks: popFlag(words, '-ignoreRacks') };
+      return (admin, { terminal }) => convert(admin, terminal, word, name, waivers);
+    },
+  },
+  '-listCodecs': {
+    usage: '',
+    help: "Lists the codecs, and the coders that Hadoop's clients have for them.",
+    parse: () => async (admin) => {
+      const { codec: json } = await admin.namenodes.call('getErasureCodingCodecs', {});
+      const lines = json.map(({ codec, coders }) => `\t${codec} [${coders}]\n`.toUpperCase());
+      return { text: `Erasure Coding Codecs: Codec [Coder List]\n${lines.join('')}`, json };
+    },
+  },
+  '-verifyClusterSetup': {
+    usage: '[-policy <policy>...]',
+    help: 'Checks that there are enough datanodes and racks for these policies, or for all enabled ones.',
+    parse(words) {
+      const policies = popFlag(words, '-policy') ? words.splice(0) : [];
+      return async (admin) => {
+        const { response: json } = await admin.namenodes.call('getECTopologyResultForPolicies', { policies });
+        return { text: `${json.resultMessage}\n`, json, exitCode: json.isSupported ? 0 : 2 };
+      };
+    },
+  },
+};
+
+const STATES = { [State.DISABLED]: 'DISABLED', [State.ENABLED]: 'ENABLED', [State.REMOVED]: 'REMOVED' };
+
+async function listPolicies({ namenodes }: Admin): Promise<Output> {
+  const { ecPolicies } = await namenodes.call('getErasureCodingPolicies', {});
+  const json = ecPolicies.map((policy) => ({
+    ...policyFromMessage(policy),
+    state: STATES[policy.state ?? State.ENABLED],
+  }));
+  const lines = json.map(
+    ({ name, codec, dataUnits, parityUnits, cellSizeBytes, id, state }) =>
+      `ErasureCodingPolicy=[Name=${name}, Schema=[ECSchema=[Codec=${codec}, numDataUnits=${dataUnits}, ` +
+      `numParityUnits=${parityUnits}]], CellSize=${cellSizeBytes}, Id=${id}], State=${state}\n`,
+  );
+  return { text: `Erasure Coding Policies:\n${lines.join('')}`, json };
+}
+
+async function addPolicies({ namenodes }: Admin, context: CommandContext, file: string): Promise<Output> {
+  const ecPolicies = readPolicyFile(resolve(context.workingDirectory, file)).map(policyMessage);
+  if (ecPolicies.length === 0) return { text: `No EC policy parsed out from ${file}\n`, json: [] };
+  const { responses } = await namenodes.call('addErasureCodingPolicies', { ecPolicies });
+  const json = responses.map(({ policy, errorMsg }) => ({ policy: policyFromMessage(policy).name, error: errorMsg }));
+  const lines = json.map(
+    ({ policy, error }) =>
+      `Add ErasureCodingPolicy ${policy} ${error ? `failed and error message is ${error}` : 'succeed.'}\n`,
+  );
+  return { text: lines.join(''), json };
+}
+
+/** HDFS's warning for a directory that has entries, and what rfs can do about it. */
+async function existingFiles(admin: Admin, word: string, doing: string, target: string): Promise<string> {
+  const { calls, path } = admin.at(word);
+  if (!(await calls.call('getFileInfo', { src: path })).fs?.childrenNum) return '';
+  return (
+    `Warning: ${doing} erasure coding policy on a non-empty directory will not automatically convert existing files ` +
+    `to ${target}\n"rfs ec -convert" converts them.\n`
+  );
+}
+
+/** `rfs ec`: HDFS's ECAdmin, and the conversion of existing files. */
+export const ec = verbCommand('ec', VERBS, ['FileNotFoundException', 'NoECPolicySetException']);
+export { EXIT_INTERRUPTED, eachFile } from './each-file.js';

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { COMMANDS } from './features/index.js';
+
+const PAGE = new URL('../../../docs/reference/commands.md', import.meta.url);
+
+const HEAD = `# Commands
+
+\`rfs COMMAND --help\` describes the options of a command, and so does \`man rfs-COMMAND\` after an installation. Commands that
+\`hdfs\` has too have its options, output and exit codes. Those for operators also have \`--json\`. All find the cluster by
+\`HADOOP_CONF_DIR\`. A name below links to its guide.
+
+| command | what it does |
+|---|---|
+`;
+
+const FOOT = `
+This page is generated from \`tools/cli/src/commands/index.ts\`. After changing that, run
+\`UPDATE=1 node --test tools/rfs/dist/commands-page.test.js\`.
+`;
+
+/** Pages below docs, each with the commands that it explains. */
+const GUIDES: Readonly<Record<string, readonly string[]>> = {
+  'tutorials/first-cluster.md': ['up', 'fs'],
+  'guides/operations/start-and-stop.md': ['namenode', 'datanode'],
+  'guides/operations/namenodes.md': ['journalnode', 'haadmin'],
+  'guides/operations/datanodes.md#balance': ['balancer'],
+  'guides/operations/start-and-stop.md#is-it-safe-to-stop': ['ok-to-stop'],
+  'guides/operations/fairness.md': ['top', 'throttle'],
+  'guides/operations/monitoring.md#find-the-limit': ['bench'],
+  'guides/emergencies/checklist.md': ['doctor', 'fsck'],
+  'guides/emergencies/disaster-recovery.md': ['backup', 'restore'],
+  'guides/security/README.md': ['token', 'cert'],
+  'guides/security/encryption.md': ['kms', 'crypto', 'key'],
+  'guides/security/oidc.md': ['login'],
+  'guides/security/ranger.md': ['access'],
+  'guides/clusters/federation.md': ['federation'],
+  'guides/clusters/mirror.md': ['mirror'],
+  'guides/clusters/moving-in.md': ['adopt'],
+  'guides/clients/mount.md': ['mount'],
+  'guides/clients/s3.md': ['s3'],
+  'guides/data/caching.md': ['cacheadmin'],
+  'guides/data/erasure-coding.md': ['ec', 'mover', 'storagepolicies'],
+  'guides/data/events.md': ['events'],
+  'guides/data/lifecycle.md': ['lifecycle'],
+  'guides/data/metadata.md': ['meta'],
+  'guides/data/placement.md': ['placement'],
+  'guides/data/storage.md': ['storage'],
+  'reference/dfsadmin.md': ['dfsadmin', 'getconf', 'groups', 'debug'],
+};
+
+test('docs/reference/commands.md lists every command', () => {
+  const rows = Object.entries(COMMANDS).map(([name, { summary }]) => {
+    const guide = Object.entries(GUIDES).find(([, names]) => names.includes(name))?.[0];
+    const command = `\`rfs ${name}\``;
+    return `| ${guide === undefined ? command : `[${command}](../${guide})`} | ${summary} |\n`;
+  });
+  const page = HEAD + rows.join('') + FOOT;
+  if (process.env.UPDATE === '1') writeFileSync(PAGE, page);
+  assert.equal(readFileSync(PAGE, 'utf8'), page, 'run this test again with UPDATE=1 and commit the page');
+});

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import {
+  balancerOptions,
+  clientOptions,
+  configurationPage,
+  datanodeOptions,
+  kmsOptions,
+  namenodeOptions,
+  otherSettingsPage,
+  s3Options,
+} from '@rfs/base/config';
+import { settingsOfFeatures } from '@rfs/cli/contract';
+import { FEATURES } from './features/index.js';
+
+const PAGE = new URL('../../../docs/reference/configuration.md', import.meta.url);
+
+const HEAD = `# Configuration
+
+This page is generated from the option tables in \`common/base/src/config/options\` and \`features/*/src/settings.ts\`. After changing them, run
+\`UPDATE=1 node --test tools/rfs/dist/configuration-page.test.js\`.
+
+A value can be set in several places. The first of these that has it wins: a flag, \`-D key=value\`, an environment
+variable, \`hdfs-site.xml\`, \`core-site.xml\` (both in the directory given by \`--conf\` or \`HADOOP_CONF_DIR\`), the default.
+Where HDFS has a key for a setting, rfs uses the same key, and its old names work too. When a value is bad or contradicts
+another one, the process does not start. The error names the key, the value, where it was set, and what is expected. The
+end of this page explains how rfs treats the other keys of HDFS.
+
+`;
+
+test('docs/reference/configuration.md is up to date with the tables', () => {
+  const page =
+    HEAD +
+    configurationPage([
+      {
+        title: 'Namenode and journal node',
+        intro: 'Read by `rfs namenode`.',
+        table: { ...namenodeOptions, ...settingsOfFeatures(FEATURES) },
+      },
+      { title: 'Datanode', intro: 'Read by `rfs datanode`.', table: datanodeOptions },
+      { title: 'Client', intro: 'Read by `rfs fs` and the other commands.', table: clientOptions },
+      { title: 'Balancer', intro: 'Read by `rfs balancer`, besides the keys of a client.', table: balancerOptions },
+      { title: 'KMS', intro: 'Read by `rfs kms`, besides the keys for logins, TLS and groups.', table: kmsOptions },
+      {
+        title: 'S3 gateway',
+        intro: 'Read by `rfs s3`, besides the keys of a client and those for TLS.',
+        table: s3Options,
+      },
+    ]) +
+    `\n${otherSettingsPage()}`;
+  if (process.env.UPDATE === '1') writeFileSync(PAGE, page);
+  assert.equal(readFileSync(PAGE, 'utf8'), page, 'run this test again with UPDATE=1 and commit the page');
+});

@@ -1,0 +1,4 @@
+import { takeOutputs } from '@rfs/cli/terminal';
+
+// Importing this file replaces the outputs, before other imports load libraries that use them.
+takeOutputs();

@@ -1,0 +1,9 @@
+export { bannedCalls, staleSeams } from './banned.js';
+export { describe, type Finding, type Project } from './finding.js';
+export { constantGauges } from './gauges.js';
+export { layers } from './layers.js';
+export { leftovers } from './leftovers.js';
+export { unreadOptions } from './options.js';
+export { spreadArguments, spreadDependencies } from './spreads.js';
+export { unusedExports, unusedFiles } from './unused.js';
+export { retiredWords, retiredWordsIn } from './words.js';

@@ -1,0 +1,25 @@
+import { type Finding, finding, type Project } from './finding.js';
+
+const TABLES = /^common\/base\/src\/config\/options\/|^features\/[\w-]+\/src\/settings\.ts$/;
+const CONFIG = 'common/base/src/config/';
+
+/**
+ * Options of the configuration tables that have no effect: no product code reads them by their name, and no default of
+ * another option refers to their key.
+ */
+export function unreadOptions({ files }: Project): Finding[] {
+  const tables = files.filter((file) => TABLES.test(file.path) && !file.test);
+  const isReader = (path: string): boolean => !(path.startsWith(CONFIG) || TABLES.test(path)) || path === `${CONFIG}secure.ts`;
+  const readers = files.filter((file) => !file.test && isReader(file.path)).map((file) => file.code);
+  const texts = tables.map((file) => file.text);
+  return tables.flatMap((file) =>
+    [...file.text.matchAll(/^ {2}(\w+): (?:option|optional)\(\{\s*key: '([^']+)'/gm)].flatMap((match) => {
+      const [, name, key] = match as unknown as [string, string, string];
+      const isRead = readers.some((code) => new RegExp(`\\.\\s*${name}\\b`).test(code));
+      if (isRead || texts.some((text) => text.includes(`\${${key}}`))) return [];
+      return [
+        finding('unread-options', file, match.index, `declares ${name}, read by nobody`, 'use it or take it out'),
+      ];
+    }),
+  );
+}

@@ -1,0 +1,13 @@
+export type { Link } from './links.js';
+export { strip } from './strip.js';
+export {
+  lineOf,
+  makeSource,
+  moduleOf,
+  projectDirectory,
+  readPackages,
+  readTree,
+  resolveLink,
+  type SourceFile,
+  testedDirectories,
+} from './tree.js';

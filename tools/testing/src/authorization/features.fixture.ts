@@ -1,0 +1,21 @@
+// A feature with HTTP routes has its rows of the authorization tests in `src/server/authorization.fixture.ts`.
+import { existsSync, readdirSync } from 'node:fs';
+import { FEATURES } from '@rfs/program/features';
+import { accessByRoute } from '@rfs/protocol/http';
+import type { RouteRight } from './rights.fixture.js';
+import type { Rows } from './row.fixture.js';
+
+const DIRECTORY = new URL('../../../../features/', import.meta.url);
+
+const fixtures: { ROWS: Rows; RIGHTS: readonly RouteRight[] }[] = await Promise.all(
+  readdirSync(DIRECTORY)
+    .map((name) => new URL(`${name}/dist/server/authorization.fixture.js`, DIRECTORY))
+    .filter(existsSync)
+    .map((url) => import(url.href)),
+);
+const loaded = await Promise.all(FEATURES.flatMap((feature) => feature.namenode?.() ?? []));
+
+export const FEATURE_ROWS: Rows = Object.fromEntries(fixtures.flatMap(({ ROWS }) => Object.entries(ROWS)));
+export const FEATURE_RIGHTS = fixtures.flatMap(({ RIGHTS }) => RIGHTS);
+/** The routes of the core and of all features. */
+export const DECLARED_ROUTES = [...accessByRoute(loaded.flatMap(({ routeAccess }) => routeAccess ?? [])).keys()];
