@@ -1,2 +1,3 @@
 export { EncodedReplicas } from './encoded-replicas.js';
 export { FakeDatanode, startFakeDatanodes } from './fake-datanode.js';
+export { ReportingDatanode } from './reporting-datanode.js';

@@ -2,7 +2,7 @@ import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { unlessAbsent } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
-import type { BackupSummary } from '@rfs/namenode/admin';
+import type { BackupSummary } from '@rfs/namenode/federation';
 import { checkBackup } from '@rfs/namenode/node';
 
 const OWNER_ONLY = 0o600;

@@ -6,10 +6,6 @@ export { type Columns, History, type Sample } from './activity/history.js';
 export { Latencies } from './activity/latencies.js';
 export { EVENT_KINDS, NORMAL, subjectOf, type Timeline, type TimelineEvent } from './activity/timeline.js';
 export { joinTopReports, type TopReport } from './activity/top-calls.js';
-export { BackupDecoder, BackupEncoder, type BackupPage, type BackupSummary } from './backup/format.js';
-export { visitRows } from './backup/rows.js';
-export { SnapshotReader, type StateReader } from './backup/state-reader.js';
-export { ThreadReader } from './backup/thread-reader.js';
 export { BalancerBlocks } from './balancer-blocks.js';
 export {
   type AccessQuery,

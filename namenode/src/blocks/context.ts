@@ -5,7 +5,7 @@ import type { BlockManagerConfig } from './config.js';
 import type { Datanode, Storage } from './datanodes/datanode.js';
 import { StorageTable } from './datanodes/storage-table.js';
 import { Topology } from './datanodes/topology.js';
-import { Digests } from './digests/digests.js';
+import { Digests } from './digests.js';
 import type { FederationFacts } from './federation/federation-facts.js';
 import { Orphans } from './federation/orphans.js';
 import { RecentReports } from './federation/recent-reports.js';

@@ -1,6 +1,6 @@
 export { BlockManager } from './block-manager.js';
 export type { EarlyChanges } from './block-map-updater.js';
-export { CachePlan, lockedBytesOf } from './caching/cache-plan.js';
+export { CachePlan, lockedBytesOf } from './cache-plan.js';
 export { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';
 export type { PolicyOf } from './context.js';
 export type { DatanodeCommand, HeartbeatAnswer, RecoveryItem } from './datanodes/commands.js';
@@ -14,7 +14,7 @@ export type {
 export { DEFAULT_RACK } from './datanodes/datanode.js';
 export type { SlowReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation, Topology } from './datanodes/topology.js';
-export type { DigestDispute } from './digests/digests.js';
+export type { DigestDispute } from './digests.js';
 export type { FederationFacts } from './federation/federation-facts.js';
 export type { OrphanCandidate } from './federation/orphans.js';
 export {

@@ -2,7 +2,7 @@ import { acls } from './attributes/acls.js';
 import { quotas } from './attributes/quotas.js';
 import { storagePolicies } from './attributes/storage-policies.js';
 import { xattrs } from './attributes/xattrs.js';
-import { caching } from './caching/calls.js';
+import { caching } from './caching.js';
 import { namespaceChanges } from './changes.js';
 import { encryptionZones } from './encryption/calls.js';
 import { conversion } from './erasure-coding/conversion.js';

@@ -4,7 +4,7 @@ export { AccessTimes, type SendAccessTimes } from './attributes/access-times.js'
 export { AuditLog } from './audit/audit-log.js';
 export { onlyRefusals } from './audit/rule.js';
 export { type BlockTokenSettings, BlockTokens } from './block-tokens.js';
-export { CacheMonitor } from './caching/monitor.js';
+export { CacheMonitor } from './cache-monitor.js';
 export { type Calls, type CallTraits, type Handler, type Route, type StartupCheck, treeFor } from './call.js';
 export { Callers } from './callers.js';
 export { clientCalls } from './calls.js';

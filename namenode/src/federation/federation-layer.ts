@@ -10,7 +10,7 @@ import { MoveKind } from '../generated/mounts.js';
 import { CommandKind, checkPathLength } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
 import { run, runAll, type Task } from '../runtime/index.js';
-import { type BackupDeps, Backups } from './backup/index.js';
+import { type BackupDeps, Backups } from './backup/backups.js';
 import { FederatedService, FormerOwners, Gatherer, HeldCalls, localPaths, OwnershipGate } from './calls/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
 import { FederatedListings, OwnerLookup } from './datanodes/index.js';

@@ -2,7 +2,7 @@
 
 export { Refreshed } from '../generated/federation.js';
 export { Intent, MoveKind, MoveState } from '../generated/mounts.js';
-export type { Backups } from './backup/index.js';
+export type { Backups } from './backup/backups.js';
 export { type Gatherer, OwnershipGate, type PathScope } from './calls/index.js';
 export type { Coordinator, MoveRequest } from './coordinator/index.js';
 export { CONTROLLER, splits } from './coordinator/index.js';
@@ -22,3 +22,11 @@ export type { NamenodeHost } from './load/reporter.js';
 export { REPORT_LIFETIME_MS, Survey } from './load/survey.js';
 export { PAGE_ENTRIES, type Participant, type Refresh } from './participant.js';
 export type { FederationView, Neighbours } from './view.js';
+export type { BackupSummary } from './backup/format.js';
+export { BackupEncoder } from './backup/format.js';
+export type { StateReader } from './backup/state-reader.js';
+export { BackupDecoder } from './backup/format.js';
+export type { BackupPage } from './backup/format.js';
+export { visitRows } from './backup/rows.js';
+export { ThreadReader } from './backup/thread-reader.js';
+export { SnapshotReader } from './backup/state-reader.js';

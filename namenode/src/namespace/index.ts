@@ -14,23 +14,7 @@ export {
 } from './block-events/events.js';
 export type { BlockScan } from './block-scan/block-scan.js';
 export type { CurrentBlocks } from './block-scan/current-blocks.js';
-export {
-  cacheDirectiveCounters,
-  cacheDirectives,
-  cachePools,
-  countDirectives,
-  deleteCacheDirective,
-  deleteCachePool,
-  findCacheDirective,
-  findCachePool,
-  MAX_CACHE_DIRECTIVES,
-  MAX_CACHE_POOLS,
-  MAX_POOL_NAME_LENGTH,
-  mayUsePool,
-  putCacheDirective,
-  putCachePool,
-  TTL_NEVER_MS,
-} from './caching/cache-rows.js';
+export { cacheDirectiveCounters, cacheDirectives, cachePools, countDirectives, deleteCacheDirective, deleteCachePool, findCacheDirective, findCachePool, MAX_CACHE_DIRECTIVES, MAX_CACHE_POOLS, MAX_POOL_NAME_LENGTH, mayUsePool, putCacheDirective, putCachePool, TTL_NEVER_MS } from './cache-rows.js';
 export { oldestEvent, rowAfter, rowWith } from './change-feed/find.js';
 export { type FeedEvent, FeedFlag, FeedKind } from './change-feed/records.js';
 export { FeedRow } from './change-feed/row.js';
@@ -246,13 +230,4 @@ export { checkPathLength, isRawText, isValidName, splitPath } from './tree/path.
 export { cursorOf, type Retained, retainedEntries, retainedName } from './tree/retained.js';
 export { rootAbove, rootsBelow } from './tree/snapshottable.js';
 export type { Tree } from './tree/tree.js';
-export {
-  checkNoTrial,
-  isApacheUpgrading,
-  layoutOfStoragePolicy,
-  layoutOfStorageType,
-  runningTrial,
-  setApacheUpgrading,
-  startTrial,
-  trialOf,
-} from './trial/trial.js';
+export { checkNoTrial, isApacheUpgrading, layoutOfStoragePolicy, layoutOfStorageType, runningTrial, setApacheUpgrading, startTrial, trialOf } from './trial.js';

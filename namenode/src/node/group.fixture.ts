@@ -17,7 +17,8 @@ import {
   type ResponseOf,
 } from '@rfs/protocol/service';
 import { GroupMapping } from '@rfs/protocol/users';
-import { MetaFiles, SnapshotReader } from '../admin/index.js';
+import { MetaFiles } from '../admin/index.js';
+import { SnapshotReader } from '../federation/backup/state-reader.js';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
 import { Callers } from '../clients/callers.js';
 import type { KeyProvider } from '../clients/index.js';

@@ -12,7 +12,8 @@ import {
   RetentionMonitor,
   TrialMonitor,
 } from '../active/index.js';
-import { Activity, BalancerBlocks, type FederationAdmin, type MetaFiles, type StateReader } from '../admin/index.js';
+import { Activity, BalancerBlocks, type FederationAdmin, type MetaFiles } from '../admin/index.js';
+import type { StateReader } from '../federation/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import {
   AccessTimes,

@@ -19,7 +19,8 @@ import {
   superuserRule,
 } from '@rfs/protocol/users';
 import { TrashEmptier, TrashProvisioner } from '../active/index.js';
-import { MetaFiles, ThreadReader } from '../admin/index.js';
+import { MetaFiles } from '../admin/index.js';
+import { ThreadReader } from '../federation/index.js';
 import { type AuditLog, type BlockTokenSettings, Callers, PolicyGate } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
 import { localRefresh } from '../endpoints/index.js';

@@ -10,7 +10,7 @@ import {
   type TokenProto,
 } from '@rfs/protocol/messages';
 import { type DelegationToken, encodeDelegationToken, tokenPassword } from '@rfs/protocol/tokens';
-import { encodePage } from '../admin/backup/rows.js';
+import { encodePage } from '../federation/backup/rows.js';
 import type { DatanodeRegistration } from '../blocks/index.js';
 import { TestDatanode } from '../datanodes/datanode.fixture.js';
 import { TrialStatus } from '../datanodes/trial-status.js';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import type { CommandContext } from '@rfs/cli/contract';
-import { takeGeneric } from '@rfs/cli/generic';
+import { takeGeneric } from '@rfs/cli/generic-options';
 import { exportClient } from '@rfs/cli/hadoop';
 import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
 import { closeOutputToOthers, StandardInput } from '@rfs/cli/terminal';

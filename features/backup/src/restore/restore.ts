@@ -1,7 +1,7 @@
 import { type Config } from '@rfs/base/config';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
-import { type BackupSummary } from '@rfs/namenode/admin';
+import type { BackupSummary } from '@rfs/namenode/federation';
 import type { BackedUpState } from '@rfs/namenode/generated/backup';
 import { groupIdOf } from '@rfs/namenode/namespace';
 import type { OfflineEnv } from '@rfs/namenode/node';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
-import { BackupEncoder } from '@rfs/namenode/admin';
+import { BackupEncoder } from '@rfs/namenode/federation';
 import { BackupSchedule } from './schedule.js';
 
 const HOUR_MS = 3_600_000;

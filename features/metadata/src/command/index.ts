@@ -1,6 +1,6 @@
 import { NewerRelease } from '@rfs/base/failure';
 import type { CommandContext } from '@rfs/cli/contract';
-import { type GenericOptions, takeGeneric } from '@rfs/cli/generic';
+import { type GenericOptions, takeGeneric } from '@rfs/cli/generic-options';
 import { refuse, UsageError } from '@rfs/cli/options';
 import type { Command } from '@rfs/cli/contract';
 import { SqlError } from '../sql/index.js';

@@ -6,7 +6,7 @@ import type { ReplicaLocations } from '@rfs/namenode/blocks';
 import { openView } from '@rfs/namenode/store';
 import { ExportJob, factsOf, WRITERS } from './job.js';
 import type { FromThread, MergeStart, ThreadStart, ToThread } from './messages.js';
-import { mergeParts } from './parts/merge.js';
+import { mergeParts } from './formats/merge.js';
 
 /** Receives messages, and lets the export wait for them. */
 class Inbox {

@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { blake3 } from '@rfs/base/checksum';
 import fc from 'fast-check';
 import { parquetMetadata, parquetReadObjects } from 'hyparquet';
-import { ArrowWriter } from './arrow/arrow.js';
-import { type Column, NumberColumn, TextColumn, WordColumn } from './columns/column.js';
+import { ArrowWriter } from './formats/arrow.js';
+import { type Column, NumberColumn, TextColumn, WordColumn } from './formats/column.js';
 import { ParquetWriter } from './parquet/parquet.js';
 import { column } from './tables/table.js';
-import { CsvWriter } from './text/csv.js';
-import { JsonLinesWriter } from './text/json-lines.js';
+import { CsvWriter } from './formats/csv.js';
+import { JsonLinesWriter } from './formats/json-lines.js';
 import type { TableWriter } from './writer.js';
 
 interface Row {

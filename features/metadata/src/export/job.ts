@@ -13,16 +13,16 @@ import {
   treeAt,
 } from '@rfs/namenode/namespace';
 import { failure } from '@rfs/protocol/exceptions';
-import { ArrowWriter } from './arrow/arrow.js';
-import type { Column } from './columns/column.js';
+import { ArrowWriter } from './formats/arrow.js';
+import type { Column } from './formats/column.js';
 import { ParquetWriter } from './parquet/parquet.js';
-import { PartWriter } from './parts/part-writer.js';
+import { PartWriter } from './formats/part-writer.js';
 import { BlocksTable, ReplicasTable } from './tables/blocks.js';
 import { DirectoriesTable } from './tables/directories.js';
 import { FilesTable } from './tables/files.js';
 import type { Table, TableName, TableSource } from './tables/table.js';
-import { CsvWriter } from './text/csv.js';
-import { JsonLinesWriter } from './text/json-lines.js';
+import { CsvWriter } from './formats/csv.js';
+import { JsonLinesWriter } from './formats/json-lines.js';
 import type { TableWriter } from './writer.js';
 
 /** The file formats of an export. */

@@ -4,7 +4,7 @@ import { tableFromArrays } from 'apache-arrow';
 import { Message } from 'apache-arrow/fb/message';
 import { RecordBatch } from 'apache-arrow/fb/record-batch';
 import { ByteBuffer } from 'flatbuffers';
-import { status } from '../errors/index.js';
+import { status } from '../status.js';
 import { decodeBatches } from './decoded.js';
 import { encoded } from './encoded.js';
 import type { ArrowMessage } from './messages.js';

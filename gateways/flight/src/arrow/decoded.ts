@@ -4,7 +4,7 @@ import { Message } from 'apache-arrow/fb/message';
 import { MessageHeader } from 'apache-arrow/fb/message-header';
 import { RecordBatch as BatchHeader } from 'apache-arrow/fb/record-batch';
 import { ByteBuffer } from 'flatbuffers';
-import { unsupported } from '../errors/index.js';
+import { unsupported } from '../errors.js';
 import { type ArrowMessage, damaged, encapsulated } from './messages.js';
 
 const ONLY_WHOLE = 'so only all columns and rows of single files can be read';

@@ -1,5 +1,5 @@
 import { type RecordBatch, RecordBatchStreamWriter, type Schema } from 'apache-arrow';
-import { MemorySource } from '../bytes/index.js';
+import { MemorySource } from '../bytes.js';
 import { type ArrowMessage, readMessages } from './messages.js';
 
 /** The messages of some record batches. The first one is the schema. */

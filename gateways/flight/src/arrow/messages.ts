@@ -2,8 +2,9 @@ import { ByteWriter } from '@rfs/base/bytes';
 import { Message } from 'apache-arrow/fb/message';
 import { MessageHeader } from 'apache-arrow/fb/message-header';
 import { ByteBuffer } from 'flatbuffers';
-import type { ByteSource } from '../bytes/index.js';
-import { FlightRefusal, invalid, status } from '../errors/index.js';
+import type { ByteSource } from '../bytes.js';
+import { FlightRefusal, invalid } from '../errors.js';
+import { status } from '../status.js';
 import { flightData } from './flight-data.js';
 
 /** Before each message are this marker and the length of its metadata, with 4 bytes each. */

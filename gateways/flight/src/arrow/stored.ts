@@ -1,6 +1,6 @@
 import { type FileBlock, Footer } from 'apache-arrow/ipc/metadata/file';
-import { StreamSource } from '../bytes/index.js';
-import { invalid } from '../errors/index.js';
+import { StreamSource } from '../bytes.js';
+import { invalid } from '../errors.js';
 import type { StoredFile } from '../tables/index.js';
 import { encoded } from './encoded.js';
 import { type ArrowMessage, readMessages } from './messages.js';

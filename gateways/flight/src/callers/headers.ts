@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import { authorizationOf, type NamedUser, namedUser } from '@rfs/protocol/http';
-import { FlightRefusal, status } from '../errors/index.js';
+import { FlightRefusal } from '../errors.js';
+import { status } from '../status.js';
 
 /** Who makes a request. The namenode checks whether `realUser` may act for `user`. */
 export interface FlightUser extends NamedUser {

@@ -2,7 +2,8 @@ import type { IncomingHttpHeaders } from 'node:http2';
 import type { Address } from '@rfs/base/config';
 import { type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
 import type { TokenAnswer } from '@rfs/protocol/http';
-import { FlightRefusal, status } from '../errors/index.js';
+import { FlightRefusal } from '../errors.js';
+import { status } from '../status.js';
 import { credentialOf, textOf } from './headers.js';
 
 /** Checks the credential of a call, and returns the headers for its worker. Throws FlightRefusal. */

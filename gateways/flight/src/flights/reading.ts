@@ -1,5 +1,5 @@
 import { type ArrowMessage, readStored } from '../arrow/index.js';
-import { FlightRefusal, invalid } from '../errors/index.js';
+import { FlightRefusal, invalid } from '../errors.js';
 import { readParquet } from '../parquet/index.js';
 import type { PartRequest, Selection, TableRequest } from '../requests/index.js';
 import { type FilterEngine, matchingFiles, neededColumns, Selector } from '../selection/index.js';

@@ -1,5 +1,5 @@
 import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import type { status } from '../errors/index.js';
+import type { status } from '../status.js';
 
 /** Sends the headers of an answer, unless they have been sent or the client has gone. */
 export function begin(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders = {}): void {

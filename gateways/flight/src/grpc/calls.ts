@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import { StreamSource } from '../bytes/index.js';
-import { FlightRefusal, status } from '../errors/index.js';
+import { StreamSource } from '../bytes.js';
+import { FlightRefusal } from '../errors.js';
+import { status } from '../status.js';
 import { begin, end, statusTrailers } from './answer.js';
 import type { StreamHandler } from './server.js';
 

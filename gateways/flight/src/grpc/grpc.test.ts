@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { FlightRefusal, status, statusOf } from '../errors/index.js';
+import { FlightRefusal, statusOf } from '../errors.js';
+import { status } from '../status.js';
 import { type GrpcMethod, GrpcServer, grpcHandler } from './index.js';
 
 interface Answer {

@@ -1,7 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { DataType, type Schema, TimeUnit } from 'apache-arrow';
 import { type FileMetaData, parquetMetadata } from 'hyparquet';
-import { invalid, unsupported } from '../errors/index.js';
+import { invalid, unsupported } from '../errors.js';
 import type { StoredFile } from '../tables/index.js';
 
 /** A file ends with the length of its footer, and "PAR1". */

@@ -1,4 +1,4 @@
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 
 /**
  * Turns the failures of parquet-wasm into rejections. When it panics in asynchronous work, the error is thrown outside

@@ -1,5 +1,5 @@
 import { LosslessNumber } from 'lossless-json';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 
 const OPERATORS = ['==', '!=', '<', '<=', '>', '>=', 'in', 'not in'] as const;
 export type Operator = (typeof OPERATORS)[number];

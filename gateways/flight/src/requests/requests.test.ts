@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { status } from '../errors/index.js';
+import { status } from '../status.js';
 import { readTicket } from './requests.js';
 
 test('the range of a ticket has two numbers, and anything else is an invalid argument', () => {

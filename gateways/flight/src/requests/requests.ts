@@ -1,5 +1,5 @@
 import { LosslessNumber, parse as parseJson, stringify } from 'lossless-json';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 import { DescriptorType, type FlightDescriptor } from '../generated/flight.js';
 import { type FileVersion, fits, PARTITION_TYPES, type PartitionValue } from '../tables/index.js';
 import { type Condition, readFilter, writeFilter } from './filter.js';

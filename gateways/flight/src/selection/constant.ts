@@ -11,7 +11,7 @@ import {
   vectorFromArray,
 } from 'apache-arrow';
 import { strideForType } from 'apache-arrow/type';
-import { unsupported } from '../errors/index.js';
+import { unsupported } from '../errors.js';
 import type { PartitionValue } from '../tables/index.js';
 import { takeRows } from './take.js';
 

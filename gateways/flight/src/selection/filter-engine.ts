@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Data, DataType, Dictionary, Field, makeData, RecordBatch, Schema, Struct } from 'apache-arrow';
 import { Compression, EnabledStatistics, Table, WriterPropertiesBuilder, writeParquet } from 'parquet-wasm';
 import { type ArrowMessage, encoded, joined } from '../arrow/index.js';
-import { invalid, unsupported } from '../errors/index.js';
+import { invalid, unsupported } from '../errors.js';
 import type { Predicate } from './predicate.js';
 
 /** The part of DuckDB's package that is used here. The package is optional, so its own types may be missing. */

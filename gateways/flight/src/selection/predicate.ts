@@ -1,5 +1,5 @@
 import { DataType, DateUnit, Decimal, type Field, Int32, Int64 } from 'apache-arrow';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 import type { Condition, Literal } from '../requests/index.js';
 import { fits } from '../tables/index.js';
 

@@ -1,6 +1,6 @@
 import { type Data, DataType, Field, makeData, RecordBatch, Schema, Struct, Type } from 'apache-arrow';
 import { type ArrowMessage, decodeBatches, decodeSchema, encoded } from '../arrow/index.js';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 import type { Selection } from '../requests/index.js';
 import type { PartitionValue, TableFile } from '../tables/index.js';
 import { constantColumn, nullColumn, partitionColumn } from './constant.js';

@@ -1,6 +1,6 @@
 import { BufferType, Data, type DataType, Type } from 'apache-arrow';
 import type { Buffers } from 'apache-arrow/data';
-import { unsupported } from '../errors/index.js';
+import { unsupported } from '../errors.js';
 
 type Offsets = Int32Array | BigInt64Array;
 /** All arrays of fixed-width values have these methods. */

@@ -1,7 +1,8 @@
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, DfsClient, DfsInputStream, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
-import { FlightRefusal, invalid, status, unsupported } from '../errors/index.js';
+import { FlightRefusal, invalid, unsupported } from '../errors.js';
+import { status } from '../status.js';
 import { commonType, type PartitionValue, partitionsOf } from './partitions.js';
 import { checkAncestors, checkEntry } from './table-formats.js';
 

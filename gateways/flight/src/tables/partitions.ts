@@ -1,4 +1,4 @@
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 
 /** The types of partition columns, from the narrowest to the widest. */
 export const PARTITION_TYPES = ['int32', 'int64', 'double', 'date', 'string'] as const;

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
-import { type FlightRefusal, unsupported } from '../errors/index.js';
+import { type FlightRefusal, unsupported } from '../errors.js';
 
 // These table formats say in their metadata which files count, and keep files with deleted or uncommitted rows. Reading
 // all their files would give wrong rows, so they are refused.

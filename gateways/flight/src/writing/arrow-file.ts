@@ -2,7 +2,7 @@ import { MetadataVersion, Schema } from 'apache-arrow';
 import { FileBlock, Footer } from 'apache-arrow/ipc/metadata/file';
 import { Message } from 'apache-arrow/ipc/metadata/message';
 import { encapsulated } from '../arrow/index.js';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 import type { Incoming } from './incoming.js';
 
 const MAGIC = new TextEncoder().encode('ARROW1');

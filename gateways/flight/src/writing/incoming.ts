@@ -2,7 +2,7 @@ import { DictionaryBatch } from 'apache-arrow/fb/dictionary-batch';
 import { Message } from 'apache-arrow/fb/message';
 import { ByteBuffer } from 'flatbuffers';
 import { type ArrowMessage, describe } from '../arrow/index.js';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 import type { FlightData } from '../generated/flight.js';
 
 /** One Arrow message that a client has sent. */

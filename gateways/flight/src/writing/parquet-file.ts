@@ -1,6 +1,6 @@
 import { Compression, type RecordBatch, Table, transformParquetStream, WriterPropertiesBuilder } from 'parquet-wasm';
 import { joined } from '../arrow/index.js';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 import { PanicGuard } from '../parquet/index.js';
 import type { Incoming } from './incoming.js';
 

@@ -4,7 +4,7 @@ import { seededRandom } from '@rfs/base/system';
 import { Dictionary, Int32, Table, tableFromIPC, tableToIPC, Utf8, vectorFromArray } from 'apache-arrow';
 import { readParquet } from 'parquet-wasm';
 import { readMessages } from '../arrow/index.js';
-import { MemorySource } from '../bytes/index.js';
+import { MemorySource } from '../bytes.js';
 import type { FlightData } from '../generated/flight.js';
 import { MemoryFiles } from '../tables/memory-files.fixture.js';
 import { writeFile } from './index.js';

@@ -1,6 +1,6 @@
 import type { Random } from '@rfs/base/env';
 import { FLIGHT_STAGING_PREFIX } from '@rfs/protocol/attributes';
-import { invalid } from '../errors/index.js';
+import { invalid } from '../errors.js';
 import type { FlightData } from '../generated/flight.js';
 import { readDescriptor } from '../requests/index.js';
 import { formatOfName, type UserFiles } from '../tables/index.js';

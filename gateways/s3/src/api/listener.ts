@@ -17,7 +17,7 @@ import {
   version2ClaimOf,
 } from '../signature/index.js';
 import { Bucket, isServedName, PublicBucket, type StoreEnv } from '../store/index.js';
-import { xmlDocument } from '../xml/index.js';
+import { xmlDocument } from '../http/index.js';
 import type { RunningRequests } from './running-requests.js';
 
 export interface S3Options extends StoreEnv {

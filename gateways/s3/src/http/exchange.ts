@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Clock, Timer } from '@rfs/base/env';
 import { S3Error } from '../errors/index.js';
-import { XML_DECLARATION } from '../xml/index.js';
+import { XML_DECLARATION } from './render-xml.js';
 
 export type Headers = Record<string, string | number>;
 

@@ -10,3 +10,12 @@ export {
   uriEncode,
   uriEncodePath,
 } from './request.js';
+export { xmlDocument } from './render-xml.js';
+export { ATTRIBUTES } from './render-xml.js';
+export type { XmlFields } from './render-xml.js';
+export { childrenOf } from './parse-xml.js';
+export { textOf } from './parse-xml.js';
+export { parseXml } from './parse-xml.js';
+export type { XmlElement } from './parse-xml.js';
+export { malformedXml } from './parse-xml.js';
+export { textsOf } from './parse-xml.js';

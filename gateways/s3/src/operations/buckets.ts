@@ -12,7 +12,7 @@ import {
   removeBucket,
   setAttribute,
 } from '../store/index.js';
-import { childrenOf, textOf, xmlDocument } from '../xml/index.js';
+import { childrenOf, textOf, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 import { cannedAclOf, lastModified, ownerFields } from './fields.js';
 import { tagsIn } from './tagging.js';

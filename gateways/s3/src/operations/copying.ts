@@ -17,7 +17,7 @@ import {
   type S3Object,
   tooManyAttempts,
 } from '../store/index.js';
-import { type XmlFields, xmlDocument } from '../xml/index.js';
+import { type XmlFields, xmlDocument } from '../http/index.js';
 import type { Call } from './call.js';
 import { checksumFields, conditionsOf, isoTime, metadataIn, quoted } from './fields.js';
 import { partNumberOf, uploadOf } from './multipart.js';

@@ -8,7 +8,7 @@ import {
   removeAttribute,
   setAttribute,
 } from '../store/index.js';
-import { childrenOf, malformedXml, textOf, textsOf, type XmlElement, xmlDocument } from '../xml/index.js';
+import { childrenOf, malformedXml, textOf, textsOf, type XmlElement, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT, readableEntryOf } from './call.js';
 
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];

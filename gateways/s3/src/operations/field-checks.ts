@@ -1,6 +1,6 @@
 import { notImplemented } from '../errors/index.js';
 import type { S3Request } from '../http/index.js';
-import { malformedXml, type XmlElement } from '../xml/index.js';
+import { malformedXml, type XmlElement } from '../http/index.js';
 import { ENVELOPE, type Fields, HONOURED, type OperationName, REQUEST_FIELDS } from './request-fields.js';
 
 /** S3's own headers, and those of HTTP that restrict a request. The others are for proxies, or describe the client. */

@@ -12,7 +12,7 @@ import {
   type Pairs,
   type StoredDigest,
 } from '../store/index.js';
-import type { XmlFields } from '../xml/index.js';
+import type { XmlFields } from '../http/index.js';
 import type { Call } from './call.js';
 import { tagsInHeader } from './tagging.js';
 

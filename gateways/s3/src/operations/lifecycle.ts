@@ -1,7 +1,7 @@
 import type { LifecycleRule } from '@rfs/protocol/attributes';
 import { S3Error } from '../errors/index.js';
 import type { Reply } from '../http/index.js';
-import { childrenOf, malformedXml, textOf, type XmlElement, type XmlFields, xmlDocument } from '../xml/index.js';
+import { childrenOf, malformedXml, textOf, type XmlElement, type XmlFields, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 
 const DAY_MS = 86_400_000;

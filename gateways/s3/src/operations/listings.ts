@@ -10,7 +10,7 @@ import {
   type S3Object,
   type Upload,
 } from '../store/index.js';
-import { type XmlFields, xmlDocument } from '../xml/index.js';
+import { type XmlFields, xmlDocument } from '../http/index.js';
 import type { Call } from './call.js';
 import { isoTime, keyEncoder, lastModified, ownerFields, pageSize, quoted } from './fields.js';
 

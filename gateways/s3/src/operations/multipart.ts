@@ -15,7 +15,7 @@ import {
   removeUpload,
   type Upload,
 } from '../store/index.js';
-import { childrenOf, malformedXml, textOf, type XmlElement, xmlDocument } from '../xml/index.js';
+import { childrenOf, malformedXml, textOf, type XmlElement, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 import {
   checksumFields,

@@ -12,7 +12,7 @@ import {
   type S3Object,
   unpackParts,
 } from '../store/index.js';
-import { type XmlFields, xmlDocument } from '../xml/index.js';
+import { type XmlFields, xmlDocument } from '../http/index.js';
 import type { Call } from './call.js';
 import { checksumFields, checksumHeaders, etagHeaders, lastModified, pageSize, quoted } from './fields.js';
 import { partNumberOf } from './multipart.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseXml } from '../xml/index.js';
+import { parseXml } from '../http/parse-xml.js';
 import { checkElements, ruleOf } from './field-checks.js';
 import { type ModelOperation, requestOf, S3_MODEL } from './model.fixture.js';
 import { HONOURED, type OperationName, REQUEST_FIELDS } from './request-fields.js';

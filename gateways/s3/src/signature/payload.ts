@@ -5,7 +5,7 @@ import { ByteWriter } from '@rfs/base/bytes';
 import { type Algorithm, algorithmNamed, type Digest, Digester, isDigestOf } from '../checksums/index.js';
 import { notImplemented, S3Error } from '../errors/index.js';
 import { countIn, type S3Request } from '../http/index.js';
-import { malformedXml } from '../xml/index.js';
+import { malformedXml } from '../http/index.js';
 import { ChunkedDecoder } from './chunked.js';
 import { UNSIGNED_PAYLOAD } from './claim.js';
 import type { SignatureChain } from './signer.js';

@@ -3,7 +3,7 @@ import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
 import { ALIVE, MAINTENANCE } from '../datanodes/storage-table.js';
-import type { DigestDispute } from '../digests/digests.js';
+import type { DigestDispute } from '../digests.js';
 import type { ParityMismatch } from '../groups/parity-mismatches.js';
 import { CORRUPT, EXCESS, MISMATCHED, RBW } from '../map/block-map.js';
 import type { ReplicaIncident } from '../redundancy/incident-history.js';

@@ -1,7 +1,7 @@
 import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { StorageTable } from '../datanodes/storage-table.js';
-import type { Digests } from '../digests/digests.js';
+import type { Digests } from '../digests.js';
 import { type BlockMap, CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import type { RandomSource } from '../types.js';
 import { type LowRedundancyBlocks, Priority } from './low-redundancy-blocks.js';

@@ -1,7 +1,8 @@
 import type { Clock, Random } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
-import { BackupEncoder, type StateReader } from '../../admin/index.js';
+import { BackupEncoder } from './format.js';
+import type { StateReader } from './state-reader.js';
 import type { Group } from '../../consensus/replicator/index.js';
 import type { PinnedStateProto } from '../../generated/backup.js';
 import type { NameserviceMember } from '../../generated/mounts.js';

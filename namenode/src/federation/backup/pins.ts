@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { StateReader } from '../../admin/index.js';
+import type { StateReader } from './state-reader.js';
 import type { Group } from '../../consensus/replicator/index.js';
 import type { BackedUpState, BackupPageProto, BackupPageRequestProto } from '../../generated/backup.js';
 import { NOT_LEADING } from '../links/index.js';

@@ -27,7 +27,7 @@ import {
   tokenRow,
 } from '../tokens/delegation-tokens.js';
 import { removeS3Key, s3KeyIdsOf } from '../tokens/s3-keys.js';
-import { runningTrial } from '../trial/trial.js';
+import { runningTrial } from '../trial.js';
 
 /** Each new token removes up to this many expired ones, so the table needs no cleaner. */
 const EXPIRED_PER_ISSUE = 16;

@@ -11,7 +11,7 @@ import { NO_INODE } from '../commands/footprint.js';
 import { NO_RANGES, range } from '../commands/ranges.js';
 import { NOT_CACHED } from '../commands/replies.js';
 import type { Refusal } from '../refusal.js';
-import { putTrial, runningTrial, trialOf } from '../trial/trial.js';
+import { putTrial, runningTrial, trialOf } from '../trial.js';
 
 const bytesRange = range('number of deleted bytes', 0, Number.MAX_SAFE_INTEGER);
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { BackupDecoder } from '../../admin/index.js';
+import { BackupDecoder } from '../../federation/backup/format.js';
 import { run, type Task, wait } from '../../runtime/index.js';
 import type { TestGroup } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { unlessAbsent } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
-import { BackupDecoder, type BackupPage, type BackupSummary, visitRows } from '../../admin/index.js';
+import { BackupDecoder, type BackupPage, type BackupSummary, visitRows } from '../../federation/index.js';
 import { restoredValue } from '../../namespace/index.js';
 import type { Target } from './state-ends.js';
 

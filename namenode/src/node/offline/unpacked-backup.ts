@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assert } from '@rfs/base/assert';
 import { nodeDisk } from '@rfs/base/disk';
 import type { Store } from '@rfs/base/store';
-import type { BackupSummary } from '../../admin/index.js';
+import type { BackupSummary } from '../../federation/index.js';
 import { stateDirectory } from '../../consensus/state-transfer/index.js';
 import { entryBatches, InodeKind, openStored, type StoredNamespace } from '../../namespace/index.js';
 import { openLmdbStore } from '../../store/index.js';

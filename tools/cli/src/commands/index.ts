@@ -84,11 +84,11 @@ const CORE_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   token: {
     summary: 'make, show and cancel the tokens with which users get into a secure cluster',
-    load: async () => (await import('./token/index.js')).token,
+    load: async () => (await import('./security/token.js')).token,
   },
   cert: {
     summary: 'make a CA and the certificates of a secure cluster',
-    load: async () => (await import('./cert.js')).cert,
+    load: async () => (await import('./security/cert.js')).cert,
   },
   getconf: {
     summary: 'show the configuration: namenodes, the value of a key',
@@ -96,11 +96,11 @@ const CORE_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   access: {
     summary: 'say what a user may do at a path, and which policy, ACL or mode decides',
-    load: async () => (await import('./access.js')).access,
+    load: async () => (await import('./security/access.js')).access,
   },
   groups: {
     summary: 'show the groups of users, as the namenode sees them',
-    load: async () => (await import('./groups.js')).groups,
+    load: async () => (await import('./security/groups.js')).groups,
   },
   ec: {
     summary: 'erasure coding: show and set policies, convert files in place',
@@ -112,11 +112,11 @@ const CORE_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   crypto: {
     summary: 'create, list and re-encrypt encryption zones',
-    load: async () => (await import('./encryption/crypto.js')).crypto,
+    load: async () => (await import('./security/crypto.js')).crypto,
   },
   key: {
     summary: 'create, roll, list and delete the keys of encryption zones',
-    load: async () => (await import('./encryption/key.js')).key,
+    load: async () => (await import('./security/key.js')).key,
   },
   debug: {
     summary: 'repair files manually: verifyMeta, computeMeta, recoverLease',
@@ -136,7 +136,7 @@ const CORE_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   login: {
     summary: 'log in at the OIDC provider of a secure cluster, and save a delegation token',
-    load: async () => (await import('./login.js')).login,
+    load: async () => (await import('./security/login.js')).login,
   },
 };
 

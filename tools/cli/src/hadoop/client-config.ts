@@ -1,7 +1,7 @@
 import type { ConfigRule, OptionTable } from '@rfs/base/config';
 import { type ClientConfig, findClientConfig } from '@rfs/client/environment';
 import type { CommandContext } from '../contract/index.js';
-import type { GenericOptions } from '../generic/index.js';
+import type { GenericOptions } from '../generic-options.js';
 
 /** `findClientConfig` for a command, with its generic options such as `-D`, `-fs` and `--conf`. */
 export function clientConfig(

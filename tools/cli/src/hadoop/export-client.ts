@@ -1,7 +1,7 @@
 import { type ExportClient, HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import type { CommandContext } from '../contract/index.js';
-import type { GenericOptions } from '../generic/index.js';
+import type { GenericOptions } from '../generic-options.js';
 import { clientConfig } from './client-config.js';
 import { locate } from './locate.js';
 

@@ -17,7 +17,7 @@ import org.apache.hadoop.hdfs.HdfsConfiguration;
 
 /**
  * History SEED HISTORY_FILE STOP_FILE: Hadoop's side of history.sh. Three clients, each of which begins at another namenode,
- * work until STOP_FILE exists. tools/testing/src/hosts/history.ts describes the requests and the format of the history.
+ * work until STOP_FILE exists. tools/testing/src/histories/history.ts describes the requests and the format of the history.
  */
 public class History {
   static final int RECORD_BYTES = 16384;

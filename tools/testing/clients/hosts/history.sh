@@ -88,7 +88,7 @@ start_clients
 await_swaps
 for fault in "${faults[@]}"; do play "$fault"; done
 stop_clients
-node "$project/tools/testing/dist/hosts/main.js" "${histories[@]}" || wrong "$0 $seed $variant ${faults[*]}; KEEP=1 keeps the histories"
+node "$project/tools/testing/dist/histories/main.js" "${histories[@]}" || wrong "$0 $seed $variant ${faults[*]}; KEEP=1 keeps the histories"
 [ "$variant" != mirror ] || check_mirror
 [ "$variant" != federation ] || logged client moves '^Moved ' || wrong "no move has succeeded: $(cat "$HOSTS_DIR/client/moves.log")"
 no_daemon_has_failed

@@ -2,7 +2,7 @@
 import { DECLARED_ROUTES, FEATURE_ROWS } from './features.fixture.js';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listActions } from '@rfs/flight/actions';
+import { listActions } from '@rfs/flight/server';
 import { callOf } from '@rfs/namenode/routing';
 import type { ClientMethod } from '@rfs/protocol/service';
 import { operations } from '@rfs/webhdfs/operations';

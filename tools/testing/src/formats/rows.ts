@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { visitRows } from '@rfs/namenode/admin';
+import { visitRows } from '@rfs/namenode/federation';
 import { NEWEST_VERSION, Table } from '@rfs/namenode/namespace';
 import { readBackup } from '@rfs/namenode/node';
 import { BACKUP_FILE } from './archive.js';

@@ -1,5 +1,5 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Column, type ColumnFacts, type ColumnKind, TextColumn, WordColumn } from '../columns/column.js';
+import { type Column, type ColumnFacts, type ColumnKind, TextColumn, WordColumn } from '../formats/column.js';
 import { COLUMNAR_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 import { ThriftType, ThriftWriter } from './thrift.js';
 import {

@@ -1,5 +1,5 @@
 import type { ByteWriter } from '@rfs/base/bytes';
-import { type Column, NO_WORD, type NumberColumn, type TextColumn, WordColumn } from '../columns/column.js';
+import { type Column, NO_WORD, type NumberColumn, type TextColumn, WordColumn } from '../formats/column.js';
 import { bitsOf, MAX_SPREAD, packBits, writeDeltas, writeRuns } from './packing.js';
 
 /** Parquet's numbers for its physical types. */

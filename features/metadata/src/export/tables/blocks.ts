@@ -10,7 +10,7 @@ import {
   mayAccess,
 } from '@rfs/namenode/namespace';
 import { type ErasureCodingPolicy, internalBlockBytes, isStriped, usedDataUnits } from '@rfs/protocol/erasure-coding';
-import { type Column, NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
+import { type Column, NumberColumn, TextColumn, WordColumn } from '../formats/column.js';
 import { column, roomIn, type Table, type TableSource } from './table.js';
 
 const STATES: Readonly<Record<BlockState, string>> = {

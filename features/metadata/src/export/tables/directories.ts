@@ -1,5 +1,5 @@
 import { type Inode, InodeKind, ReadableUsage } from '@rfs/namenode/namespace';
-import { type Column, NumberColumn } from '../columns/column.js';
+import { type Column, NumberColumn } from '../formats/column.js';
 import { EntryColumns } from './entry-columns.js';
 import { column, GROUP_ROWS, roomIn, type Table, type TableSource } from './table.js';
 

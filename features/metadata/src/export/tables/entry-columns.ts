@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { accessListText, type Inode, modeText, readableXAttrs, storagePolicyById } from '@rfs/namenode/namespace';
 import { encodeXAttrValue, xattrText } from '@rfs/protocol/attributes';
-import { NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
+import { NumberColumn, TextColumn, WordColumn } from '../formats/column.js';
 import { column, type TableSource } from './table.js';
 
 /** The columns that files and directories have in common. */

@@ -1,6 +1,6 @@
 import { type Inode, InodeKind, spaceOf } from '@rfs/namenode/namespace';
 import { isStriped } from '@rfs/protocol/erasure-coding';
-import { type Column, NumberColumn, WordColumn } from '../columns/column.js';
+import { type Column, NumberColumn, WordColumn } from '../formats/column.js';
 import { EntryColumns } from './entry-columns.js';
 import { column, roomIn, type Table, type TableSource } from './table.js';
 

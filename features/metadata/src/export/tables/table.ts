@@ -1,6 +1,6 @@
 import type { ReplicaLocations } from '@rfs/namenode/blocks';
 import type { Caller, Inode, StoragePolicy, Tree, TreeWalk } from '@rfs/namenode/namespace';
-import type { Column, ColumnFacts } from '../columns/column.js';
+import type { Column, ColumnFacts } from '../formats/column.js';
 
 /** The tables of the namespace. */
 export const TABLE_NAMES = ['files', 'directories', 'blocks', 'replicas'] as const;

@@ -41,7 +41,7 @@ import { xattrsOf } from '../../tree/attributes.js';
 import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { EDEK_XATTR, edekIn, ZONE_XATTR, zoneAt } from '../../tree/encryption.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkNoTrial, checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial/trial.js';
+import { checkNoTrial, checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial.js';
 import { checkEdekXAttr, setZoneXAttr } from '../encryption/zones.js';
 
 /** XAttrSetFlagProto */

@@ -16,7 +16,7 @@ import type { Refusal } from '../../refusal.js';
 import type { Limits } from '../../rows/limits.js';
 import type { StringTable } from '../../rows/string-table.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkTrialLayout, layoutOfStorageType } from '../../trial/trial.js';
+import { checkTrialLayout, layoutOfStorageType } from '../../trial.js';
 
 /** -1 removes a quota. Above 2^53 not every number is exact, but a quota is always stored exactly as it is written. */
 const quotaRange = range('quota', -1, LARGEST_LIMIT, 'IllegalArgumentException');

@@ -14,7 +14,7 @@ import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { checkTrialStoragePolicy } from '../../trial/trial.js';
+import { checkTrialStoragePolicy } from '../../trial.js';
 
 export const storagePolicyCommands = {
   [CommandKind.SET_STORAGE_POLICY]: command({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CommandKind } from '../../../generated/command.js';
-import { countDirectives, MAX_CACHE_DIRECTIVES } from '../../caching/cache-rows.js';
+import { countDirectives, MAX_CACHE_DIRECTIVES } from '../../cache-rows.js';
 import { Harness } from '../../harness.fixture.js';
 
 test('one pool cannot take all cache directives, also not by moving them in from another pool', () => {

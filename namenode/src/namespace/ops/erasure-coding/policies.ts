@@ -30,7 +30,7 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { Table } from '../../rows/keys.js';
 import { enabledEcPolicy, listEcPolicies } from '../../tree/ec-policies.js';
-import { checkTrialErasureCoding } from '../../trial/trial.js';
+import { checkTrialErasureCoding } from '../../trial.js';
 
 /** ErasureCodeConstants.MAX_POLICY_ID */
 const MAX_POLICY_ID = 127;

@@ -46,7 +46,7 @@ import {
   splitPath,
 } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial/trial.js';
+import { checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial.js';
 import { edekForCreate } from '../encryption/zones.js';
 import { checkNewEntries, checkParentDirectory, makeAncestors, ownersOf } from '../tree/new-entries.js';
 import { deleteInode } from '../tree/retention.js';

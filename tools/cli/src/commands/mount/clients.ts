@@ -3,7 +3,7 @@ import { openClient } from '@rfs/client/environment';
 import type { Env } from '../../daemon/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
 import { waitingFor } from '../../options/index.js';
-import { localUsers } from '../../users/index.js';
+import { localUsers } from '../../users.js';
 
 /** The local user who mounts. */
 export const OWN_UID = process.getuid?.() ?? 0;

@@ -8,7 +8,7 @@ import type { CommandContext } from '../../contract/index.js';
 import { type Env, systemEnv } from '../../daemon/index.js';
 import { clientConfig, type GenericOptions, locate, takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
-import { localGroups, localUsers } from '../../users/index.js';
+import { localGroups, localUsers } from '../../users.js';
 import type { Command } from '../../contract/index.js';
 import { Clients, OWN_UID } from './clients.js';
 import { followChanges } from './feed.js';

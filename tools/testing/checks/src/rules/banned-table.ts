@@ -218,8 +218,8 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'namenode/src/store/remote/serve-engine.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'features/metadata/src/export/exports.ts', kinds: ['process'], reason: 'starts the thread of an export' },
-  { path: 'namenode/src/admin/backup/thread-reader.ts', kinds: ['process'], reason: 'starts the thread of a backup' },
-  { path: 'namenode/src/admin/backup/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
+  { path: 'namenode/src/federation/backup/thread-reader.ts', kinds: ['process'], reason: 'starts the thread of a backup' },
+  { path: 'namenode/src/federation/backup/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
   { path: 'features/migration/src/export/fetch.ts', kinds: ['fs', 'process'], reason: 'starts the thread of an image' },
   { path: 'features/migration/src/export/image-thread.ts', kinds: ['process'], reason: 'is the thread of an image' },
   {
@@ -227,7 +227,10 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'chance'],
     reason: 'writes an image with its MD5, in a thread that may block',
   },
-  { path: 'namenode/src/node/backup/', kinds: ['fs'], reason: 'the files of backups' },
+  { path: 'namenode/src/node/offline/', kinds: ['fs'], reason: 'reads backups' },
+{ path: 'features/backup/src/', kinds: ['fs'], reason: 'writes backups' },
+{ path: 'features/migration/src/tests/', kinds: ['chance'], reason: 'the MD5 of an image' },
+{ path: 'features/tiering/src/commands/mover.ts', kinds: ['fs'], reason: 'the list of paths that the user names' },
   { path: 'features/metadata/src/query/sandbox.ts', kinds: ['process'], reason: 'starts the process of a query' },
   {
     path: 'features/metadata/src/query/query-process.ts',
@@ -292,7 +295,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'tools/cli/src/cluster/ports.ts', kinds: ['connection'], reason: 'finds free ports' },
   { path: 'tools/cli/src/commands/doctor/index.ts', kinds: ['connection'], reason: 'checks name resolution' },
-  { path: 'tools/cli/src/users/', kinds: ['fs'], reason: 'the users and groups of this machine' },
+  { path: 'tools/cli/src/users.ts', kinds: ['fs'], reason: 'the users and groups of this machine' },
   { path: 'tools/rfs/src/main.ts', kinds: ['environment'], reason: 'where the words of the command line come in' },
   {
     path: 'tools/cli/src/commands/up.ts',
@@ -319,7 +322,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   {
     path: 'tools/cli/src/commands/ec/',
     kinds: ['fs'],
-    reason: 'the lists of policies and paths that the user names',
+    reason: 'the lists of policies that the user names',
   },
   { path: 'tools/cli/src/commands/debug/meta-file.ts', kinds: ['fs'], reason: 'the replica that the user names' },
   {
@@ -379,12 +382,6 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['clock', 'fs', 'process', 'environment'],
     reason: 'real mounts, and programs of local users',
   },
-  { path: 'features/ranger/src/tests/main.ts', kinds: ['process', 'environment'], reason: "runs Ranger's engine" },
-  {
-    path: 'tools/testing/src/ranger-admin/',
-    kinds: ['fs', 'net', 'environment'],
-    reason: 'a stand-in for Ranger Admin',
-  },
   { path: 'tools/testing/src/fuzz/talk.ts', kinds: ['net'], reason: 'says what no client of ours would' },
   { path: 'tools/testing/src/fuzz/logins.ts', kinds: ['net'], reason: 'damages bytes on their way' },
   { path: 'tools/testing/src/fuzz/s3-frames.ts', kinds: ['chance'], reason: 'signs requests' },
@@ -395,18 +392,12 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'attacks and measures a real cluster',
   },
   { path: 'tools/testing/src/kerberos/main.ts', kinds: ['environment'], reason: 'a program of its own' },
-  { path: 'tools/testing/src/hosts/main.ts', kinds: ['fs', 'environment'], reason: 'checks recorded histories' },
-  { path: 'features/mirror/src/tests/main.ts', kinds: ['environment'], reason: 'a program of its own' },
+  { path: 'tools/testing/src/histories/main.ts', kinds: ['fs', 'environment'], reason: 'checks recorded histories' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   {
     path: 'bench/src/',
     kinds: ['streams', 'clock', 'timer', 'chance', 'fs', 'net', 'connection', 'process', 'exit', 'environment'],
     reason: 'measures the real world',
-  },
-  {
-    path: 'features/console/src/tests/pictures/',
-    kinds: ['fs', 'net', 'environment'],
-    reason: 'shows a mock cluster to a browser, and keeps the pictures',
   },
   { path: 'features/console/src/page/', kinds: ['clock', 'timer', 'connection'], reason: 'runs in browsers' },
   {

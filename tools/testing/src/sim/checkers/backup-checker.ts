@@ -3,7 +3,7 @@ import type { Random } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { VirtualClock } from '@rfs/base/system';
-import { BackupDecoder, type BackupSummary, visitRows } from '@rfs/namenode/admin';
+import { BackupDecoder, type BackupSummary, visitRows } from '@rfs/namenode/federation';
 import { forceNewCluster } from '@rfs/namenode/consensus/replicator';
 import {
   CommandEncoder,

@@ -1,4 +1,4 @@
-import { SnapshotReader, type StateReader } from '@rfs/namenode/admin';
+import { SnapshotReader, type StateReader } from '@rfs/namenode/federation';
 import type { SimProcess } from '../world/process.js';
 import type { SimMember } from '../world/types.js';
 

@@ -20,7 +20,7 @@ import { homedir } from 'node:os';
 import { FailureError } from '@rfs/base/failure';
 import type { ContentSummary, FileChecksum, FileStatus, QuotaUsage } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
-import { localGroups, localUsers } from '../../../../users/index.js';
+import { localGroups, localUsers } from '../../../../users.js';
 import { baseName, join, parentOf } from '../../model/name.js';
 import type { ByteSink, ByteSource, CreateOptions, OpenOptions, ShellFiles, SpaceStatus } from '../contract.js';
 import { ChecksumFile, LocalSink, LocalSource } from './bytes.js';

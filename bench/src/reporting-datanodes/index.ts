@@ -1,1 +1,0 @@
-export { ReportingDatanode } from './reporting-datanode.js';

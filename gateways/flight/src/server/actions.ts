@@ -1,0 +1,31 @@
+import { invalid } from '../errors.js';
+import type { Action, ActionType } from '../generated/flight.js';
+import { readPath } from '../requests/index.js';
+import type { UserFiles } from '../tables/index.js';
+
+/** The actions, with what `ListActions` says about them. The body of each is `{"path": ...}`. */
+const ACTIONS: Readonly<
+  Record<string, { readonly description: string; run(files: UserFiles, path: string): Promise<boolean> }>
+> = {
+  delete: {
+    description:
+      'Deletes the table {"path": ...}: a file, or a directory with everything in it. Nothing goes to the trash.',
+    run: (files, path) => files.delete(path, true),
+  },
+  mkdirs: {
+    description: 'Creates the directory {"path": ...} and its parents.',
+    run: (files, path) => files.mkdirs(path),
+  },
+};
+
+/** All actions with their descriptions. */
+export function listActions(): readonly ActionType[] {
+  return Object.entries(ACTIONS).map(([type, { description }]) => ({ type, description }));
+}
+
+/** Runs an action. The result is `{"done": true}`, or false if there was nothing to delete. */
+export async function runAction(files: UserFiles, { type = '', body }: Action): Promise<Uint8Array> {
+  const action = Object.hasOwn(ACTIONS, type) ? ACTIONS[type] : undefined;
+  if (action === undefined) throw invalid(`There is no action "${type}"`);
+  return new TextEncoder().encode(JSON.stringify({ done: await action.run(files, readPath(body)) }));
+}

@@ -1,1 +1,0 @@
-export { type BackupDeps, Backups } from './backups.js';

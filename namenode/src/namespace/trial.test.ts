@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
+import { RULE_XATTR } from '@rfs/protocol/attributes';
+import { StorageTypeProto } from '@rfs/protocol/messages';
+import { Harness } from './harness.fixture.js';
+import { CommandKind, startTrial } from './index.js';
+import { FILE, RS_3_2 } from './ops/erasure-coding/striped.fixture.js';
+
+const POLICY = 'RS-6-3-1024k';
+const ALL_NVDIMM = 14;
+
+/** The names of the changes that are refused because of the layout. */
+function refused(harness: Harness): string[] {
+  const rule = (fields: object) => {
+    const value = Buffer.from(JSON.stringify({ afterMs: 1, ...fields }));
+    return harness.run('root', CommandKind.SET_XATTR, { path: '/d', ...RULE_XATTR, value, flags: 3, limit: 9 });
+  };
+  const answers = {
+    'add a coding policy': harness.run('root', CommandKind.ADD_EC_POLICIES, { policies: [RS_3_2] }),
+    'enable a coding policy': harness.run('root', CommandKind.SET_EC_POLICY_STATE, { name: POLICY, state: 2 }),
+    'set a coding policy': harness.run('root', CommandKind.SET_EC_POLICY, { path: '/d', name: POLICY }),
+    'create a coded file': harness.run('root', CommandKind.CREATE, {
+      ...FILE,
+      path: '/f',
+      blockSizeBytes: 1 << 20,
+      ecPolicyName: POLICY,
+    }),
+    'convert by a rule': rule({ ecPolicy: POLICY }),
+    'set NVDIMM': harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/d', policyId: ALL_NVDIMM }),
+    'create on NVDIMM': harness.run('root', CommandKind.CREATE, { ...FILE, path: '/g', storagePolicy: ALL_NVDIMM }),
+    'move to NVDIMM by a rule': rule({ storagePolicy: 'ALL_NVDIMM' }),
+    'limit NVDIMM': harness.run('root', CommandKind.SET_QUOTA, {
+      path: '/d',
+      spaceQuotaBytes: 9,
+      storageType: StorageTypeProto.NVDIMM,
+    }),
+    'set COLD': harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/d', policyId: 2 }),
+  };
+  return Object.entries(answers).flatMap(([name, answer]) => {
+    if (isFailure(answer)) assert.match(answer.message, /on trial.*layout -6/);
+    return isFailure(answer) ? [name] : [];
+  });
+}
+
+function onTrial(layout: number): Harness {
+  const harness = Harness.made();
+  harness.run('root', CommandKind.MKDIRS, { path: '/d', mode: 0o755 });
+  harness.store.write((writer) => startTrial(writer, 1, 0, layout));
+  return harness;
+}
+
+test("a trial refuses what the cluster's own version of Hadoop cannot hold, until it is finalized", () => {
+  const nvdimm = ['set NVDIMM', 'create on NVDIMM', 'move to NVDIMM by a rule', 'limit NVDIMM'];
+  const coding = [
+    'add a coding policy',
+    'enable a coding policy',
+    'set a coding policy',
+    'create a coded file',
+    'convert by a rule',
+  ];
+  assert.deepEqual(refused(onTrial(-67)), []);
+  assert.deepEqual(refused(onTrial(-66)), nvdimm);
+  const hadoop2 = onTrial(-63);
+  assert.deepEqual(refused(hadoop2), [...coding, ...nvdimm]);
+  hadoop2.run('root', CommandKind.FINALIZE_TRIAL, {});
+  assert.deepEqual(refused(hadoop2), []);
+});

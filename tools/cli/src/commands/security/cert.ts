@@ -1,0 +1,51 @@
+import { join, resolve } from 'node:path';
+import { CertificateAuthority } from '@rfs/base/certificates';
+import { systemClock } from '@rfs/base/system';
+import yargs from 'yargs';
+import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import type { Command } from '../../contract/index.js';
+
+const HELP = `rfs cert DIRECTORY MEMBER...
+
+Makes the certificates of a secure cluster. A MEMBER is a machine or an administrator: its name, and after commas its other
+names and addresses, such as node1,node1.example.com,10.0.0.1. It gets DIRECTORY/NAME, which rfs.tls.directory names on
+that machine. Who has such a directory may act as any user.
+
+The first run makes the CA in DIRECTORY/ca. Keep that directory safe and off the cluster. Later runs use it to add members,
+and to renew certificates. Daemons take renewed files without a restart.`;
+
+const HOST = /^(\*\.)?[\w:][\w.:-]*$/;
+
+/** `rfs cert`: makes a CA and the certificates of a cluster's members. */
+export const cert: Command = {
+  async run(args, { terminal, workingDirectory }) {
+    const parser = yargs([])
+      .parserConfiguration({ 'parse-positional-numbers': false })
+      .usage(paragraphs(HELP))
+      .option('json', { type: 'boolean', default: false, describe: 'print one line of JSON for each member' });
+    const parsed = await parseOptions('rfs cert', parser, args, terminal);
+    if (typeof parsed === 'number') return parsed;
+    try {
+      const [base, ...members] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
+      if (base === undefined || members.length === 0) throw new UsageError('expected: rfs cert DIRECTORY MEMBER...');
+      const all = members.map((member) => member.split(','));
+      const wrong = all.find((hosts) => hosts[0] === 'ca' || !hosts.every((host) => HOST.test(host)));
+      if (wrong !== undefined) throw new UsageError(`"${wrong}" cannot be the names of a member`);
+      const ca = resolve(workingDirectory, base, 'ca');
+      const authority = await CertificateAuthority.open(ca, systemClock);
+      if (authority.isNew)
+        terminal.err(`${ca} is a new CA. Members with a certificate of an older one will refuse these.\n`);
+      for (const hosts of all) {
+        const directory = join(resolve(workingDirectory, base), hosts[0] as string);
+        const expires = (await authority.issue(directory, hosts)).toISOString();
+        const text = `${directory} is for ${hosts.join(', ')} until ${expires.slice(0, 10)}`;
+        terminal.out(`${parsed.json ? JSON.stringify({ directory, hosts, expires }) : text}\n`);
+      }
+      return 0;
+    } catch (error) {
+      const { path, message } = error as NodeJS.ErrnoException;
+      const next = 'Use a DIRECTORY that you may read and write';
+      return refuse('cert', path === undefined ? error : new UsageError(`${message}. ${next}`), terminal);
+    }
+  },
+};

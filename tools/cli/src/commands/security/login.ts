@@ -1,0 +1,91 @@
+import { resolve } from 'node:path';
+import type { Address } from '@rfs/base/config';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { everyHttpAddress, HttpClient, noAnswer, reasonOf, refusalIn } from '@rfs/client/http';
+import { type LoginMethods, loginOnDevice } from '@rfs/protocol/http';
+import { delegationTokenOf, tokenFromUrlString } from '@rfs/protocol/tokens';
+import yargs from 'yargs';
+import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import type { Command } from '../../contract/index.js';
+import { saveToken } from './save-token.js';
+
+const HELP = `rfs login [--out FILE] [--renewer USER]
+
+Logs in at the cluster's OIDC provider, and saves a delegation token. You confirm the login in a browser, which may be on
+another machine. Hadoop's clients and rfs take the token from the file that HADOOP_TOKEN_FILE_LOCATION names. Keep the
+file as secret as a password.`;
+
+const TIMEOUT_MS = 10_000;
+
+/** `rfs login`: gets a delegation token by the device flow of OAuth (RFC 8628). */
+export const login: Command = {
+  async run(args, context) {
+    const { terminal, workingDirectory } = context;
+    try {
+      const generic = takeGeneric(args);
+      const parser = yargs([])
+        .usage(paragraphs(HELP))
+        .strict()
+        .option('out', { alias: 'o', type: 'string', describe: 'the file to write; by default USER.token' })
+        .option('renewer', { type: 'string', describe: 'the user who may renew the token; by default you' })
+        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
+      const parsed = await parseOptions('rfs login', parser, generic.rest, terminal);
+      if (typeof parsed === 'number') return parsed;
+      // The file that this command writes may be named there already, and need not exist yet.
+      const { HADOOP_TOKEN_FILE_LOCATION: named, ...environment } = context.environment;
+      const { config, user, credentials, defaultFs } = clientConfig(generic, { environment, workingDirectory });
+      const { authority } = locate('/', defaultFs, '/');
+      const client = new HttpClient({ config, user, credentials });
+      const { namenode, oidc } = await findProvider(client, everyHttpAddress(authority, config));
+      const bearer = await loginOnDevice(oidc, (address, code) =>
+        terminal.err(`Open ${address}\nand confirm the code ${code}\n`),
+      );
+      const token = await fetchToken(client.as({ user, bearer }), namenode, parsed.renewer);
+      const facts = delegationTokenOf(token);
+      if (isFailure(facts)) throw new FailureError(facts);
+      const file = resolve(
+        workingDirectory,
+        parsed.out ?? (named?.includes(',') ? undefined : named) ?? `${facts.owner}.token`,
+      );
+      await saveToken(file, token, authority, config).catch((error: Error) => {
+        throw new UsageError(`the token cannot be saved: ${error.message}`);
+      });
+      const text = `You are logged in as ${facts.owner}. To use the token:\n\n  export HADOOP_TOKEN_FILE_LOCATION=${file}`;
+      terminal.out(`${parsed.json ? JSON.stringify({ file, owner: facts.owner }) : text}\n`);
+      return 0;
+    } catch (error) {
+      return refuse('login', error, terminal);
+    }
+  },
+};
+
+/** Asks the namenodes one after the other. */
+async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
+  const reasons: string[] = [];
+  for (const namenode of namenodes) {
+    const url = client.urlOf(namenode, '/auth/methods');
+    const answer = await client.fetchWithoutLogin(url, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(reasonOf);
+    if (typeof answer === 'string') {
+      reasons.push(`${url.origin}: ${answer}`);
+      continue;
+    }
+    const { oidc } = answer.ok ? ((await answer.json()) as LoginMethods) : { oidc: undefined };
+    if (oidc !== undefined) return { namenode, oidc };
+    throw new UsageError(`${url.origin} has no OIDC provider (rfs.oidc.issuer). Use kinit, or "rfs token create"`);
+  }
+  throw new UsageError(`no namenode answers: ${reasons.join('; ')}`);
+}
+
+async function fetchToken(client: HttpClient, namenode: Address, renewer = '') {
+  const url = client.urlOf(namenode, `/webhdfs/v1/?${new URLSearchParams({ op: 'GETDELEGATIONTOKEN', renewer })}`);
+  const answer = await client.fetch(url).catch((error) => {
+    throw new FailureError(noAnswer(error, url.host));
+  });
+  const text = await answer.text();
+  const token = answer.ok
+    ? tokenFromUrlString(JSON.parse(text).Token.urlString)
+    : refusalIn(text, `${url.host} answers ${answer.status}`);
+  if (isFailure(token)) throw new FailureError(token);
+  return token;
+}

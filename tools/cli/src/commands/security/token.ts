@@ -1,0 +1,172 @@
+import { resolve } from 'node:path';
+import { types } from '@rfs/base/config';
+import { FailureError, orThrow } from '@rfs/base/failure';
+import { printable } from '@rfs/base/text';
+import { hasSubcode } from '@rfs/protocol/exceptions';
+import type { RfsListTokensResponseProto, TokenProto } from '@rfs/protocol/messages';
+import {
+  DELEGATION_TOKEN_KIND,
+  type DelegationToken,
+  delegationTokenOf,
+  readTokenFile,
+  tokenUrlString,
+} from '@rfs/protocol/tokens';
+import type { CommandContext } from '../../contract/index.js';
+import { UsageError } from '../../options/index.js';
+import { tableLines } from '../../text/index.js';
+import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
+import type { Admin } from '../dfsadmin/connection.js';
+import { saveToken } from './save-token.js';
+
+const HELP = `rfs token create [USER] | list [USER] | show FILE | renew FILE | cancel FILE | revoke USER
+
+A delegation token lets a program act as a user of a secure cluster. Hadoop's clients and rfs take it from the file that
+HADOOP_TOKEN_FILE_LOCATION names. Keep the file as secret as a password.
+
+create USER makes a token for anybody, and only a superuser may do that. Without USER it gets one for yourself, as
+"hdfs fetchdt" does. show prints what is in a file. renew extends a token, and cancel ends it. revoke ends all tokens
+and S3 keys that USER has now or has got for others, and only a superuser may do that. list shows the valid tokens that USER
+has or has got for others. Without USER it shows your own, and to a superuser all.`;
+
+/** How long a token for somebody else is valid, unless --lifetime says it. */
+const LIFETIME = '30d';
+const NO_TOKEN: TokenProto = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
+
+interface TokenOptions {
+  readonly out?: string | undefined;
+  readonly lifetime?: string | undefined;
+  readonly renewer: string;
+  readonly url: boolean;
+}
+
+type Action = (
+  word: string | undefined,
+  options: TokenOptions,
+  admin: Admin,
+  context: CommandContext,
+) => Promise<Outcome>;
+
+const ACTIONS: Readonly<Record<string, Action>> = {
+  async create(user, { out, lifetime, renewer }, admin, { workingDirectory }) {
+    const rfsLifetimeMs = lifetimeOf(lifetime ?? (user === undefined ? undefined : LIFETIME));
+    const { token } = await admin.namenodes
+      .call('getDelegationToken', { renewer, rfsOwner: user, rfsLifetimeMs })
+      .catch((error: Error) => {
+        if (!(error instanceof FailureError && hasSubcode(error.failure, 'TOKEN_LOGIN'))) throw error;
+        const next =
+          'Unset HADOOP_TOKEN_FILE_LOCATION, and log in with Kerberos or with the certificate in RFS_TLS_DIRECTORY';
+        throw new FailureError({ code: 'IOException', message: `nobody gets a token with a token. ${next}` });
+      });
+    if (token === undefined) throw new UsageError(`${admin.uri} is open to everybody, so it has no tokens`);
+    const facts = factsOf(token);
+    // Apache's namenode does not know these fields, and answers with a token of the caller.
+    if (user !== undefined && facts.owner !== user) throw new UsageError(`${admin.uri} makes no tokens for others`);
+    const file = resolve(workingDirectory, out ?? `${facts.owner.replaceAll('/', '_')}.token`);
+    await saveToken(file, token, new URL(admin.uri).host, admin.config).catch((error: Error) => {
+      throw new UsageError(`the token cannot be saved: ${error.message}`);
+    });
+    const until = rfsLifetimeMs === undefined ? 'can be renewed until' : 'is valid until';
+    const text = `The token for ${facts.owner} ${until} ${facts.maxDate}. To use it:\n\n  export HADOOP_TOKEN_FILE_LOCATION=${file}`;
+    return [{ file, ...facts }, text];
+  },
+  async list(user, _options, admin) {
+    const all = [];
+    for (let startAfter: number | undefined = 0; startAfter !== undefined; ) {
+      const page: RfsListTokensResponseProto = await admin.namenodes.call('rfsListTokens', { user, startAfter });
+      for (const { issueDateMs, expiryMs, maxDateMs, ...names } of page.tokens) {
+        all.push({ ...names, issueDate: dateOf(issueDateMs), expiry: dateOf(expiryMs), maxDate: dateOf(maxDateMs) });
+      }
+      startAfter = page.nextAfter;
+    }
+    const rows = all.map(({ sequenceNumber, owner, issuers, renewer, issueDate, expiry }) =>
+      [String(sequenceNumber), owner, issuers.join(), renewer, issueDate, expiry].map((cell) => printable(cell || '-')),
+    );
+    return [all, tableLines([['NUMBER', 'OWNER', 'ISSUED TO', 'RENEWER', 'ISSUED', 'EXPIRES'], ...rows]).join('\n')];
+  },
+  async show(file, { url }, _admin, context) {
+    const token = tokenIn(file, context);
+    if (url) return [{ url: tokenUrlString(token) }, tokenUrlString(token)];
+    const facts = factsOf(token);
+    const lines = Object.entries(facts).map(([name, value]) => `${name.padEnd(15)} ${value}`.trimEnd());
+    return [facts, lines.join('\n')];
+  },
+  async renew(file, _options, admin, context) {
+    const { newExpiryTime } = await admin.namenodes.call('renewDelegationToken', { token: tokenIn(file, context) });
+    const expiry = dateOf(newExpiryTime);
+    return [{ expiry }, `The token is valid until ${expiry}.`];
+  },
+  async cancel(file, _options, admin, context) {
+    await admin.namenodes.call('cancelDelegationToken', { token: tokenIn(file, context) });
+    return [{ cancelled: true }, 'The token is cancelled.'];
+  },
+  async revoke(user, _options, admin) {
+    if (user === undefined) throw new UsageError('revoke needs the name of a user');
+    await admin.namenodes.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: user });
+    return [
+      { revoked: user },
+      `All tokens and S3 keys of ${user} are cancelled, and those that ${user} has got for others.`,
+    ];
+  },
+};
+
+/** `rfs token`: makes, lists, shows, renews and cancels delegation tokens. */
+export const token = adminCommand({
+  name: 'rfs token',
+  refusalPrefix: 'token',
+  help: HELP,
+  options: (parser) =>
+    parser
+      .option('out', { alias: 'o', type: 'string', describe: 'create: the file to write; by default USER.token' })
+      .option('lifetime', { type: 'string', describe: `create: such as 12h or 90d; with USER it is ${LIFETIME}` })
+      .option('renewer', { type: 'string', default: '', describe: 'create: the user who may renew the token' })
+      .option('url', { type: 'boolean', default: false, describe: 'show: print the secret token itself, for HTTP' }),
+  parse([name = '', word, ...more], options) {
+    const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined;
+    if (action === undefined || more.length > 0) return undefined;
+    return (admin, context) => action(word, options, admin, context);
+  },
+});
+
+function dateOf(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+function lifetimeOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const ms = /[a-z]$/.test(text) ? types.duration('ms', 1).parse(text) : undefined;
+  if (ms === undefined) throw new UsageError(`--lifetime ${text}: a number with s, m, h or d is expected`);
+  return Math.ceil(ms);
+}
+
+function tokenIn(file: string | undefined, { workingDirectory, environment }: CommandContext): TokenProto {
+  const path = file ?? environment.HADOOP_TOKEN_FILE_LOCATION;
+  if (path === undefined) throw new UsageError('name a token file, or set HADOOP_TOKEN_FILE_LOCATION');
+  const tokens = orThrow(readTokenFile(resolve(workingDirectory, path)));
+  // A token that was fetched over WebHDFS differs only in its kind.
+  const found =
+    tokens.find(({ kind }) => kind === DELEGATION_TOKEN_KIND) ??
+    tokens.find(({ kind }) => /^S?WEBHDFS delegation$/.test(kind));
+  if (found === undefined) throw new UsageError(`${path} has no ${DELEGATION_TOKEN_KIND}`);
+  return found;
+}
+
+function factsOf(token: TokenProto) {
+  const {
+    owner,
+    renewer,
+    realUser,
+    groups = [],
+    issueDateMs,
+    maxDateMs,
+    sequenceNumber,
+  } = orThrow<DelegationToken>(delegationTokenOf(token));
+  return {
+    owner,
+    renewer,
+    realUser,
+    groups,
+    issueDate: dateOf(issueDateMs),
+    maxDate: dateOf(maxDateMs),
+    sequenceNumber,
+  };
+}

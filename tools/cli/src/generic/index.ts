@@ -1,1 +1,0 @@
-export { type GenericOptions, takeGeneric } from './generic.js';
