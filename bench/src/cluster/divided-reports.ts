@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
+import { ReportingDatanode } from '../fake-datanodes/index.js';
 import { Load } from '../load/index.js';
 import { makeFilesWithBlocks, mkdirs, trueReply } from '../operations/index.js';
 import { BOTH_CORES, cpuMs, type Daemon, inScratch, PROGRAM, rfsUp, runProgram, sleep } from '../peers/index.js';
 import { median, table } from '../report/index.js';
-import { ReportingDatanode } from '../fake-datanodes/index.js';
 
 /**
  * Does a group's CPU time for a new file grow with the number of groups? Each group makes the same number of files with one

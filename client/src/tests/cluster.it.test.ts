@@ -22,7 +22,7 @@ describe('the test cluster', { concurrency: true }, () => {
 
   test('is found in the package rfs-hdfs, runs its example, and ignores the variables of a real cluster', async (t) => {
     const [modules, temporary] = [scratch(t), scratch(t)];
-    symlinkSync(join(PACKAGE, '../..'), join(modules, 'rfs-hdfs'));
+    symlinkSync(join(PACKAGE, '..'), join(modules, 'rfs-hdfs'));
     const env = { NODE_PATH: modules, TMPDIR: temporary, RFS_STORE: 'postgres://production', HADOOP_USER_NAME: 'eve' };
     assert.match(await runNode(['--test-reporter=tap', example('cluster')], env), /^# pass 1$/m);
     assert.deepEqual(readdirSync(temporary), []);

@@ -131,7 +131,7 @@ export function differentialTests({ fs }: Target): void {
   });
 
   test("the allowed differences are the rows of the guide's table", () => {
-    const [, section = ''] = readFileSync(join(PACKAGE, '../../docs/guides/clients/node.md'), 'utf8').split(
+    const [, section = ''] = readFileSync(join(PACKAGE, '../docs/guides/clients/node.md'), 'utf8').split(
       '## Differences from node:fs',
     );
     const [, ...rows] = [...section.matchAll(/^\| (.*?) \|/gm)].map(([, subject]) => subject);

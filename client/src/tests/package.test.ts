@@ -6,8 +6,8 @@ import type { Metafile } from 'esbuild';
 import { referenceOf } from './reference.fixture.js';
 import { PACKAGE } from './target.fixture.js';
 
-const REFERENCE = '../../docs/reference/node-client.md';
-const GUIDE = '../../docs/guides/clients/node.md';
+const REFERENCE = '../docs/reference/node-client.md';
+const GUIDE = '../docs/guides/clients/node.md';
 const HEAD = `# API of rfs-hdfs-client
 
 This page is generated from the docstrings in \`client/src\`. [The guide](../guides/clients/node.md) has examples, and
@@ -33,7 +33,7 @@ const manifest = JSON.parse(read('package.json'));
 test('the bundle is small, and has no code of daemons, DuckDB, the mover or the mirror', () => {
   const { outputs } = JSON.parse(read('dist/metafile.json')) as Metafile;
   const inputs = Object.values(outputs).flatMap((output) => Object.keys(output.inputs));
-  const isAllowed = /^(gateways\/node|common\/(base|protocol|client)|node_modules)\//;
+  const isAllowed = /^(client|common\/(base|protocol|client)|node_modules)\//;
   const isUnwanted = /\/dist\/(sql|moving|mirror|storage|log|metrics)\/|\/rpc\/server\/|duckdb|fastify|lmdb|pino|yargs/;
   const isInBundle = (input: string) => Object.values(outputs).some((output) => output.inputs[input]?.bytesInOutput);
   assert.deepEqual(

@@ -3,7 +3,7 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { FederationController } from '@rfs/namenode/federation';
-import { CONTROLLER, type Coordinator, type MoveRequest, Survey } from '@rfs/namenode/federation';
+import { CONTROLLER, type Coordinator, type MoveRequest, type Survey } from '@rfs/namenode/federation';
 import type { AnnounceSpareResponseProto } from '@rfs/namenode/generated/load';
 import { MoveKind, MoveState, type Nameservice } from '@rfs/namenode/generated/mounts';
 import { run, settle, type Task } from '@rfs/namenode/runtime';
@@ -12,7 +12,7 @@ import {
   RfsAdviceKindProto as Kind,
   type RfsAdviceProto,
   type RfsControllerStatusProto,
-  RfsNameserviceLoadProto,
+  type RfsNameserviceLoadProto,
 } from '@rfs/protocol/messages';
 import { Advisor } from './advisor.js';
 import type { ControllerSettings, PastMove } from './cluster-state.js';

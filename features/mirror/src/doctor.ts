@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { advice, type Finding, fine, unknown } from '@rfs/cli/contract';
-import { DfsClient } from '@rfs/client/dfs';
+import type { DfsClient } from '@rfs/client/dfs';
 import { lagMsOf, MirrorRefused, mirrorTargets } from './engine/index.js';
 
 const TIMEOUT_MS = 3000;

@@ -1,7 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { status } from './status.js';
 
-
 /** A request that cannot be answered, with the gRPC status that the client gets. */
 export class FlightRefusal extends Error {
   override readonly name = 'FlightRefusal';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Int32, Table, tableFromIPC, tableToIPC, Utf8, vectorFromArray } from 'apache-arrow';
 import { encapsulated } from './arrow/index.js';
+import { type ExportWish, planNamespace, readNamespace } from './namespace.js';
 import { readTicket, type TableRequest } from './requests/index.js';
 import { engine } from './selection/engine.fixture.js';
-import { type ExportWish, planNamespace, readNamespace } from './namespace.js';
 
 const TABLE = new Table({
   path: vectorFromArray(['/a/x', '/a/y'], new Utf8()),

@@ -3,7 +3,7 @@ export type { EarlyChanges } from './block-map-updater.js';
 export { CachePlan, lockedBytesOf } from './cache-plan.js';
 export { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';
 export type { PolicyOf } from './context.js';
-export type { DatanodeCommand, HeartbeatAnswer, RecoveryItem } from './datanodes/commands.js';
+export type { DatanodeCommand, RecoveryItem } from './datanodes/commands.js';
 export type {
   Datanode,
   InternalBlockLocation,
@@ -13,26 +13,16 @@ export type {
 } from './datanodes/datanode.js';
 export { DEFAULT_RACK } from './datanodes/datanode.js';
 export type { SlowReport } from './datanodes/slow-peer-tracker.js';
-export type { ReaderLocation, Topology } from './datanodes/topology.js';
+export type { ReaderLocation } from './datanodes/topology.js';
 export type { DigestDispute } from './digests.js';
 export type { FederationFacts } from './federation/federation-facts.js';
 export type { OrphanCandidate } from './federation/orphans.js';
-export {
-  type PlacementOutcome,
-  type PlacementPolicy,
-  type PlacementRequest,
-  type PlacementScenario,
-  simulatePlacement,
-} from './placement/index.js';
-export type { BlockListing, ListedBlock, ListingRequest } from './queries/block-listing.js';
+export { type PlacementOutcome, type PlacementRequest, simulatePlacement } from './placement/index.js';
+export type { BlockListing, ListedBlock } from './queries/block-listing.js';
 export type { BlockInspection, InspectedReplica } from './queries/inspection.js';
 export { REPLICA_STATES, type ReplicaLocations, type Volume } from './queries/location-scan.js';
-export type { BlockLocations } from './queries/locations.js';
 export type { MetaSaveBlock } from './queries/metasave-scan.js';
 export { replicatedStats } from './queries/stats.js';
 export type { ExpectedLocations } from './redundancy/expected-locations.js';
-export type { ReplicaIncident } from './redundancy/incident-history.js';
-export type { ReportDone } from './reports/full-report-processor.js';
-export type { SafeMode } from './safe-mode.js';
 export type { Fingerprint } from './types.js';
 export * from './types.js';

@@ -12,7 +12,15 @@ import {
 } from '@rfs/protocol/messages';
 import type { ClientService, ResponseOf } from '@rfs/protocol/service';
 import { type BlockManager, CachePlan, type Datanode, lockedBytesOf } from '../blocks/index.js';
-import { Access, type CacheDirectiveRecord, type Caller, cacheDirectiveCounters, cacheDirectives, findCachePool, type StateMachine } from '../namespace/index.js';
+import {
+  Access,
+  type CacheDirectiveRecord,
+  type Caller,
+  cacheDirectiveCounters,
+  cacheDirectives,
+  findCachePool,
+  type StateMachine,
+} from '../namespace/index.js';
 import { run, type Task, wait } from '../runtime/index.js';
 import type { CachingConfig } from './config.js';
 import { internalContext } from './internal-call.js';

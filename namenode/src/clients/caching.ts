@@ -10,12 +10,27 @@ import {
   type CachePoolInfoProto,
 } from '@rfs/protocol/messages';
 import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { Access, type CacheDirectiveRecord, type CachePoolRecord, type Caller, CommandKind, type CommandMessage, cacheDirectives, cachePools, checkSuperuser, findCacheDirective, findCachePool, isValidName, mayUsePool, type StateMachine } from '../namespace/index.js';
+import {
+  Access,
+  type CacheDirectiveRecord,
+  type CachePoolRecord,
+  type Caller,
+  CommandKind,
+  type CommandMessage,
+  cacheDirectives,
+  cachePools,
+  checkSuperuser,
+  findCacheDirective,
+  findCachePool,
+  isValidName,
+  mayUsePool,
+  type StateMachine,
+} from '../namespace/index.js';
 import { type ClientScans, ReplyingSink, run, SCAN_ENTRIES, type Task } from '../runtime/index.js';
+import { type CacheMonitor, hasExpired, noCacheStats } from './cache-monitor.js';
 import type { Calls, Handler } from './call.js';
 import type { ClientsConfig } from './config.js';
 import { type ChangeDeps, nothing, refusalOf, type SimpleChange } from './simple-change.js';
-import { type CacheMonitor, hasExpired, noCacheStats } from './cache-monitor.js';
 
 export interface CachingDeps extends ChangeDeps {
   readonly machine: StateMachine;

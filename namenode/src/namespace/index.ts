@@ -14,7 +14,23 @@ export {
 } from './block-events/events.js';
 export type { BlockScan } from './block-scan/block-scan.js';
 export type { CurrentBlocks } from './block-scan/current-blocks.js';
-export { cacheDirectiveCounters, cacheDirectives, cachePools, countDirectives, deleteCacheDirective, deleteCachePool, findCacheDirective, findCachePool, MAX_CACHE_DIRECTIVES, MAX_CACHE_POOLS, MAX_POOL_NAME_LENGTH, mayUsePool, putCacheDirective, putCachePool, TTL_NEVER_MS } from './cache-rows.js';
+export {
+  cacheDirectiveCounters,
+  cacheDirectives,
+  cachePools,
+  countDirectives,
+  deleteCacheDirective,
+  deleteCachePool,
+  findCacheDirective,
+  findCachePool,
+  MAX_CACHE_DIRECTIVES,
+  MAX_CACHE_POOLS,
+  MAX_POOL_NAME_LENGTH,
+  mayUsePool,
+  putCacheDirective,
+  putCachePool,
+  TTL_NEVER_MS,
+} from './cache-rows.js';
 export { oldestEvent, rowAfter, rowWith } from './change-feed/find.js';
 export { type FeedEvent, FeedFlag, FeedKind } from './change-feed/records.js';
 export { FeedRow } from './change-feed/row.js';
@@ -48,7 +64,6 @@ export {
   type XAttr,
   xattrSize,
 } from './inodes/xattr.js';
-export type { Leases } from './leases/leases.js';
 export { openFileRow } from './leases/open-file-row.js';
 export type { Attributes, FileState, InodeState } from './loading/inode-state.js';
 export { NamespaceLoader } from './loading/loader.js';
@@ -99,7 +114,7 @@ export { isStillValid } from './permissions/subtree-check.js';
 export { SubtreeAccessScan } from './permissions/subtree-scan.js';
 export { policiesOf } from './policies/stored-policies.js';
 export { appliedIn, PreparedState } from './prepared-state.js';
-export { type AclStatus, getAclStatus } from './reads/acl-status.js';
+export { getAclStatus } from './reads/acl-status.js';
 export {
   type BlockAtOffset,
   blocksOfFile,
@@ -138,7 +153,6 @@ export {
   getPreferredBlockSize,
   isFileClosed,
   listOpenFiles,
-  type OpenFile,
   scanBeforeRemoval,
 } from './reads/files.js';
 export { getListing, type Listing, listEntries, openListing } from './reads/listing.js';
@@ -147,12 +161,7 @@ export { QuotaScan } from './reads/quotas.js';
 export { ReadableUsage } from './reads/readable-usage.js';
 export { type MeasuredEntry, RetainedWalk } from './reads/retained-walk.js';
 export { type Comparison, compareSnapshots, readersOf } from './reads/snapshots/compare.js';
-export {
-  type ListedSnapshot,
-  listSnapshots,
-  listSnapshottable,
-  type SnapshottableDirectory,
-} from './reads/snapshots/listings.js';
+export { listSnapshots, listSnapshottable } from './reads/snapshots/listings.js';
 export type { Change } from './reads/snapshots/snapshot-diff.js';
 export { SnapshotSummary } from './reads/snapshots/snapshot-summary.js';
 export { treeAt } from './reads/snapshots/snapshot-tree.js';
@@ -192,13 +201,7 @@ export {
 export { findSnapshotBlock, type MappedBlock } from './snapshots/snapshot-blocks.js';
 export type { Snapshot } from './snapshots/snapshot-manager.js';
 export { SnapshotRows } from './snapshots/snapshot-rows.js';
-export {
-  COMMAND_ENTRY,
-  type CommittedEntry,
-  IDENTITY_ENTRY,
-  StateMachine,
-  type StateMachineOptions,
-} from './state-machine.js';
+export { COMMAND_ENTRY, type CommittedEntry, IDENTITY_ENTRY, StateMachine } from './state-machine.js';
 export {
   apacheSecrets,
   apacheTokenOf,
@@ -230,4 +233,13 @@ export { checkPathLength, isRawText, isValidName, splitPath } from './tree/path.
 export { cursorOf, type Retained, retainedEntries, retainedName } from './tree/retained.js';
 export { rootAbove, rootsBelow } from './tree/snapshottable.js';
 export type { Tree } from './tree/tree.js';
-export { checkNoTrial, isApacheUpgrading, layoutOfStoragePolicy, layoutOfStorageType, runningTrial, setApacheUpgrading, startTrial, trialOf } from './trial.js';
+export {
+  checkNoTrial,
+  isApacheUpgrading,
+  layoutOfStoragePolicy,
+  layoutOfStorageType,
+  runningTrial,
+  setApacheUpgrading,
+  startTrial,
+  trialOf,
+} from './trial.js';

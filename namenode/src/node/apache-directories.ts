@@ -2,7 +2,7 @@
 // (docs/guides/clusters/moving-in.md).
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { type Disk } from '@rfs/base/env';
+import type { Disk } from '@rfs/base/env';
 import { nameDirectoriesOf } from './storage/directories/name-directories.js';
 
 /** The name directories in which Apache's namenode has a file system. */

@@ -1,4 +1,4 @@
-import { Config, namenodeOptions as options } from '@rfs/base/config';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { deleteOldCopies, NamenodeConnector } from '@rfs/client/moving';

@@ -18,7 +18,6 @@ import {
 } from '@rfs/protocol/service';
 import { GroupMapping } from '@rfs/protocol/users';
 import { MetaFiles } from '../admin/index.js';
-import { SnapshotReader } from '../federation/backup/state-reader.js';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
 import { Callers } from '../clients/callers.js';
 import type { KeyProvider } from '../clients/index.js';
@@ -26,6 +25,7 @@ import type { LeaseTable } from '../clients/leases/lease-table.js';
 import type { Group, Member, ProposalSink, ReadSink } from '../consensus/replicator/index.js';
 import { HostManager } from '../datanodes/hosts/host-manager.js';
 import { NO_HOSTS } from '../datanodes/hosts/hosts.js';
+import { SnapshotReader } from '../federation/backup/state-reader.js';
 import type { ControlDeps, FederationLinks, Refreshed } from '../federation/index.js';
 import type { ForwardedAnswerProto } from '../generated/forward.js';
 import {

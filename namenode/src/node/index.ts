@@ -1,5 +1,5 @@
-export type { BackupSummary } from '../federation/index.js';
 export type { LossLine } from '../admin/index.js';
+export type { BackupSummary } from '../federation/index.js';
 export { directoriesOfApache } from './apache-directories.js';
 export { openAuditFile } from './audit.js';
 export type { ServiceConfig } from './config.js';

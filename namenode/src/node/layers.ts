@@ -13,7 +13,6 @@ import {
   TrialMonitor,
 } from '../active/index.js';
 import { Activity, BalancerBlocks, type FederationAdmin, type MetaFiles } from '../admin/index.js';
-import type { StateReader } from '../federation/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import {
   AccessTimes,
@@ -48,6 +47,7 @@ import {
   type Leadership,
   type LoaderPace,
 } from '../datanodes/index.js';
+import type { StateReader } from '../federation/index.js';
 import { type ControlDeps, FederationLayer, type FederationLinks, type Refresh } from '../federation/index.js';
 import type { Limits, StateMachine } from '../namespace/index.js';
 import {

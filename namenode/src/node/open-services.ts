@@ -20,7 +20,6 @@ import {
 } from '@rfs/protocol/users';
 import { TrashEmptier, TrashProvisioner } from '../active/index.js';
 import { MetaFiles } from '../admin/index.js';
-import { ThreadReader } from '../federation/index.js';
 import { type AuditLog, type BlockTokenSettings, Callers, PolicyGate } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
 import { localRefresh } from '../endpoints/index.js';
@@ -38,6 +37,7 @@ import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
 import { DiskReserve } from './storage/disk-reserve.js';
 import { JournalTrimmer, type Stored } from './storage/storage.js';
+import { ThreadReader } from './storage/thread-reader.js';
 
 const HOST_LISTS = [options.hostsFile, options.excludedHostsFile, options.hostsProvider];
 

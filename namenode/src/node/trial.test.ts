@@ -10,10 +10,10 @@ import {
   type TokenProto,
 } from '@rfs/protocol/messages';
 import { type DelegationToken, encodeDelegationToken, tokenPassword } from '@rfs/protocol/tokens';
-import { encodePage } from '../federation/backup/rows.js';
 import type { DatanodeRegistration } from '../blocks/index.js';
 import { TestDatanode } from '../datanodes/datanode.fixture.js';
 import { TrialStatus } from '../datanodes/trial-status.js';
+import { encodePage } from '../federation/backup/rows.js';
 import { apacheSecrets, cancelApacheToken, putApacheToken, putMasterKey, startTrial } from '../namespace/index.js';
 import type { MemoryStore } from '../store/index.js';
 import { TestFederation } from './federation/federation.fixture.js';

@@ -1,4 +1,11 @@
-export { discardLmdbStore, type ExchangeableStore, LMDB_FILE, openLmdbStore, openLmdbView, removeLmdbStore } from './lmdb.js';
+export {
+  discardLmdbStore,
+  type ExchangeableStore,
+  LMDB_FILE,
+  openLmdbStore,
+  openLmdbView,
+  removeLmdbStore,
+} from './lmdb.js';
 export { makeLmdbStore } from './make-store.js';
 export { MemoryStore } from './memory.js';
 export type { Commit, Connection, Query, QueryResult } from './remote/connection.js';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { COMMANDS } from './features/index.js';
 import { told } from '@rfs/cli/commands/told.fixture';
+import { COMMANDS } from './features/index.js';
 
 const completion = await COMMANDS.completion!.load();
 const PROGRAM = fileURLToPath(new URL('../bin/rfs.js', import.meta.url));

@@ -1,3 +1,4 @@
+// Needs the features: backup controller metadata ranger tiering
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';

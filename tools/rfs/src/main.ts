@@ -1,8 +1,9 @@
-import type { CommandContext } from '@rfs/cli/contract';
-import { COMMANDS, FEATURES } from './features/index.js';
 import './outputs.js';
 
+import { commandNamed } from '@rfs/cli/commands';
+import type { CommandContext } from '@rfs/cli/contract';
 import { StandardTerminal } from '@rfs/cli/terminal';
+import { FEATURES } from './features/index.js';
 import { overview } from './help.js';
 
 const context: CommandContext = {
@@ -31,8 +32,7 @@ async function dispatch(words: readonly string[]): Promise<number> {
     terminal.out(overview());
     return 0;
   }
-  const wanted = ['--version', '-v'].includes(name) ? 'version' : name.toLowerCase();
-  const entry = Object.entries(COMMANDS).find(([key]) => key.toLowerCase() === wanted)?.[1];
+  const entry = commandNamed(['--version', '-v'].includes(name) ? 'version' : name, FEATURES);
   if (entry === undefined) {
     terminal.err(`rfs: there is no command "${name}".\n${overview()}`);
     return 2;

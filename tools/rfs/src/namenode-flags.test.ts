@@ -20,4 +20,3 @@ test('a command line whose part would be ignored is refused before anything is c
     assert.match(err, message);
   }
 });
-

@@ -66,7 +66,9 @@ function trusted(config: Config): readonly string[] {
 
 function responseOf(message: IncomingMessage, url: URL, method: string): Response {
   const { statusCode: status = 0, statusMessage: statusText = '', headersDistinct } = message;
-  const headers = Object.entries(headersDistinct).flatMap(([name, values = []]) => values.map((each) => [name, each]));
+  const headers = Object.entries(headersDistinct).flatMap(([name, values = []]) =>
+    values.map((each): [string, string] => [name, each]),
+  );
   const isEmpty = method === 'HEAD' || NO_BODY.includes(status) || message.headers['content-length'] === '0';
   if (isEmpty) message.resume();
   const response = new Response(isEmpty ? null : piecesOf(message), { status, statusText, headers });

@@ -1,6 +1,7 @@
 // What the HTTP ports of all daemons share: the server, TLS, and who calls.
 
 export type { RouteAccess } from './access.js';
+export { accessByRoute } from './access.js';
 export {
   CSRF_HEADER,
   HttpAuthenticator,
@@ -33,4 +34,3 @@ export {
 } from './server.js';
 export { httpPortsOf, openAuthenticator, serverCertificate } from './settings.js';
 export { spnegoKeytab, spnegoOf } from './spnego.js';
-export { accessByRoute } from './access.js';

@@ -1,12 +1,10 @@
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import type { CommandContext } from '@rfs/cli/contract';
-import { takeGeneric } from '@rfs/cli/generic-options';
-import { exportClient } from '@rfs/cli/hadoop';
+import type { Command, CommandContext } from '@rfs/cli/contract';
+import { exportClient, takeGeneric } from '@rfs/cli/hadoop';
 import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
 import { closeOutputToOthers, StandardInput } from '@rfs/cli/terminal';
 import { fetchBackup } from '@rfs/client/http';
-import type { Command } from '@rfs/cli/contract';
 import { checkBackup, readBackup } from '@rfs/namenode/node';
 import yargs from 'yargs';
 import { saveBackup } from '../save.js';

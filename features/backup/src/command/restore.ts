@@ -1,9 +1,8 @@
 import { resolve } from 'node:path';
 import { formatLossReport } from '@rfs/base/losses';
-import type { CommandContext } from '@rfs/cli/contract';
+import type { Command, CommandContext } from '@rfs/cli/contract';
 import { configure, namenodeSettings, systemEnv } from '@rfs/cli/daemon';
 import { UsageError } from '@rfs/cli/options';
-import type { Command } from '@rfs/cli/contract';
 import { overwriteLosses } from '../restore/losses.js';
 import { type Restored, restoreBackup, restoreInPlace } from '../restore/restore.js';
 import { adoptReplicas } from './adopt.js';

@@ -20,7 +20,7 @@ import {
   STATE_FILES,
   secretPath,
 } from '@rfs/namenode/node';
-import { type RemoteEngine } from '@rfs/namenode/store';
+import type { RemoteEngine } from '@rfs/namenode/store';
 import { ClientIdentity } from '@rfs/protocol/rpc';
 
 /** LMDB maps its lock file into memory. Without room for that, the process ends with SIGBUS and no message. */

@@ -1,4 +1,4 @@
-import { type Config } from '@rfs/base/config';
+import type { Config } from '@rfs/base/config';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { BackupSummary } from '@rfs/namenode/federation';

@@ -1,7 +1,6 @@
-import { all, api, } from '@rfs/testing/authorization/http.fixture';
+import { all, api } from '@rfs/testing/authorization/http.fixture';
 import { gets, type RouteRight } from '@rfs/testing/authorization/rights.fixture';
 import { ADMINISTRATORS, type Rows } from '@rfs/testing/authorization/row.fixture';
-
 
 export const ROWS: Rows = all(ADMINISTRATORS, api('backup'));
 

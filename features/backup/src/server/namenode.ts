@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { isSecure } from '@rfs/base/config';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { BackupStatus } from '@rfs/namenode/endpoints';

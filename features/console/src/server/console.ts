@@ -6,7 +6,7 @@ import { Balancing } from './balancing.js';
 import { EVENTS_OPERATION, Events } from './events.js';
 import type { MonitorOptions } from './monitoring/monitor.js';
 import { Monitor } from './monitoring/monitor.js';
-import { Pages } from './pages.js';
+import type { Pages } from './pages.js';
 import { balanceRoutes } from './routes/balance.js';
 import { deletedRoutes } from './routes/deleted.js';
 import type { DiagnosticOptions } from './routes/diagnostics.js';

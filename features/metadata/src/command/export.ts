@@ -2,7 +2,7 @@ import { extname, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { isatty } from 'node:tty';
 import type { CommandContext } from '@rfs/cli/contract';
-import type { GenericOptions } from '@rfs/cli/generic-options';
+import type { GenericOptions } from '@rfs/cli/hadoop';
 import { exportClient } from '@rfs/cli/hadoop';
 import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
 import { isReaderGone } from '@rfs/cli/terminal';

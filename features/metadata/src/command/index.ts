@@ -1,8 +1,7 @@
 import { NewerRelease } from '@rfs/base/failure';
-import type { CommandContext } from '@rfs/cli/contract';
-import { type GenericOptions, takeGeneric } from '@rfs/cli/generic-options';
+import type { Command, CommandContext } from '@rfs/cli/contract';
+import { type GenericOptions, takeGeneric } from '@rfs/cli/hadoop';
 import { refuse, UsageError } from '@rfs/cli/options';
-import type { Command } from '@rfs/cli/contract';
 import { SqlError } from '../sql/index.js';
 
 const USAGE = `Usage: rfs meta <command> [options]

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { systemClock } from '@rfs/base/system';
 import type { CommandContext } from '@rfs/cli/contract';
-import type { GenericOptions } from '@rfs/cli/generic-options';
+import type { GenericOptions } from '@rfs/cli/hadoop';
 import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
 import yargs from 'yargs';
 import {

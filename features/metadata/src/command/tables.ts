@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { blake3 } from '@rfs/base/checksum';
 import type { Clock } from '@rfs/base/env';
 import type { CommandContext } from '@rfs/cli/contract';
-import type { GenericOptions } from '@rfs/cli/generic-options';
+import type { GenericOptions } from '@rfs/cli/hadoop';
 import { shortColumns } from '../sql/index.js';
 import { makePrivate, readJson, removeOld, sizeOf, writeJson, writeWhole } from './files.js';
 

@@ -1,11 +1,13 @@
-import { Worker } from 'node:worker_threads';
-import { Failure } from '@rfs/base/failure';
-import type { BlockManager, Storage } from '@rfs/namenode/blocks';
+import type { Failure } from '@rfs/base/failure';
+import type { Child } from '@rfs/base/threads';
+import { type Channel, startThread } from '@rfs/base/threads';
+import type { BlockManager, ReplicaLocations, Storage } from '@rfs/namenode/blocks';
 import type { Decision } from '@rfs/namenode/namespace';
+import type { StoreLocation } from '@rfs/namenode/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import type { ExportedState, ExportRequest } from './job.js';
-import type { FromThread, MergeStart, ThreadStart, ToThread } from './messages.js';
+import type { ExportHost, ExportThread, MergeStart } from './messages.js';
 import type { TableName } from './tables/table.js';
 
 /** Receives the output of an export. */
@@ -36,7 +38,7 @@ export type StartExport = (
 
 /** What exports need from the namenode. */
 export interface ExportDeps {
-  readonly location: () => ThreadStart['location'];
+  readonly location: () => StoreLocation;
   /** Calls back when everything that was applied until now is on disk. */
   readonly whenDurable: (done: (error: Error | null) => void) => void;
   readonly blocks: Pick<BlockManager, 'scanLocations' | 'safeMode'>;
@@ -70,27 +72,16 @@ export class Exports {
       listener.refused(failure('RetriableException', text));
       return { more: () => undefined, stop: () => undefined };
     }
-    let worker: Worker | undefined;
-    let stopped = false;
-    const early: ToThread[] = [];
-    const send = (message: ToThread): void => {
-      if (worker === undefined) early.push(message);
-      else worker.postMessage(message);
-    };
+    const demand = new Demand();
     this.deps.whenDurable((error) => {
       if (error !== null) listener.failed(error);
-      else if (!stopped) {
-        worker = this.open({ location: this.deps.location(), request }, listener);
-        for (const message of early) worker.postMessage(message);
+      else if (!demand.isStopped) {
+        this.inThread(listener, demand, [], (thread) =>
+          thread.call('run', this.deps.location(), request, demand.stopped),
+        );
       }
     });
-    return {
-      more: () => send({ more: true }),
-      stop: () => {
-        stopped = true;
-        send({ stop: true });
-      },
-    };
+    return demand;
   }
 
   /** Makes one table from the parts of several nameservices. `begun` is not called. */
@@ -99,43 +90,87 @@ export class Exports {
     parts: readonly AsyncIterator<Uint8Array, void>[],
     listener: ExportListener,
   ): RunningExport {
-    const worker = this.open({ ...start, partCount: parts.length }, listener);
-    const send = (message: ToThread): void => worker.postMessage(message);
-    worker.on('message', (message: FromThread) => {
-      if (!('reads' in message)) return;
-      parts[message.reads]?.next().then(
-        ({ value }) => send({ bytes: value ?? null }),
-        (error: Error) => listener.failed(error),
-      );
-    });
-    return { more: () => send({ more: true }), stop: () => void worker.terminate() };
-  }
-
-  private open(start: ThreadStart | MergeStart, listener: ExportListener): Worker {
-    const worker = new Worker(THREAD, { workerData: start, resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB } });
-    const known = new Map<number, Storage>();
-    worker.on('message', (message: FromThread) => {
-      if ('piece' in message) listener.chunk(message.piece);
-      else if ('asks' in message) this.answer(worker, message.asks, known, listener);
-      else if ('state' in message) listener.begun(message.state);
-      else if ('denial' in message) this.deps.audit(message.denial);
-      else if ('refused' in message) listener.refused(new Failure(message.refused.code, message.refused.message));
-      else if ('rows' in message) listener.ended(message.rows);
-    });
-    worker.on('error', (error) => listener.failed(error));
-    return worker;
-  }
-
-  private answer(worker: Worker, blocks: Float64Array, known: Map<number, Storage>, listener: ExportListener): void {
-    const scan = this.deps.blocks.scanLocations(blocks, known);
-    const step = (): boolean => {
-      if (!scan.step(STEP_BLOCKS)) return false;
-      worker.postMessage({ places: scan.result } satisfies ToThread);
-      return true;
+    const demand = new Demand();
+    const thread = this.inThread(listener, demand, parts, (channel) =>
+      channel.call('merge', { ...start, partCount: parts.length }),
+    );
+    const stop = (): void => {
+      demand.stop();
+      // A merge has no store open, so it can be killed.
+      thread.kill();
     };
-    this.deps.scheduler.addForClient({ step }, ({ message }) => {
-      worker.postMessage({ stop: true } satisfies ToThread);
-      listener.failed(new Error(message));
+    return { more: demand.more, stop };
+  }
+
+  /** Starts a thread for one call. After a cancellation, the listener gets no more output. */
+  private inThread(
+    listener: ExportListener,
+    demand: Demand,
+    parts: readonly AsyncIterator<Uint8Array, void>[],
+    call: (thread: Channel<ExportThread>) => Promise<number | Failure>,
+  ): Child<ExportThread> {
+    const known = new Map<number, Storage>();
+    const host: ExportHost = {
+      begun: (state) => listener.begun(state),
+      denied: this.deps.audit,
+      awaitCredit: () => demand.take(),
+      chunk: (bytes) => demand.isStopped || listener.chunk(bytes),
+      locate: (blocks) => this.locate(blocks, known),
+      readPart: async (part) => (await parts[part]?.next())?.value ?? undefined,
+    };
+    const thread = startThread<ExportThread>(THREAD, host, { resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB } });
+    void call(thread.channel)
+      .catch((error: Error) => error)
+      .then((result) => {
+        thread.close();
+        if (demand.isStopped) return;
+        if (typeof result === 'number') listener.ended(result);
+        else if (result instanceof Error) listener.failed(result);
+        else listener.refused(result);
+      });
+    return thread;
+  }
+
+  private locate(blocks: Float64Array, known: Map<number, Storage>): Promise<ReplicaLocations> {
+    const scan = this.deps.blocks.scanLocations(blocks, known);
+    return new Promise((resolve, reject) => {
+      const step = (): boolean => {
+        if (!scan.step(STEP_BLOCKS)) return false;
+        resolve(scan.result);
+        return true;
+      };
+      this.deps.scheduler.addForClient({ step }, ({ message }) => reject(new Error(message)));
     });
+  }
+}
+
+/** Counts the chunks that the reader of an export has asked for. */
+class Demand implements RunningExport {
+  readonly stopped = new Int32Array(new SharedArrayBuffer(4));
+  private credit = 0;
+  private wake: (() => void) | undefined;
+
+  get isStopped(): boolean {
+    return Atomics.load(this.stopped, 0) === 1;
+  }
+
+  readonly more = (): void => {
+    this.credit++;
+    this.wake?.();
+  };
+
+  readonly stop = (): void => {
+    Atomics.store(this.stopped, 0, 1);
+    this.wake?.();
+  };
+
+  /** Waits for the credit for one chunk, or for the cancellation. */
+  async take(): Promise<void> {
+    if (this.credit === 0 && !this.isStopped) {
+      await new Promise<void>((resolve) => {
+        this.wake = resolve;
+      });
+    }
+    this.credit--;
   }
 }

@@ -5,10 +5,10 @@ import fc from 'fast-check';
 import { parquetMetadata, parquetReadObjects } from 'hyparquet';
 import { ArrowWriter } from './formats/arrow.js';
 import { type Column, NumberColumn, TextColumn, WordColumn } from './formats/column.js';
-import { ParquetWriter } from './parquet/parquet.js';
-import { column } from './tables/table.js';
 import { CsvWriter } from './formats/csv.js';
 import { JsonLinesWriter } from './formats/json-lines.js';
+import { ParquetWriter } from './parquet/parquet.js';
+import { column } from './tables/table.js';
 import type { TableWriter } from './writer.js';
 
 interface Row {

@@ -15,14 +15,14 @@ import {
 import { failure } from '@rfs/protocol/exceptions';
 import { ArrowWriter } from './formats/arrow.js';
 import type { Column } from './formats/column.js';
-import { ParquetWriter } from './parquet/parquet.js';
+import { CsvWriter } from './formats/csv.js';
+import { JsonLinesWriter } from './formats/json-lines.js';
 import { PartWriter } from './formats/part-writer.js';
+import { ParquetWriter } from './parquet/parquet.js';
 import { BlocksTable, ReplicasTable } from './tables/blocks.js';
 import { DirectoriesTable } from './tables/directories.js';
 import { FilesTable } from './tables/files.js';
 import type { Table, TableName, TableSource } from './tables/table.js';
-import { CsvWriter } from './formats/csv.js';
-import { JsonLinesWriter } from './formats/json-lines.js';
 import type { TableWriter } from './writer.js';
 
 /** The file formats of an export. */

@@ -1,14 +1,8 @@
+import type { Failure } from '@rfs/base/failure';
 import type { ReplicaLocations } from '@rfs/namenode/blocks';
 import type { Decision } from '@rfs/namenode/namespace';
 import type { StoreLocation } from '@rfs/namenode/store';
 import type { ExportedState, ExportRequest } from './job.js';
-
-/** What the thread of an export is started with. */
-export interface ThreadStart {
-  /** The directory of the present store, or else where the remote store is. */
-  readonly location: StoreLocation;
-  readonly request: ExportRequest;
-}
 
 /** What the thread is started with that makes one table from the parts of several nameservices. */
 export interface MergeStart {
@@ -17,22 +11,22 @@ export interface MergeStart {
   readonly state: ExportedState;
 }
 
-/** Messages to the thread. `more`: it may send one more chunk. `places` answers `asks`, and `bytes` answers `reads`: null is the end. */
-export type ToThread =
-  | { readonly more: true }
-  | { readonly places: ReplicaLocations }
-  | { readonly bytes: Uint8Array | null }
-  | { readonly stop: true };
+/** The methods of export-thread.ts. Each resolves to the number of rows. */
+export interface ExportThread {
+  /** @param stopped becomes 1 when the export is cancelled. It is shared memory, because the thread may be too busy for events */
+  run(location: StoreLocation, request: ExportRequest, stopped: Int32Array): Promise<number | Failure>;
+  merge(start: MergeStart): Promise<number>;
+}
 
-/**
- * Messages from the thread, in this order: `state` or `refused`, then chunks and questions about blocks or parts, then `rows`.
- * Under access policies, a `denial` precedes the refusal that it causes.
- */
-export type FromThread =
-  | { readonly state: ExportedState }
-  | { readonly denial: Decision }
-  | { readonly refused: { readonly code: string; readonly message: string } }
-  | { readonly piece: Uint8Array }
-  | { readonly asks: Float64Array }
-  | { readonly reads: number }
-  | { readonly rows: number };
+/** What the thread calls in the namenode. */
+export interface ExportHost {
+  begun(state: ExportedState): void;
+  /** Under access policies, this precedes the refusal that it causes. */
+  denied(denial: Decision): void;
+  /** Resolves when the reader wants one more chunk, or has cancelled the export. */
+  awaitCredit(): Promise<void>;
+  chunk(bytes: Uint8Array): void;
+  locate(blocks: Float64Array): Promise<ReplicaLocations>;
+  /** The next bytes of a nameservice's partial result; undefined at its end. */
+  readPart(part: number): Promise<Uint8Array | undefined>;
+}

@@ -2,8 +2,8 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
 import { openStored, scopeOf } from '@rfs/namenode/namespace';
-import { type ExportedState, ExportJob, type ExportRequest, factsOf, WRITERS } from './job.js';
 import { mergeParts } from './formats/merge.js';
+import { type ExportedState, ExportJob, type ExportRequest, factsOf, WRITERS } from './job.js';
 
 /**
  * Exports in the thread of the caller, from stores that nobody changes. The table must need no reports of datanodes.

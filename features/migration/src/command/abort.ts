@@ -1,5 +1,5 @@
-import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
 import type { Command } from '@rfs/cli/contract';
+import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
 import { type Aborted, abortCutover } from '../cutover/index.js';
 
 const RESULTS: Readonly<Record<Aborted, string>> = {

@@ -1,8 +1,7 @@
 import { type Config, datanodeOptions, datanodeRules, surveySettings } from '@rfs/base/config';
-import type { Feature } from '@rfs/cli/contract';
+import type { Command, Feature } from '@rfs/cli/contract';
 import { settingsOfFeatures } from '@rfs/cli/contract';
 import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
-import type { Command } from '@rfs/cli/contract';
 import { checkMigration } from '../cutover/index.js';
 import { progressEvery } from './import.js';
 import { isReady, reportText, type SettingFinding } from './report.js';

@@ -1,8 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { grouped } from '@rfs/base/text';
-import type { NamenodeInvocation } from '@rfs/cli/contract';
+import type { Command, NamenodeInvocation } from '@rfs/cli/contract';
 import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
-import type { Command } from '@rfs/cli/contract';
 import { adopt, type Progress, prepareAdoption } from '../cutover/index.js';
 
 const PROGRESS_INTERVAL_MS = 2000;

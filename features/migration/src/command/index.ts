@@ -1,7 +1,7 @@
 import { Admin } from '@rfs/cli/commands/dfsadmin';
+import type { Command } from '@rfs/cli/contract';
 import { takeGeneric } from '@rfs/cli/hadoop';
 import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
-import type { Command } from '@rfs/cli/contract';
 import yargs from 'yargs';
 import { abort } from './abort.js';
 import { check } from './check.js';

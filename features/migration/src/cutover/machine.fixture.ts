@@ -1,4 +1,3 @@
-import { namenode as migration } from '../server/namenode.js';
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,6 +14,7 @@ import { startNamenode } from '@rfs/namenode/node';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { openApacheStorage } from '../apache/storage/index.js';
+import { namenode as migration } from '../server/namenode.js';
 import { abortCutover } from './abort.js';
 import { adopt, prepareAdoption } from './adopt.js';
 import { checkMigration } from './check.js';

@@ -1,12 +1,16 @@
-import { once } from 'node:events';
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { Worker } from 'node:worker_threads';
+import { startThread } from '@rfs/base/threads';
 import type { StoreLocation } from '@rfs/namenode/store';
 import { imageName } from '../apache/image/index.js';
 import type { ImageFacts } from './image-file.js';
+
+/** The methods of image-thread.ts. */
+export interface ImageThread {
+  write(location: StoreLocation, descriptor: number, scratchDirectory: string): ImageFacts;
+}
 
 const THREAD = new URL('./image-thread.js', import.meta.url);
 
@@ -22,13 +26,19 @@ export async function fetchImage(
 ): Promise<ImageFacts & { readonly name: string; readonly bytes: Readable }> {
   const directory = await mkdtemp(join(tmpdir(), 'rfs-image-'));
   const file = await open(join(directory, 'image'), 'w+').finally(() => rm(directory, { recursive: true }));
-  const worker = new Worker(THREAD, { workerData: { location, file: file.fd, scratchDirectory: tmpdir() } });
+  const thread = startThread<ImageThread>(THREAD);
+  signal.addEventListener('abort', thread.kill);
   try {
-    const [facts] = (await once(worker, 'message', { signal })) as [ImageFacts];
+    signal.throwIfAborted();
+    const facts = await thread.channel.call('write', location, file.fd, tmpdir());
+    thread.close();
     return { ...facts, name: imageName(facts.txid), bytes: file.createReadStream({ start: 0 }) };
   } catch (error) {
-    await worker.terminate();
+    thread.kill();
+    await thread.exited;
     await file.close();
     throw error;
+  } finally {
+    signal.removeEventListener('abort', thread.kill);
   }
 }

@@ -15,7 +15,17 @@ import {
   TABLES_PER_DATABASE,
 } from '@rfs/bench/scale';
 import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
-import { CachesHeader, ImageChildren, ImageInode, ImageInodeType, ImageWriter, InodesHeader, NamespaceHeader, SecretsHeader, SnapshotsHeader } from '../apache/image/index.js';
+import {
+  CachesHeader,
+  ImageChildren,
+  ImageInode,
+  ImageInodeType,
+  ImageWriter,
+  InodesHeader,
+  NamespaceHeader,
+  SecretsHeader,
+  SnapshotsHeader,
+} from '../apache/image/index.js';
 
 const VERSION =
   'namespaceID=1 clusterID=CID-bench cTime=1 storageType=NAME_NODE blockpoolID=BP-1-127.0.0.1-1 layoutVersion=-67';

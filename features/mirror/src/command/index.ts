@@ -2,11 +2,11 @@ import { hostname } from 'node:os';
 import { securityOptions } from '@rfs/base/config';
 import { formatLossReport, type LossReport } from '@rfs/base/losses';
 import { systemClock, systemRandom } from '@rfs/base/system';
+import type { Command } from '@rfs/cli/contract';
 import { type ClientConfig, clientConfig, locate, takeGeneric } from '@rfs/cli/hadoop';
 import { UsageError, waitingFor } from '@rfs/cli/options';
 import { interruptible, type Terminal } from '@rfs/cli/terminal';
 import { openClient } from '@rfs/client/environment';
-import type { Command } from '@rfs/cli/contract';
 import {
   failbackLosses,
   Mirror,

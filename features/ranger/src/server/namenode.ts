@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { type Config, namenodeOptions } from '@rfs/base/config';
-import { type AuditedOperation } from '@rfs/namenode/clients';
+import type { AuditedOperation } from '@rfs/namenode/clients';
 import type { PolicyStatus } from '@rfs/namenode/endpoints';
 import { type Decision, policiesOf } from '@rfs/namenode/namespace';
 import type { NamenodeFeature, OpenedNamenode, ServingNamenode } from '@rfs/namenode/node';

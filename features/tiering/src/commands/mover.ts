@@ -5,11 +5,11 @@ import { printable } from '@rfs/base/text';
 import { exitCodeOf, Progress, type StatusName } from '@rfs/cli/commands/balancer';
 import { Admin, popFlag } from '@rfs/cli/commands/dfsadmin';
 import { eachFile } from '@rfs/cli/commands/ec';
+import type { Command } from '@rfs/cli/contract';
 import { takeGeneric } from '@rfs/cli/hadoop';
 import { refuse, UsageError } from '@rfs/cli/options';
 import { interruptible, type Terminal } from '@rfs/cli/terminal';
 import { type FoundFile, filesBelow } from '@rfs/client/moving';
-import type { Command } from '@rfs/cli/contract';
 import { Mover, type MoverCounts, noMoves } from '../mover.js';
 
 const USAGE = `Usage: rfs mover [-fs hdfs://host:port] [--json] [-p <files/dirs> | -f <local file>]

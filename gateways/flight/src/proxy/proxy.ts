@@ -5,9 +5,9 @@ import type { Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { watchPeer } from '@rfs/base/network';
 import { type CallerRules, callerOf, type Identify } from '../callers/index.js';
-import { status } from '../status.js';
 import { statusOf } from '../errors.js';
 import { begin, end, GrpcServer, statusTrailers } from '../grpc/index.js';
+import { status } from '../status.js';
 import { type Waiter, WorkerPool } from './worker-pool.js';
 import { OUT_OF_MEMORY_SIGNAL, RSS_TRAILER, type WorkerOptions, WorkerProcess } from './worker-process.js';
 

@@ -1,2 +1,2 @@
-export { type FlightMethod, FlightServer } from './server.js';
 export { listActions } from './actions.js';
+export { type FlightMethod, FlightServer } from './server.js';

@@ -3,7 +3,6 @@ import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { HttpClient } from '@rfs/client/http';
-import { listActions, runAction } from './actions.js';
 import { encapsulated } from '../arrow/index.js';
 import { type CallerRules, callerOf, type FlightUser, handshakeAnswer } from '../callers/index.js';
 import { invalid, statusOf } from '../errors.js';
@@ -29,12 +28,21 @@ import {
   Ticket,
 } from '../generated/flight.js';
 import { type GrpcCall, type GrpcMethod, GrpcServer, grpcHandler } from '../grpc/index.js';
-import { isNamespace, listNamespace, type NamespaceContext, namespaceSchema, type OpenExport, planNamespace, readNamespace } from '../namespace.js';
+import {
+  isNamespace,
+  listNamespace,
+  type NamespaceContext,
+  namespaceSchema,
+  type OpenExport,
+  planNamespace,
+  readNamespace,
+} from '../namespace.js';
 import { RSS_TRAILER } from '../proxy/index.js';
 import { absolute, readDescriptor, readTicket } from '../requests/index.js';
 import { FilterEngine } from '../selection/index.js';
 import type { UserFiles } from '../tables/index.js';
 import { writeFile } from '../writing/index.js';
+import { listActions, runAction } from './actions.js';
 
 /** The file system as a user sees it. */
 interface Access {

@@ -5,7 +5,7 @@ import { noteLogin } from '@rfs/protocol/http';
 import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
 import type { Account, Accounts } from '../accounts/index.js';
 import { S3Error, toS3Error } from '../errors/index.js';
-import { Exchange, parseRequest, type Reply, type S3Request } from '../http/index.js';
+import { Exchange, parseRequest, type Reply, type S3Request, xmlDocument } from '../http/index.js';
 import { corsHeaders, preflight, routeOf } from '../operations/index.js';
 import {
   claimOf,
@@ -17,7 +17,6 @@ import {
   version2ClaimOf,
 } from '../signature/index.js';
 import { Bucket, isServedName, PublicBucket, type StoreEnv } from '../store/index.js';
-import { xmlDocument } from '../http/index.js';
 import type { RunningRequests } from './running-requests.js';
 
 export interface S3Options extends StoreEnv {

@@ -1,4 +1,8 @@
 export { Exchange, type Headers, type Reply } from './exchange.js';
+export type { XmlElement } from './parse-xml.js';
+export { childrenOf, malformedXml, parseXml, textOf, textsOf } from './parse-xml.js';
+export type { XmlFields } from './render-xml.js';
+export { ATTRIBUTES, xmlDocument } from './render-xml.js';
 export {
   asHeaderValue,
   countIn,
@@ -10,12 +14,3 @@ export {
   uriEncode,
   uriEncodePath,
 } from './request.js';
-export { xmlDocument } from './render-xml.js';
-export { ATTRIBUTES } from './render-xml.js';
-export type { XmlFields } from './render-xml.js';
-export { childrenOf } from './parse-xml.js';
-export { textOf } from './parse-xml.js';
-export { parseXml } from './parse-xml.js';
-export type { XmlElement } from './parse-xml.js';
-export { malformedXml } from './parse-xml.js';
-export { textsOf } from './parse-xml.js';

@@ -1,8 +1,8 @@
 import { AclScope, AclType, entriesOf } from '@rfs/protocol/attributes';
 import { S3Error } from '../errors/index.js';
 import type { Reply } from '../http/index.js';
-import { applyAcl, isMarkedPublic, noSuchKey, removeAttribute, setAttribute } from '../store/index.js';
 import { ATTRIBUTES, type XmlFields, xmlDocument } from '../http/index.js';
+import { applyAcl, isMarkedPublic, noSuchKey, removeAttribute, setAttribute } from '../store/index.js';
 import { type Call, documentOf, entryOf } from './call.js';
 import { cannedAclOf, ownerFields } from './fields.js';
 

@@ -1,7 +1,7 @@
 import { compareUtf8 } from '@rfs/base/bytes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { S3Error, succeeds } from '../errors/index.js';
-import { countIn, type Reply } from '../http/index.js';
+import { childrenOf, countIn, type Reply, textOf, xmlDocument } from '../http/index.js';
 import {
   applyAcl,
   entriesIn,
@@ -12,7 +12,6 @@ import {
   removeBucket,
   setAttribute,
 } from '../store/index.js';
-import { childrenOf, textOf, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 import { cannedAclOf, lastModified, ownerFields } from './fields.js';
 import { tagsIn } from './tagging.js';

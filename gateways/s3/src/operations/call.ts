@@ -1,8 +1,8 @@
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import type { Exchange, Reply, S3Request } from '../http/index.js';
+import { parseXml, type XmlElement } from '../http/index.js';
 import { declaredChecksum, type Payload } from '../signature/index.js';
 import { type AttributeName, type Bucket, requireObject } from '../store/index.js';
-import { parseXml, type XmlElement } from '../http/index.js';
 import { checkElements } from './field-checks.js';
 import type { OperationName } from './request-fields.js';
 

@@ -1,7 +1,7 @@
 import type { DfsInputStream } from '@rfs/client/dfs';
 import { type Algorithm, checksumTypeOf, type Digest, Digester } from '../checksums/index.js';
 import { isUnavailable, S3Error } from '../errors/index.js';
-import { cut, parseQuery, type Reply, type S3Request, uriDecode } from '../http/index.js';
+import { cut, parseQuery, type Reply, type S3Request, uriDecode, type XmlFields, xmlDocument } from '../http/index.js';
 import { declaredChecksum } from '../signature/index.js';
 import {
   Bucket,
@@ -17,7 +17,6 @@ import {
   type S3Object,
   tooManyAttempts,
 } from '../store/index.js';
-import { type XmlFields, xmlDocument } from '../http/index.js';
 import type { Call } from './call.js';
 import { checksumFields, conditionsOf, isoTime, metadataIn, quoted } from './fields.js';
 import { partNumberOf, uploadOf } from './multipart.js';

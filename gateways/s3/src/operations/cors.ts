@@ -1,5 +1,16 @@
 import { isRefusal, S3Error } from '../errors/index.js';
-import { cut, type Headers, type Reply, type S3Request } from '../http/index.js';
+import {
+  childrenOf,
+  cut,
+  type Headers,
+  malformedXml,
+  type Reply,
+  type S3Request,
+  textOf,
+  textsOf,
+  type XmlElement,
+  xmlDocument,
+} from '../http/index.js';
 import {
   attributeOf,
   type Bucket,
@@ -8,7 +19,6 @@ import {
   removeAttribute,
   setAttribute,
 } from '../store/index.js';
-import { childrenOf, malformedXml, textOf, textsOf, type XmlElement, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT, readableEntryOf } from './call.js';
 
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];

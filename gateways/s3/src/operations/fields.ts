@@ -1,5 +1,6 @@
 import { type Checksum, checksumTypeOf } from '../checksums/index.js';
 import { notImplemented, S3Error } from '../errors/index.js';
+import type { XmlFields } from '../http/index.js';
 import { countIn, type Headers, type S3Request, uriEncodePath } from '../http/index.js';
 import {
   CANNED_ACL_NAMES,
@@ -12,7 +13,6 @@ import {
   type Pairs,
   type StoredDigest,
 } from '../store/index.js';
-import type { XmlFields } from '../http/index.js';
 import type { Call } from './call.js';
 import { tagsInHeader } from './tagging.js';
 

@@ -2,6 +2,7 @@ import { compareUtf8 } from '@rfs/base/bytes';
 import { checksumTypeOf } from '../checksums/index.js';
 import { S3Error } from '../errors/index.js';
 import type { Reply, S3Request } from '../http/index.js';
+import { type XmlFields, xmlDocument } from '../http/index.js';
 import {
   commonPrefixOf,
   findUploads,
@@ -10,7 +11,6 @@ import {
   type S3Object,
   type Upload,
 } from '../store/index.js';
-import { type XmlFields, xmlDocument } from '../http/index.js';
 import type { Call } from './call.js';
 import { isoTime, keyEncoder, lastModified, ownerFields, pageSize, quoted } from './fields.js';
 

@@ -1,6 +1,16 @@
 import { ALGORITHMS, type Algorithm, type ChecksumType, checksumTypeOf } from '../checksums/index.js';
 import { S3Error } from '../errors/index.js';
-import { countIn, type Reply, type S3Request, uriEncodePath } from '../http/index.js';
+import {
+  childrenOf,
+  countIn,
+  malformedXml,
+  type Reply,
+  type S3Request,
+  textOf,
+  uriEncodePath,
+  type XmlElement,
+  xmlDocument,
+} from '../http/index.js';
 import { declaredChecksum } from '../signature/index.js';
 import {
   type Completion,
@@ -15,7 +25,6 @@ import {
   removeUpload,
   type Upload,
 } from '../store/index.js';
-import { childrenOf, malformedXml, textOf, type XmlElement, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 import {
   checksumFields,

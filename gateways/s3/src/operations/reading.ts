@@ -1,6 +1,14 @@
 import { type Checksum, checksumTypeOf } from '../checksums/index.js';
 import { S3Error } from '../errors/index.js';
-import { asHeaderValue, countIn, type Headers, type Reply, type S3Request } from '../http/index.js';
+import {
+  asHeaderValue,
+  countIn,
+  type Headers,
+  type Reply,
+  type S3Request,
+  type XmlFields,
+  xmlDocument,
+} from '../http/index.js';
 import {
   isDirectoryKey,
   isHeaderValue,
@@ -12,7 +20,6 @@ import {
   type S3Object,
   unpackParts,
 } from '../store/index.js';
-import { type XmlFields, xmlDocument } from '../http/index.js';
 import type { Call } from './call.js';
 import { checksumFields, checksumHeaders, etagHeaders, lastModified, pageSize, quoted } from './fields.js';
 import { partNumberOf } from './multipart.js';

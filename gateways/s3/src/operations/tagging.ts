@@ -1,7 +1,15 @@
 import { S3Error } from '../errors/index.js';
-import { parseQuery, type Reply, type S3Request } from '../http/index.js';
+import {
+  childrenOf,
+  malformedXml,
+  parseQuery,
+  type Reply,
+  type S3Request,
+  textOf,
+  type XmlElement,
+  xmlDocument,
+} from '../http/index.js';
 import { attributeOf, type Pairs, removeAttribute, setAttribute } from '../store/index.js';
-import { childrenOf, malformedXml, textOf, type XmlElement, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, entryOf, NO_CONTENT, readableEntryOf } from './call.js';
 
 const MAX_OBJECT_TAGS = 10;

@@ -1,8 +1,8 @@
 import { S3Error, toS3Error } from '../errors/index.js';
 import type { Reply } from '../http/index.js';
+import { childrenOf, malformedXml, textOf, type XmlFields, xmlDocument } from '../http/index.js';
 import { type DeclaredChecksum, declaredChecksum } from '../signature/index.js';
 import * as store from '../store/index.js';
-import { childrenOf, malformedXml, textOf, type XmlFields, xmlDocument } from '../http/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 import { checksumHeaders, conditionsOf, etagHeaders, isSameSecond, metadataIn, timeOf } from './fields.js';
 

@@ -9,7 +9,7 @@ import { HttpAuthenticator } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { Activity } from '../../admin/activity/activity.js';
 import type { ClusterStats } from '../../blocks/types.js';
-import { DescribeGroupResponseProto } from '../../generated/raft.js';
+import type { DescribeGroupResponseProto } from '../../generated/raft.js';
 import { Caller } from '../../namespace/permissions/caller.js';
 import { openHttp } from '../http/server.js';
 import { SNAPSHOT } from '../http/snapshot.fixture.js';

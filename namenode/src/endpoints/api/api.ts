@@ -2,7 +2,7 @@
 
 import type { HttpPlugin } from '@rfs/protocol/http';
 import type { FastifyInstance } from 'fastify';
-import { DescribeGroupResponseProto, MemberRole } from '../../generated/raft.js';
+import { type DescribeGroupResponseProto, MemberRole } from '../../generated/raft.js';
 import { COMMON_HEADERS } from '../http/index.js';
 import type { ReadTopReport } from '../http/top-users.js';
 import type { NamenodeView } from '../http/view.js';

@@ -1,8 +1,6 @@
 import type { Clock, Random } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
-import { BackupEncoder } from './format.js';
-import type { StateReader } from './state-reader.js';
 import type { Group } from '../../consensus/replicator/index.js';
 import type { PinnedStateProto } from '../../generated/backup.js';
 import type { NameserviceMember } from '../../generated/mounts.js';
@@ -20,7 +18,9 @@ import {
   unreachableNameservice,
 } from '../links/index.js';
 import { answer, type BackupHandlers, type Participant } from '../participant.js';
+import { BackupEncoder } from './format.js';
 import { Pins } from './pins.js';
+import type { StateReader } from './state-reader.js';
 
 export interface BackupDeps {
   readonly machine: StateMachine;

@@ -1,10 +1,10 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { StateReader } from './state-reader.js';
 import type { Group } from '../../consensus/replicator/index.js';
 import type { BackedUpState, BackupPageProto, BackupPageRequestProto } from '../../generated/backup.js';
 import { NOT_LEADING } from '../links/index.js';
+import type { StateReader } from './state-reader.js';
 
 /** A pinned state that nobody reads for this long is released. Until then the store cannot use the space of old rows again. */
 const IDLE_MS = 120_000;

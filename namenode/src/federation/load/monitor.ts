@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import { RfsControllerStatusProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
-import { AnnounceSpareResponseProto } from '../../generated/load.js';
+import type { RfsControllerStatusProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
+import type { AnnounceSpareResponseProto } from '../../generated/load.js';
 import { runLoop, Sleepers, type Task } from '../../runtime/index.js';
 import type { Coordinator } from '../coordinator/index.js';
 import type { FederationLinks } from '../links/protocol.js';

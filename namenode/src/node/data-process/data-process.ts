@@ -1,24 +1,20 @@
 // The program of the data process. `launcher.ts` starts it.
+
 import { clientOptions, loadConfig, namenodeOptions as options } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type LogFacts, type Logger, silentLogger } from '@rfs/base/log';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
+import { serveParent } from '@rfs/base/threads';
 import { DfsClient } from '@rfs/client/dfs';
 import { convertFile, copyToLostFound, NamenodeConnector } from '@rfs/client/moving';
 import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
 import { logIn } from '@rfs/protocol/rpc';
 import { rpcAddress } from '../ports/addresses.js';
-import type { Job, Reply, Request, Start } from './messages.js';
-
-function reply(message: Reply): void {
-  if (process.connected) process.send?.(message);
-}
+import type { DataProcessMethods, Job, Start } from './messages.js';
 
 const logAt = (level: 'info' | 'warn' | 'error') => (message: string, facts?: LogFacts) =>
-  reply({ level, message, facts });
+  namenode.notify(level, message, facts);
 const log: Logger = { ...silentLogger, info: logAt('info'), warn: logAt('warn'), error: logAt('error') };
 
 /** Logs in as the namenode. Returns the function that carries out a job. */
@@ -50,22 +46,16 @@ function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, 
   };
 }
 
-function serve(start: Start): void {
-  const carryOut = openJobs(start);
-  const running = new Map<number, AbortController>();
-  process.on('message', async ({ id, job }: Request) => {
-    if (job === undefined) return running.get(id)?.abort();
+const running = new Map<number, AbortController>();
+let carryOut: ReturnType<typeof openJobs>;
+const namenode = serveParent<Logger>({
+  start(start) {
+    carryOut = openJobs(start);
+  },
+  run(id, job) {
     const controller = new AbortController();
     running.set(id, controller);
-    const result = await carryOut(job, controller.signal).catch((error: unknown) =>
-      error instanceof FailureError ? error.failure : failure('IOException', String(error)),
-    );
-    running.delete(id);
-    reply({ id, result });
-  });
-}
-
-// Ctrl-C in a terminal reaches this process too, but the namenode ends it. The channel closes however the namenode ends.
-process.on('SIGINT', () => undefined);
-process.on('disconnect', () => process.exit(0));
-process.once('message', serve);
+    return carryOut(job, controller.signal).finally(() => running.delete(id));
+  },
+  cancel: (id) => running.get(id)?.abort(),
+} satisfies DataProcessMethods);

@@ -1,12 +1,13 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import { Config } from '@rfs/base/config';
+import type { Config } from '@rfs/base/config';
 import type { Clock, Timer } from '@rfs/base/env';
-import { Failure, orThrow } from '@rfs/base/failure';
-import { Lifecycle } from '@rfs/base/lifecycle';
+import { FailureError } from '@rfs/base/failure';
+import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
+import type { Child } from '@rfs/base/threads';
+import { ChannelClosed, startProcess } from '@rfs/base/threads';
 import { failure } from '@rfs/protocol/exceptions';
 import type { NamenodeEnv } from '../env.js';
-import type { Job, Reply, Request, Start } from './messages.js';
+import type { DataProcessMethods, Job, Start } from './messages.js';
 
 /** The build puts the program next to this code, bundled or not. */
 const PROGRAM = new URL('./data-process.js', import.meta.url);
@@ -21,8 +22,8 @@ export class DataProcess {
   private readonly start: Start;
   private readonly clock: Clock;
   private readonly log: Logger;
-  private readonly running = new Map<number, (result: boolean | Failure) => void>();
-  private child: ChildProcess | undefined;
+  private runningCount = 0;
+  private child: Child<DataProcessMethods> | undefined;
   private idle: Timer | undefined;
   private lastId = 0;
   private isClosed = false;
@@ -39,19 +40,22 @@ export class DataProcess {
    */
   async run(job: Job, stop?: AbortSignal): Promise<boolean> {
     stop?.throwIfAborted();
+    if (this.isClosed) throw exitError('the namenode stops');
+    this.idle?.cancel();
+    this.child ??= this.launch();
+    const { channel } = this.child;
     const id = ++this.lastId;
-    const cancel = (): void => this.send({ id });
+    const cancel = (): void => channel.notify('cancel', id);
     stop?.addEventListener('abort', cancel);
-    const result = await new Promise<boolean | Failure>((done) => {
-      this.idle?.cancel();
-      this.running.set(id, done);
-      if (this.isClosed) this.end('the namenode stops');
-      else if (this.child === undefined) this.launch();
-      this.send({ id, job });
-    });
+    this.runningCount++;
+    const result = await channel.call('run', id, job).catch((error: Error) => error);
+    if (--this.runningCount === 0 && this.child)
+      this.idle = this.clock.setTimer(IDLE_MS, () => this.end('it was idle'));
     stop?.removeEventListener('abort', cancel);
     stop?.throwIfAborted();
-    return orThrow(result);
+    if (typeof result === 'boolean') return result;
+    if (result instanceof ChannelClosed) throw exitError(result.message);
+    throw result instanceof FailureError ? result : new FailureError(failure('IOException', String(result)));
   }
 
   /** Kills the process. The leader deletes the unfinished copy of a conversion later. */
@@ -60,49 +64,28 @@ export class DataProcess {
     this.end('the namenode stops');
   }
 
-  private launch(): void {
-    const child = fork(PROGRAM, {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-      execArgv: [],
-      serialization: 'advanced',
-    });
-    const lost = (cause: string): void => {
+  private launch(): Child<DataProcessMethods> {
+    const child = startProcess<DataProcessMethods>(PROGRAM, this.log);
+    void child.exited.then((cause) => {
       if (this.child !== child) return;
       this.log.error('the data process has failed; the next job starts another one', { cause });
       this.end(cause);
-    };
-    this.child = child;
-    child.on('error', (error) => lost(error.message));
-    child.on('exit', (code, signal) => lost(signal ?? `exit code ${code}`));
-    child.on('message', (reply) => this.receive(reply as Reply));
+    });
     this.log.info('started the data process', { pid: child.pid });
-    this.send(this.start);
-  }
-
-  /** A process that is not connected fails its jobs with its next event. */
-  private send(message: Start | Request): void {
-    if (this.child?.connected) this.child.send(message);
-  }
-
-  private receive(reply: Reply): void {
-    if ('level' in reply) {
-      this.log[reply.level](reply.message, reply.facts);
-      return;
-    }
-    const { id, result } = reply;
-    const done = this.running.get(id);
-    done?.(typeof result === 'boolean' ? result : new Failure(result.code, result.message, result.subcode));
-    if (!this.running.delete(id) || this.running.size > 0) return;
-    this.idle = this.clock.setTimer(IDLE_MS, () => this.end('it was idle'));
+    child.channel.notify('start', this.start);
+    return child;
   }
 
   private end(cause: string): void {
     this.idle?.cancel();
-    this.child?.kill('SIGKILL');
+    this.child?.channel.close(cause);
+    this.child?.kill();
     this.child = undefined;
-    for (const done of this.running.values()) done(failure('IOException', `the data process has ended: ${cause}`));
-    this.running.clear();
   }
+}
+
+function exitError(cause: string): FailureError {
+  return new FailureError(failure('IOException', `the data process has ended: ${cause}`));
 }
 
 /** A data process for the namenode at `rpcAddress` (host:port), which `lifecycle` closes. */

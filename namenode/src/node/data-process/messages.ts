@@ -1,10 +1,8 @@
-import type { Failure } from '@rfs/base/failure';
-import type { LogFacts } from '@rfs/base/log';
 import type { FoundFile, LossyFile } from '@rfs/client/moving';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { TokenProto } from '@rfs/protocol/messages';
 
-/** The first message to the data process. */
+/** How the data process connects to its namenode. */
 export interface Start {
   /** All settings of the namenode, as texts. The process logs in with the same keytab or certificate. */
   readonly settings: Readonly<Record<string, string>>;
@@ -29,16 +27,10 @@ export type Job =
       readonly token: TokenProto | undefined;
     };
 
-/** A later message to the data process. Without `job`, it cancels the job with this id. */
-export interface Request {
-  readonly id: number;
-  readonly job?: Job;
+/** The methods of the data process. */
+export interface DataProcessMethods {
+  start(start: Start): void;
+  /** Resolves to false if the job has left out some bytes. */
+  run(id: number, job: Job): Promise<boolean>;
+  cancel(id: number): void;
 }
-
-/**
- * A message from the data process: the end of a job, or a line for the namenode's log. A Failure arrives without its class,
- * so `isFailure` does not know it.
- */
-export type Reply =
-  | { readonly id: number; readonly result: boolean | Failure }
-  | { readonly level: 'info' | 'warn' | 'error'; readonly message: string; readonly facts: LogFacts | undefined };

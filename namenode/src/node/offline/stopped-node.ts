@@ -1,7 +1,7 @@
 // What the procedures on the state of a stopped namenode share.
 
 import { join } from 'node:path';
-import { Config, namenodeOptions as options } from '@rfs/base/config';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { removeEntries, writePrivateFile } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';

@@ -1,7 +1,7 @@
 import { formatAddress } from '@rfs/base/address';
 import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import { type Failure, FailureError, orThrow } from '@rfs/base/failure';
-import { Lifecycle } from '@rfs/base/lifecycle';
+import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { LossyFile } from '@rfs/client/moving';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';

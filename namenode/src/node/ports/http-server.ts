@@ -1,4 +1,3 @@
-import type { FeatureStatus } from '../feature.js';
 import { formatAddress } from '@rfs/base/address';
 import { httpSchemeOf, namenodeOptions as options, settingsOf } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
@@ -9,7 +8,7 @@ import { internalContext } from '../../clients/index.js';
 import { describeGroup } from '../../consensus/peers/index.js';
 import type { AdminApi } from '../../endpoints/index.js';
 import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp } from '../../endpoints/index.js';
-import type { NamenodeFeature, ServingNamenode, StartedFeature } from '../feature.js';
+import type { FeatureStatus, NamenodeFeature, ServingNamenode, StartedFeature } from '../feature.js';
 import { httpAddress } from './addresses.js';
 import { adminApiOf } from './api.js';
 import { openFsck } from './fsck.js';
@@ -27,7 +26,9 @@ export async function openHttpServer(
   const { config, env, core, running, rpc } = namenode;
   const activity = await openProcessMetrics(core.metrics, lifecycle, env.clock, () => config.get(options.nameDirs));
   const started: StartedFeature[] = [];
-  const view = viewOf(namenode, activity, () => started.reduce<FeatureStatus>((all, each) => Object.assign(all, each.status?.()), {}));
+  const view = viewOf(namenode, activity, () =>
+    started.reduce<FeatureStatus>((all, each) => Object.assign(all, each.status?.()), {}),
+  );
   const authenticator = authenticatorOf(namenode);
   const askPeer = peerRequests(config, env, authenticator);
   const nameservices = new Nameservices({ gatherer: running.services.federation.gatherer, clock: env.clock, askPeer });

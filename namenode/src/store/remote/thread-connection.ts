@@ -1,5 +1,7 @@
-import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { Logger } from '@rfs/base/log';
+import type { Child } from '@rfs/base/threads';
+import { startThread } from '@rfs/base/threads';
 import type { Commit, Connection, Query, QueryResult } from './connection.js';
 import type { EngineSettings, RemoteLocation } from './engine.js';
 
@@ -9,25 +11,26 @@ export interface ThreadStart extends EngineSettings {
   readonly answered: Int32Array;
 }
 
-/** A read with `waitMs` is a blocking one. */
-export type ToThread =
-  | { readonly id: number; readonly query: Query; readonly waitMs?: number }
-  | { readonly id: number; readonly commit: Commit };
-
-/** A text is the message of an error. */
-export interface Answer {
-  readonly id: number;
-  readonly result: QueryResult | boolean | string;
+/** The methods of the thread. See `serveEngine`. */
+export interface EngineThread {
+  read(query: Query): Promise<QueryResult>;
+  commit(commit: Commit): Promise<boolean>;
+  /** Retries for `waitMs`, and posts a `BlockingResult`. */
+  readBlocking(id: number, query: Query, waitMs: number): Promise<void>;
 }
 
-export type FromThread = Answer | { readonly warning: Parameters<Logger['warn']> };
+/** A string is the message of an error. */
+export interface BlockingResult {
+  readonly id: number;
+  readonly result: QueryResult | string;
+}
 
 /** Runs the engine in a thread of its own. So this thread can block on a read, and does not parse the engine's protocol. */
 export class ThreadConnection implements Connection {
-  private readonly worker: Worker;
+  private readonly thread: Child<EngineThread>;
   private readonly port: MessagePort;
   private readonly answered = new Int32Array(new SharedArrayBuffer(4));
-  private readonly waiting = new Map<number, (result: never) => void>();
+  private isClosed = false;
   private lastId = 0;
 
   /** @param fatal called if the thread ends by an error */
@@ -35,36 +38,29 @@ export class ThreadConnection implements Connection {
     const { port1, port2 } = new MessageChannel();
     const workerData: ThreadStart = { ...settings, port: port2, answered: this.answered };
     this.port = port1;
-    this.worker = new Worker(new URL(thread), { workerData, transferList: [port2] });
-    this.worker.on('error', fatal);
-    this.worker.on('message', (message: FromThread) => {
-      if ('warning' in message) return log.warn(...message.warning);
-      const { id, result } = message;
-      const done = this.waiting.get(id);
-      this.waiting.delete(id);
-      done?.((typeof result === 'string' ? new Error(result) : result) as never);
-    });
+    this.thread = startThread(new URL(thread), log, { workerData, transferList: [port2] });
+    void this.thread.exited.then(
+      (cause) => this.isClosed || fatal(new Error(`the thread of the store has failed: ${cause}`)),
+    );
   }
 
   read(query: Query, done: (result: QueryResult | Error) => void): void {
-    this.waiting.set(++this.lastId, done);
-    this.send({ id: this.lastId, query });
+    this.deliver(this.thread.channel.call('read', query), done);
   }
 
   commit(commit: Commit, done: (isCommitted: boolean | Error) => void): void {
-    this.waiting.set(++this.lastId, done);
-    this.send({ id: this.lastId, commit });
+    this.deliver(this.thread.channel.call('commit', commit), done);
   }
 
   readSync(query: Query, waitMs: number): QueryResult | Error {
     const id = ++this.lastId;
-    this.send({ id, query, waitMs });
+    this.thread.channel.notify('readBlocking', id, query, waitMs);
     for (;;) {
       const count = Atomics.load(this.answered, 0);
       // Answers to earlier reads, which came too late, are dropped.
-      const answer: Answer | undefined = receiveMessageOnPort(this.port)?.message;
+      const answer: BlockingResult | undefined = receiveMessageOnPort(this.port)?.message;
       if (answer?.id === id) {
-        return typeof answer.result === 'string' ? new Error(answer.result) : (answer.result as QueryResult);
+        return typeof answer.result === 'string' ? new Error(answer.result) : answer.result;
       }
       if (answer === undefined && Atomics.wait(this.answered, 0, count, waitMs) === 'timed-out') {
         return new Error(`no answer within ${waitMs} ms`);
@@ -74,12 +70,13 @@ export class ThreadConnection implements Connection {
 
   /** Ends the thread and its sockets. Running calls are never answered. */
   async close(): Promise<void> {
-    this.waiting.clear();
+    this.isClosed = true;
     this.port.close();
-    await this.worker.terminate();
+    this.thread.kill();
+    await this.thread.exited;
   }
 
-  private send(message: ToThread): void {
-    this.worker.postMessage(message);
+  private deliver<Result>(call: Promise<Result>, done: (result: Result | Error) => void): void {
+    void call.catch((error: Error) => error).then((result) => this.isClosed || done(result));
   }
 }

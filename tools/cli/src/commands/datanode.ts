@@ -1,7 +1,7 @@
 import { startDatanode } from '@rfs/datanode/node';
 import { withFlight } from '@rfs/flight/listener';
-import { configure, DATANODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 import type { Command } from '../contract/index.js';
+import { configure, DATANODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 
 const TABLE = DATANODE.table;
 /** The default of libuv, when bin/rfs.js has not started this process. */

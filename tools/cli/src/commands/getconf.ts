@@ -1,10 +1,9 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, hadoopDefault, option, types } from '@rfs/base/config';
 import { internalNameservices, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
-import type { CommandContext } from '../contract/index.js';
+import type { Command, CommandContext } from '../contract/index.js';
 import { type ClientConfig, clientConfig, type GenericOptions, takeGeneric } from '../hadoop/index.js';
 import { refuse, UsageError } from '../options/index.js';
-import type { Command } from '../contract/index.js';
 
 /** The exit code of Hadoop's tools after a refusal or for wrong arguments: -1. */
 const EXIT_REFUSED = 255;

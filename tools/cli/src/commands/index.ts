@@ -156,3 +156,8 @@ export function commandsOf(features: readonly Feature[]): Readonly<Record<string
   };
   return all;
 }
+
+/** The subcommand with this name. Upper and lower case do not matter. */
+export function commandNamed(name: string, features: readonly Feature[]): CommandEntry | undefined {
+  return Object.entries(commandsOf(features)).find(([key]) => key.toLowerCase() === name.toLowerCase())?.[1];
+}

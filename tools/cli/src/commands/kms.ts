@@ -1,6 +1,6 @@
 import { startKms } from '@rfs/kms/server';
-import { configure, KMS, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 import type { Command } from '../contract/index.js';
+import { configure, KMS, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 
 /** `rfs kms`: runs the key management server in the foreground. */
 export const kms: Command = {

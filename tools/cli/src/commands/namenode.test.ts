@@ -52,4 +52,3 @@ test("HDFS's -format is refused with what to do instead", async () => {
   assert.equal(code, 2);
   assert.match(err, /There is no -format.*--bootstrap/);
 });
-

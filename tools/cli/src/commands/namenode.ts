@@ -1,11 +1,10 @@
 import { namenodeOptions } from '@rfs/base/config';
 import { withFlight } from '@rfs/flight/listener';
 import { startJournalNode, startNamenode } from '@rfs/namenode/node';
-import type { NamenodeFlag } from '../contract/index.js';
+import type { Command, NamenodeFlag } from '../contract/index.js';
 import { settingsOfFeatures } from '../contract/index.js';
 import { configure, namenodeSettings, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 import { refuse, UsageError } from '../options/index.js';
-import type { Command } from '../contract/index.js';
 
 const CORE_FLAGS: Readonly<Record<string, NamenodeFlag>> = {
   bootstrap: {

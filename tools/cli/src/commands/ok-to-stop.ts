@@ -1,8 +1,8 @@
 import yargs from 'yargs';
+import type { Command } from '../contract/index.js';
 import { takeGeneric } from '../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
 import { Admin, reasonsText, stopVerdictOf, waitUntilSafe } from './dfsadmin/index.js';
-import type { Command } from '../contract/index.js';
 
 const USAGE = `$0 [--datanode NAME...] [--namenode NAME...] [options]
 

@@ -1,8 +1,8 @@
 import { seededRandom } from '@rfs/base/system';
 import { type PlacementOutcome, simulatePlacement } from '@rfs/namenode/blocks';
 import yargs from 'yargs';
-import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
 import type { Command } from '../contract/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
 
 const HELP = `rfs placement simulate [options]
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import { ProcessCluster } from '@rfs/testing/cluster';
-import { commandsOf } from './index.js';
 import { dfsadmin } from './dfsadmin/index.js';
 import { ROOT_MAY_ALL, shell } from './fs/shell.fixture.js';
+import { commandNamed } from './index.js';
 import { type Told, told } from './told.fixture.js';
 
 let cluster: ProcessCluster;
@@ -21,7 +21,7 @@ const fs = async (...args: string[]): Promise<Told> => {
 };
 
 const rfs = async (name: string, ...args: string[]): Promise<Told> => {
-  const entry = commandsOf([])[name];
+  const entry = commandNamed(name, []);
   assert.ok(entry, name);
   return told(await entry.load(), '--conf', cluster.description.conf, ...args);
 };

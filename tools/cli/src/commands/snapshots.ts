@@ -1,10 +1,10 @@
 import { maxOf } from '@rfs/base/collections';
 import type { HdfsFileStatusProto, SnapshotDiffReportEntryProto } from '@rfs/protocol/messages';
+import type { Command } from '../contract/index.js';
 import { takeGeneric } from '../hadoop/index.js';
 import { refuse } from '../options/index.js';
 import type { Terminal } from '../terminal/index.js';
 import { Admin } from './dfsadmin/connection.js';
-import type { Command } from '../contract/index.js';
 import { showMode } from './fs/format/mode.js';
 import { localMinute } from './fs/format/time.js';
 

@@ -1,8 +1,8 @@
 import { getThrottles, setThrottle } from '@rfs/client/dfs';
+import type { Command } from '../contract/index.js';
 import { takeGeneric } from '../hadoop/index.js';
 import { refuse, UsageError } from '../options/index.js';
 import { Admin } from './dfsadmin/index.js';
-import type { Command } from '../contract/index.js';
 
 const USAGE = `Usage: rfs throttle [--json] [USER CALLS_PER_SECOND | USER off]
 

@@ -1,5 +1,4 @@
-import type { Feature } from '../contract/command.js';
-import type { Command } from '../contract/command.js';
+import type { Command, Feature } from '../contract/command.js';
 
 export interface Told {
   readonly code: number;
@@ -13,7 +12,11 @@ export function told(command: Command, ...args: readonly string[]): Promise<Told
 }
 
 /** The same in a build with these features. */
-export async function toldWith(features: readonly Feature[], command: Command, ...args: readonly string[]): Promise<Told> {
+export async function toldWith(
+  features: readonly Feature[],
+  command: Command,
+  ...args: readonly string[]
+): Promise<Told> {
   let [out, err] = ['', ''];
   const terminal = {
     out: (text: string) => {

@@ -1,10 +1,10 @@
 import { fetchJson } from '@rfs/client/http';
 import yargs from 'yargs';
+import type { Command } from '../contract/index.js';
 import { takeGeneric } from '../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
 import { tableLines } from '../text/index.js';
 import { Admin } from './dfsadmin/index.js';
-import type { Command } from '../contract/index.js';
 
 const USAGE = `$0 [options]
 

@@ -14,10 +14,9 @@ import {
   sparesIn,
   wasSecure,
 } from '../cluster/index.js';
-import type { CommandContext } from '../contract/index.js';
+import type { Command, CommandContext } from '../contract/index.js';
 import { notifyStarted } from '../daemon/index.js';
 import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
-import type { Command } from '../contract/index.js';
 
 interface UpOptions {
   readonly dir?: string | undefined;

@@ -100,7 +100,9 @@ const ending = [
   ...(failures.length > 0 ? [FAILURES, ...failures] : []),
   ...(results.length > SLOWEST_SHOWN ? slowest.map((result) => `slowest: ${withDuration(result)}`) : []),
   ...(leftOut > 0 ? [`${leftOut} slow test files run only with --all (npm run test:all)`] : []),
-  ...wanted.filter((path) => !chosen.includes(path)).map((path) => `not run without ${missingFeatures(path).join(', ')}: ${path}`),
+  ...wanted
+    .filter((path) => !chosen.includes(path))
+    .map((path) => `not run without ${missingFeatures(path).join(', ')}: ${path}`),
   ...lines,
 ];
 process.stdout.write(`\n${ending.join('\n')}\n`);

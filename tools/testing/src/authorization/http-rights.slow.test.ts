@@ -1,6 +1,3 @@
-import { api } from './http.fixture.js';
-import { DECLARED_ROUTES, FEATURE_RIGHTS } from './features.fixture.js';
-import { CALLERS, gets, posts, type RouteRight, type Who } from './rights.fixture.js';
 import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -10,7 +7,9 @@ import { clusterCertificate } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
 import { Credentials } from '@rfs/protocol/rpc';
 import { ProcessCluster, runRfs } from '../cluster/index.js';
-
+import { DECLARED_ROUTES, FEATURE_RIGHTS } from './features.fixture.js';
+import { api } from './http.fixture.js';
+import { CALLERS, gets, posts, type RouteRight, type Who } from './rights.fixture.js';
 
 const NAMENODE: readonly RouteRight[] = [
   ...gets('stranger', '/health /isActive /openapi.json /auth/methods /auth/oidc/start /auth/oidc/callback'),
@@ -32,7 +31,11 @@ const NAMENODE: readonly RouteRight[] = [
 ];
 /** Datanodes and journal nodes cannot check a token, so only the certificate of the superuser is left. */
 const JOURNAL_NODE: readonly RouteRight[] = [...gets('stranger', '/health'), ...gets('superuser', '/metrics')];
-const DATANODE: readonly RouteRight[] = [...JOURNAL_NODE, ...gets('stranger', '/flight'), ...gets('superuser', '/jmx /conf')];
+const DATANODE: readonly RouteRight[] = [
+  ...JOURNAL_NODE,
+  ...gets('stranger', '/flight'),
+  ...gets('superuser', '/jmx /conf'),
+];
 const KMS: readonly RouteRight[] = [...JOURNAL_NODE, ['/kms/v1/*', 'user', 'GET /kms/v1/keys/names']];
 
 let cluster: ProcessCluster;

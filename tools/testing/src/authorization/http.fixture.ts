@@ -105,7 +105,8 @@ export const api = (names: string): string => names.replace(/\S+/g, '/api/v1/$&'
 const fsck = (path: string): Request => get(`/fsck?path=${path}&files=1&blocks=1&locations=1&openforwrite=1`);
 
 /** Rows for routes without parameters, whose responses must not reveal anything about protected files. */
-export const withoutSecrets = (routes: string): Rows => Object.fromEntries(routes.split(/\s+/).map((route) => [route, filtered(() => get(route))]));
+export const withoutSecrets = (routes: string): Rows =>
+  Object.fromEntries(routes.split(/\s+/).map((route) => [route, filtered(() => get(route))]));
 
 /** By the routes of the core. After a space, a name has a variant of the route. */
 export const ROUTE_ROWS: Rows = {

@@ -1,10 +1,11 @@
 // The authorization matrix: every way to read or change data or metadata, against every way to deny it.
-import { FEATURE_ROWS } from './features.fixture.js';
+
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { until } from '../cluster/index.js';
 import type { Answer, Right } from './answer.fixture.js';
 import { allPolicies, COLUMNS, type Column, PERMITTED, type Regime, shapesOf } from './columns.fixture.js';
+import { FEATURE_ROWS } from './features.fixture.js';
 import { FLIGHT_ACTION_ROWS, FLIGHT_NAMESPACE_ROWS, FLIGHT_ROWS } from './flight.fixture.js';
 import { ROUTE_ROWS, WEBHDFS_ROWS } from './http.fixture.js';
 import { MOUNT_ROWS } from './mount.fixture.js';

@@ -1,11 +1,12 @@
 // Each endpoint must have an entry in the matrix. For RPC, S3, the mount and Flight's methods, the compiler checks that.
-import { DECLARED_ROUTES, FEATURE_ROWS } from './features.fixture.js';
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listActions } from '@rfs/flight/server';
 import { callOf } from '@rfs/namenode/routing';
 import type { ClientMethod } from '@rfs/protocol/service';
 import { operations } from '@rfs/webhdfs/operations';
+import { DECLARED_ROUTES, FEATURE_ROWS } from './features.fixture.js';
 import { FLIGHT_ACTION_ROWS } from './flight.fixture.js';
 import { ROUTE_ROWS, WEBHDFS_ROWS } from './http.fixture.js';
 import { NO_FILE, type Rows } from './row.fixture.js';

@@ -34,19 +34,23 @@ async function start(directory: string): Promise<string> {
   const flags = { 'rpc-address': '127.0.0.1:0', 'http-address': '127.0.0.1:0', 'name-dir': `file://${directory}` };
   const load = () => loadConfig({ ...clientOptions, ...namenodeOptions }, { flags });
 
-  const namenode = await startNamenode(load(), {
-    clock: systemClock,
-    random: systemRandom(),
-    disk: nodeDisk,
-    log: silentLogger,
-    defer: (action) => setImmediate(action),
-    user: userInfo().username,
-    reread: load,
-    fatal: (error) => {
-      process.stderr.write(`${error.stack}\n`);
-      process.exit(1);
+  const namenode = await startNamenode(
+    load(),
+    {
+      clock: systemClock,
+      random: systemRandom(),
+      disk: nodeDisk,
+      log: silentLogger,
+      defer: (action) => setImmediate(action),
+      user: userInfo().username,
+      reread: load,
+      fatal: (error) => {
+        process.stderr.write(`${error.stack}\n`);
+        process.exit(1);
+      },
     },
-  }, []);
+    [],
+  );
   running = { namenode, directory };
   return `127.0.0.1:${namenode.rpc.port}`;
 }

@@ -1,3 +1,4 @@
+// Needs the features: backup mirror
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +9,9 @@ import { commandsOfGuide } from './guide.fixture.js';
 const DIRECTORIES = ['../../src', '../../../../features'].map((path) => fileURLToPath(new URL(path, import.meta.url)));
 
 test('a test runs each section of docs/guides/emergencies/disaster-recovery.md that has commands, with `new GuideSection(heading)`', () => {
-  const files = DIRECTORIES.flatMap((directory) => readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name)));
+  const files = DIRECTORIES.flatMap((directory) =>
+    readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name)),
+  );
   const code = files.flatMap((path) => (path.endsWith('.ts') ? readFileSync(path, 'utf8') : [])).join('');
   const untested = [...commandsOfGuide()].filter(
     ([heading, commands]) => commands.length > 0 && !code.includes(`new GuideSection('${heading}'`),

@@ -1,7 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Column, type ColumnKind, NO_WORD, NumberColumn, TextColumn, type WordColumn } from './column.js';
 import { packBits } from '../parquet/packing.js';
 import { COLUMNAR_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
+import { type Column, type ColumnKind, NO_WORD, NumberColumn, TextColumn, type WordColumn } from './column.js';
 import { encodeFlat, type Flat, int8, int16, int32, int64 } from './flatbuffer.js';
 
 const MAGIC = 'ARROW1';

@@ -1,7 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { csvField } from '@rfs/base/text';
-import { type Column, NumberColumn } from './column.js';
 import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
+import { type Column, NumberColumn } from './column.js';
 
 /** Writes rows as comma-separated values, with the names of the columns in the first line. */
 export class CsvWriter implements TableWriter {

@@ -1,6 +1,6 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Column, NO_WORD, NumberColumn, TextColumn, WordColumn } from './column.js';
 import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
+import { type Column, NO_WORD, NumberColumn, TextColumn, WordColumn } from './column.js';
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;

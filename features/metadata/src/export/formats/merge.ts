@@ -1,8 +1,8 @@
 import { compareUtf8 } from '@rfs/base/bytes';
 import { jsonLines } from '@rfs/namenode/admin';
-import { type Column, type ColumnFacts, NumberColumn, TextColumn, WordColumn } from './column.js';
 import { roomIn } from '../tables/table.js';
 import type { TableWriter } from '../writer.js';
+import { type Column, type ColumnFacts, NumberColumn, TextColumn, WordColumn } from './column.js';
 import type { Row } from './part-writer.js';
 
 /** The columns of a shared directory of which each nameservice has a share. */

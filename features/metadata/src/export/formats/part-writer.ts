@@ -1,6 +1,6 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Column, NumberColumn } from './column.js';
 import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
+import { type Column, NumberColumn } from './column.js';
 
 /** The values of a row; null where there is none. Times and flags are numbers. */
 export type Row = (string | number | null)[];

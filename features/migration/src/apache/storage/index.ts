@@ -1,5 +1,12 @@
 // Where Apache's namenode keeps its images and edits, and how it is kept from using them.
-export { type ApacheStorage, checkMigratable, hasRollbackImage, locationsOf, newestImage, openApacheStorage } from './directories.js';
+export {
+  type ApacheStorage,
+  checkMigratable,
+  hasRollbackImage,
+  locationsOf,
+  newestImage,
+  openApacheStorage,
+} from './directories.js';
 export { editsAfter, MissingEdits } from './edit-log.js';
 export {
   checkApacheStopped,

@@ -1,7 +1,7 @@
-import { Failure } from '@rfs/base/failure';
+import type { Failure } from '@rfs/base/failure';
 import { Type } from '@sinclair/typebox';
 import type { AccessQuery, UserAccess } from '../../../admin/index.js';
-import { Caller } from '../../../namespace/index.js';
+import type { Caller } from '../../../namespace/index.js';
 import { absolutePath, flag, list, text } from '../contract/schema.js';
 import type { Route } from '../route.js';
 import { get } from '../route.js';

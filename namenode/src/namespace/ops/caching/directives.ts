@@ -11,7 +11,17 @@ import {
   RemoveCacheDirectiveCommand,
 } from '../../../generated/command.js';
 import { checkSafeMode, type OpContext } from '../../batch/context.js';
-import { cacheDirectiveCounters, deleteCacheDirective, directivesInPool, findCacheDirective, findCachePool, MAX_CACHE_DIRECTIVES, mayUsePool, putCacheDirective, TTL_NEVER_MS } from '../../cache-rows.js';
+import {
+  cacheDirectiveCounters,
+  deleteCacheDirective,
+  directivesInPool,
+  findCacheDirective,
+  findCachePool,
+  MAX_CACHE_DIRECTIVES,
+  mayUsePool,
+  putCacheDirective,
+  TTL_NEVER_MS,
+} from '../../cache-rows.js';
 import { command } from '../../commands/command.js';
 import { NO_INODE } from '../../commands/footprint.js';
 import { NO_RANGES } from '../../commands/ranges.js';

@@ -7,7 +7,15 @@ import {
   RemoveCachePoolCommand,
 } from '../../../generated/command.js';
 import { checkSafeMode, type OpContext } from '../../batch/context.js';
-import { cachePools, deleteCachePool, findCachePool, MAX_CACHE_POOLS, MAX_POOL_NAME_LENGTH, putCachePool, TTL_NEVER_MS } from '../../cache-rows.js';
+import {
+  cachePools,
+  deleteCachePool,
+  findCachePool,
+  MAX_CACHE_POOLS,
+  MAX_POOL_NAME_LENGTH,
+  putCachePool,
+  TTL_NEVER_MS,
+} from '../../cache-rows.js';
 import { command } from '../../commands/command.js';
 import { NO_INODE } from '../../commands/footprint.js';
 import { range } from '../../commands/ranges.js';

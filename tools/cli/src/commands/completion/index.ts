@@ -1,5 +1,4 @@
-import type { Feature } from '../../contract/index.js';
-import type { Command } from '../../contract/index.js';
+import type { Command, Feature } from '../../contract/index.js';
 import { optionsOf, verbsOfShell } from './candidates.js';
 import { bashScript, type Completions, fishScript, zshScript } from './scripts.js';
 

@@ -1,6 +1,6 @@
+import type { Command } from '../../contract/index.js';
 import { takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../contract/index.js';
 import { isExpected } from '../fs/command/errors.js';
 import type { DebugCommand } from './command.js';
 import { computeMeta, verifyMeta } from './meta-file.js';

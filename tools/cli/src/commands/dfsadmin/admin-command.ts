@@ -1,8 +1,7 @@
 import yargs, { type Argv } from 'yargs';
-import type { CommandContext } from '../../contract/index.js';
+import type { Command, CommandContext } from '../../contract/index.js';
 import { takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../contract/index.js';
 import { Admin } from './connection.js';
 
 /** What a command has to say: as JSON, and as text. */

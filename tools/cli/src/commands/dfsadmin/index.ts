@@ -1,7 +1,7 @@
+import type { Command } from '../../contract/index.js';
 import { takeGeneric } from '../../hadoop/index.js';
 import { messageOf, refuse, UsageError } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import type { Command } from '../../contract/index.js';
 import { isExpected } from '../fs/command/errors.js';
 import { commandNamed, helpText } from './commands.js';
 import { Admin } from './connection.js';

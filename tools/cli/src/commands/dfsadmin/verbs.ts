@@ -1,9 +1,8 @@
 import { FailureError } from '@rfs/base/failure';
-import type { CommandContext } from '../../contract/index.js';
+import type { Command, CommandContext } from '../../contract/index.js';
 import { takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import type { Command } from '../../contract/index.js';
 import { Admin } from './connection.js';
 import { EXIT_REFUSED } from './subcommand.js';
 import { popFlag, popValue } from './text/args.js';

@@ -1,10 +1,9 @@
 import { allHttpAddresses, HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
-import type { CommandContext } from '../../contract/index.js';
+import type { Command, CommandContext } from '../../contract/index.js';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../contract/index.js';
 import { type ChangeHandler, type EventQuery, readEvents } from './reading.js';
 import { eventLine } from './text.js';
 

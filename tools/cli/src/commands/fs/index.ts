@@ -1,6 +1,6 @@
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { StandardInput } from '../../terminal/index.js';
 import type { Command } from '../../contract/index.js';
+import { StandardInput } from '../../terminal/index.js';
 import { runShell } from './run.js';
 
 /** `rfs fs`: HDFS's shell. It transfers bytes, so it uses the streams directly. */

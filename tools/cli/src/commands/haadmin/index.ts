@@ -1,8 +1,8 @@
 import { FailureError } from '@rfs/base/failure';
+import type { Command } from '../../contract/index.js';
 import { takeGeneric } from '../../hadoop/index.js';
 import { messageOf, refuse } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import type { Command } from '../../contract/index.js';
 import { COMMANDS, type Subcommand } from './commands.js';
 import { GroupAdmin } from './connection.js';
 

@@ -4,12 +4,11 @@ import { HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import { type Mount, startMount } from '@rfs/mount/mount';
 import yargs from 'yargs';
-import type { CommandContext } from '../../contract/index.js';
+import type { Command, CommandContext } from '../../contract/index.js';
 import { type Env, systemEnv } from '../../daemon/index.js';
 import { clientConfig, type GenericOptions, locate, takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
 import { localGroups, localUsers } from '../../users.js';
-import type { Command } from '../../contract/index.js';
 import { Clients, OWN_UID } from './clients.js';
 import { followChanges } from './feed.js';
 

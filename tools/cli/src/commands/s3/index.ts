@@ -1,6 +1,6 @@
 import { startS3Gateway } from '@rfs/s3/server';
-import { configure, reasonOf, runInForeground, S3, systemEnv } from '../../daemon/index.js';
 import type { Command } from '../../contract/index.js';
+import { configure, reasonOf, runInForeground, S3, systemEnv } from '../../daemon/index.js';
 import { s3Key } from './key.js';
 import { s3Tenant } from './tenant.js';
 

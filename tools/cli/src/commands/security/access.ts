@@ -1,8 +1,8 @@
 import { fetchJson } from '@rfs/client/http';
 import yargs from 'yargs';
+import type { Command } from '../../contract/index.js';
 import { exportClient, takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../contract/index.js';
 
 const HELP = `rfs access USER PATH
 

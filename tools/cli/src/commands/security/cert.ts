@@ -2,8 +2,8 @@ import { join, resolve } from 'node:path';
 import { CertificateAuthority } from '@rfs/base/certificates';
 import { systemClock } from '@rfs/base/system';
 import yargs from 'yargs';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
 import type { Command } from '../../contract/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
 
 const HELP = `rfs cert DIRECTORY MEMBER...
 

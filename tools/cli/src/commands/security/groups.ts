@@ -1,8 +1,8 @@
 import { protocols } from '@rfs/protocol/rpc';
+import type { Command } from '../../contract/index.js';
 import { clientConfig, takeGeneric } from '../../hadoop/index.js';
 import { refuse } from '../../options/index.js';
 import { Admin } from '../dfsadmin/connection.js';
-import type { Command } from '../../contract/index.js';
 
 /** `rfs groups [username ...]`: prints the groups of users, as a namenode sees them (GetGroups). */
 export const groups: Command = {

@@ -1,11 +1,11 @@
 import { FailureError } from '@rfs/base/failure';
 import { javaDate } from '@rfs/base/java-text';
 import type { KeyMetadata, KmsClient } from '@rfs/client/kms';
+import type { Command } from '../../contract/index.js';
 import { takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import { StandardInput, type Terminal } from '../../terminal/index.js';
 import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import type { Command } from '../../contract/index.js';
 import { openKms } from './provider.js';
 
 const USAGE = `Usage: rfs key COMMAND [-provider kms://https@host:9600/kms] [--json]

@@ -5,9 +5,9 @@ import { everyHttpAddress, HttpClient, noAnswer, reasonOf, refusalIn } from '@rf
 import { type LoginMethods, loginOnDevice } from '@rfs/protocol/http';
 import { delegationTokenOf, tokenFromUrlString } from '@rfs/protocol/tokens';
 import yargs from 'yargs';
+import type { Command } from '../../contract/index.js';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../contract/index.js';
 import { saveToken } from './save-token.js';
 
 const HELP = `rfs login [--out FILE] [--renewer USER]

@@ -1,4 +1,5 @@
 export { bannedCalls, staleSeams } from './banned.js';
+export { importCycles } from './cycles.js';
 export { describe, type Finding, type Project } from './finding.js';
 export { constantGauges } from './gauges.js';
 export { layers } from './layers.js';

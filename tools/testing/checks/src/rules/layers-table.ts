@@ -1,5 +1,5 @@
 /**
- * Which package may import which, as in the drawing in `docs/architecture.md`. A package may import only the packages
+ * Which package may import which, as described in `docs/architecture.md`. A package may import only the packages
  * that are listed for it. The `node` files of a daemon put it together, so they may also import its servers.
  */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
@@ -27,7 +27,12 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@rfs/mount',
   ],
   '@rfs/program': ['@rfs/base', '@rfs/cli'],
-  '@rfs/testing': ['@rfs/cli', '@rfs/program', '@rfs/flight', '@rfs/mount', '@rfs/s3',
+  '@rfs/testing': [
+    '@rfs/cli',
+    '@rfs/program',
+    '@rfs/flight',
+    '@rfs/mount',
+    '@rfs/s3',
     '@rfs/base',
     '@rfs/protocol',
     '@rfs/client',
@@ -35,21 +40,20 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@rfs/datanode',
     '@rfs/webhdfs',
   ],
-  '@rfs/bench': [
-    '@rfs/base',
-    '@rfs/protocol',
-    '@rfs/client',
-    '@rfs/namenode',
-    '@rfs/datanode',
-    '@rfs/testing',
-  ],
+  '@rfs/bench': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/testing'],
   '@rfs/checks': [],
   '@rfs/protogen': [],
   '@rfs/release': ['@rfs/cli', '@rfs/program'],
 };
 
 /** What an optional feature may import. No feature imports another, and only the list of features imports them. */
-export const FEATURE_MAY_IMPORT: readonly string[] = ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/cli'];
+export const FEATURE_MAY_IMPORT: readonly string[] = [
+  '@rfs/base',
+  '@rfs/protocol',
+  '@rfs/client',
+  '@rfs/namenode',
+  '@rfs/cli',
+];
 export const FEATURE_LIST = 'tools/rfs/src/features/list.ts';
 
 /** What the files that put a daemon together (`src/node` or `src/node.ts`) may import in addition. */
@@ -100,7 +104,7 @@ export const DIRECTORIES: Readonly<Record<string, readonly string[]>> = {
   ),
   'namenode/src/consensus/raft': ['generated', 'messages'],
   'namenode/src/policy-engine': [],
-'namenode/src/namespace': ['generated', 'messages', 'policy-engine'],
+  'namenode/src/namespace': ['generated', 'messages', 'policy-engine'],
   'namenode/src/blocks': ['generated', 'messages', 'namespace'],
   'namenode/src/store': [],
   'namenode/src/consensus/journal': ['generated', 'messages', 'consensus/raft'],
@@ -145,7 +149,13 @@ export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly strin
   lmdb: { homes: ['namenode/src/store'], instead: 'use the store contract of @rfs/base/store' },
   pg: { homes: ['features/remote-store/src/engines'], instead: 'use a RemoteEngine' },
   fastify: {
-    homes: ['common/protocol/src/http', 'namenode/src/endpoints', 'datanode/src/endpoints', 'webhdfs-api/src', 'features'],
+    homes: [
+      'common/protocol/src/http',
+      'namenode/src/endpoints',
+      'datanode/src/endpoints',
+      'webhdfs-api/src',
+      'features',
+    ],
     instead: 'add a route to an existing HTTP server',
   },
   jose: { homes: ['common/protocol/src/http'], instead: 'use @rfs/protocol/http' },

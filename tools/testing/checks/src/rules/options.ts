@@ -9,7 +9,8 @@ const CONFIG = 'common/base/src/config/';
  */
 export function unreadOptions({ files }: Project): Finding[] {
   const tables = files.filter((file) => TABLES.test(file.path) && !file.test);
-  const isReader = (path: string): boolean => !(path.startsWith(CONFIG) || TABLES.test(path)) || path === `${CONFIG}secure.ts`;
+  const isReader = (path: string): boolean =>
+    !(path.startsWith(CONFIG) || TABLES.test(path)) || path === `${CONFIG}secure.ts`;
   const readers = files.filter((file) => !file.test && isReader(file.path)).map((file) => file.code);
   const texts = tables.map((file) => file.text);
   return tables.flatMap((file) =>

@@ -6,6 +6,7 @@ import {
   constantGauges,
   describe,
   type Finding,
+  importCycles,
   layers,
   leftovers,
   type Project,
@@ -176,6 +177,18 @@ test('dependencies that are passed on as a whole', () => {
   assert.deepEqual(offenders(findings), ['datanode/src/store/a.ts:1', 'datanode/src/store/a.ts:3']);
 });
 
+test('import cycles, also those of types', () => {
+  const findings = importCycles(
+    project({
+      'datanode/src/store/a.ts': "import { b } from './b.js';",
+      'datanode/src/store/b.ts': "import { c } from './c.js';\nimport type { D } from './d.js';",
+      'datanode/src/store/c.ts': "import type { A } from './a.js';",
+      'datanode/src/store/d.ts': '',
+    }),
+  );
+  assert.deepEqual(offenders(findings), ['datanode/src/store/a.ts:1']);
+  assert.match(findings[0]?.what ?? '', /a\.ts -> .*b\.ts -> .*c\.ts -> .*a\.ts/);
+});
 
 test('unused exports and files are found also behind index files', () => {
   const sources = project({
@@ -183,7 +196,7 @@ test('unused exports and files are found also behind index files', () => {
     'common/base/src/ids/ids.ts':
       'export type Id = number;\nexport function used(): Id { return 1; }\nexport const forgotten = 2;\nexport const alone = 3;',
     'common/base/src/ids/lost.ts': 'const a = 1;',
-    'tools/rfs/src/main.ts': "import { used } from '@rfs/base/ids';\nused();",
+    'tools/cli/src/main.ts': "import { used } from '@rfs/base/ids';\nused();",
   });
   assert.deepEqual(offenders(unusedFiles(sources)), ['common/base/src/ids/lost.ts:1']);
   assert.deepEqual(

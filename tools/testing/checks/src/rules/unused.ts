@@ -18,7 +18,10 @@ const ENTRIES: readonly { readonly pattern: RegExp; readonly reason: string }[] 
     pattern: /^bench\/src\/(all|scale\/scale|(cluster|data|endpoints|metadata|recovery)\/[\w-]+)\.ts$/,
     reason: 'a benchmark, started by hand',
   },
-  { pattern: /^features\/[\w-]+\/src\/(page|tests|tests\/[\w-]+)\/main\.tsx?$/, reason: 'started by a browser or a script' },
+  {
+    pattern: /^features\/[\w-]+\/src\/(page|tests|tests\/[\w-]+)\/main\.tsx?$/,
+    reason: 'started by a browser or a script',
+  },
   { pattern: /\/authorization\.fixture\.ts$/, reason: 'found by the authorization matrix' },
   { pattern: PUBLISHED, reason: 'imported by users' },
   { pattern: /^client\/src\/examples\//, reason: 'a program, started by a test' },

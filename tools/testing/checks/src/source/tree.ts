@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findExports, findLinks, type Link, type OwnExport } from './links.js';
@@ -81,9 +81,8 @@ export function readPackages(root: string): Map<string, string> {
 export function testedDirectories(root: string): string[] {
   return workspaces(root)
     .map((workspace) => join(root, workspace, 'dist'))
-    .filter(exists);
+    .filter(existsSync);
 }
-
 
 /** The line number of an offset; the first line is 1. */
 export function lineOf(file: SourceFile, offset: number): number {
@@ -97,27 +96,24 @@ function workspaces(root: string): string[] {
     const parent = pattern.slice(0, -2);
     return readdirSync(join(root, parent))
       .map((name) => `${parent}/${name}`)
-      .filter((directory) => exists(join(root, directory, 'package.json')));
+      .filter((directory) => existsSync(join(root, directory, 'package.json')));
   });
 }
 
 function walk(directory: string): string[] {
-  if (!exists(directory)) return [];
+  if (!existsSync(directory)) return [];
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
     return entry.isDirectory() ? walk(path) : [path];
   });
 }
 
-function exists(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false }) !== undefined;
-}
-
 function findProject(from: string): string {
   let directory = from;
   while (directory !== dirname(directory)) {
     const manifest = join(directory, 'package.json');
-    if (exists(manifest) && 'workspaces' in (JSON.parse(readFileSync(manifest, 'utf8')) as object)) return directory;
+    if (existsSync(manifest) && 'workspaces' in (JSON.parse(readFileSync(manifest, 'utf8')) as object))
+      return directory;
     directory = dirname(directory);
   }
   throw new Error(`no package.json with workspaces above ${from}`);

@@ -3,8 +3,8 @@ import type { Random } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { VirtualClock } from '@rfs/base/system';
-import { BackupDecoder, type BackupSummary, visitRows } from '@rfs/namenode/federation';
 import { forceNewCluster } from '@rfs/namenode/consensus/replicator';
+import { BackupDecoder, type BackupSummary, visitRows } from '@rfs/namenode/federation';
 import {
   CommandEncoder,
   CommandKind,

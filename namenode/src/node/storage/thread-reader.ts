@@ -1,0 +1,50 @@
+import type { Failure } from '@rfs/base/failure';
+import type { Child } from '@rfs/base/threads';
+import { startThread } from '@rfs/base/threads';
+import { failure } from '@rfs/protocol/exceptions';
+import type { StateReader, StoredState } from '../../federation/index.js';
+import type { BackupPageProto } from '../../generated/backup.js';
+import type { StoreLocation } from '../../store/index.js';
+
+/** The methods of backup-thread.ts. */
+export interface ReaderThread {
+  pin(): Promise<StoredState | Failure>;
+  page(from: Uint8Array | undefined): Promise<BackupPageProto | Failure>;
+  release(): void;
+}
+
+const THREAD = new URL('./backup-thread.js', import.meta.url);
+
+/** A reader with a thread of its own, which reads what is durable of the store. The event loop only passes pages on. */
+export class ThreadReader implements StateReader {
+  private readonly whenDurable: (done: (error: Error | null) => void) => void;
+  private readonly thread: Child<ReaderThread>;
+
+  constructor(location: StoreLocation, whenDurable: ThreadReader['whenDurable']) {
+    this.whenDurable = whenDurable;
+    this.thread = startThread(THREAD, {}, { workerData: location });
+  }
+
+  pin(done: (state: StoredState | Failure) => void): void {
+    this.whenDurable((error) => {
+      if (error === null) void this.thread.channel.call('pin').catch(unreadable).then(done);
+      else done(unreadable(error));
+    });
+  }
+
+  page(from: Uint8Array | undefined, done: (page: BackupPageProto | Failure) => void): void {
+    void this.thread.channel
+      .call('page', from && Uint8Array.from(from))
+      .catch(unreadable)
+      .then(done);
+  }
+
+  close(): void {
+    this.thread.channel.notify('release');
+    this.thread.close();
+  }
+}
+
+function unreadable({ message }: Error): Failure {
+  return failure('IOException', `The store cannot be read for a backup: ${message}`);
+}
