@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh                             `npm test`, then the runs of clients/runs.txt that are marked "ci"
+# run.sh                             `npm test`, the files *.ci.test.ts, and the runs of clients/runs.txt that are marked "ci"
 # run.sh --all [--resume] [PART...]  all tests and all runs (npm run test:all), or those of these parts. With --resume,
 #                                    what has passed in its last try is not run again
 # run.sh --all --list                the parts, and how many of their runs have passed
@@ -32,6 +32,7 @@ PROGRESS=test-all.log
 # Prints "PART ci|all RUN" for each run. The slow test files are found here, so that none can be forgotten.
 all_runs() {
   echo 'tests ci npm test'
+  echo 'tests ci npm test -- --all .ci.test'
   awk '/^\[/ { part = substr($1, 2, length($1) - 2) } $1 == "ci" || $1 == "all" { $1 = $1; print part, $0 }' "$clients/runs.txt"
   find . -name node_modules -prune -o -name '*.slow.test.ts' -printf '%P\n' | sed 's,/src/,/dist/,; s,ts$,js,' | sort |
     awk -v size=$SLOW_FILES_IN_PART '{ print "slow-" int((NR - 1) / size) + 1, "all slow_tests", $0 }'
@@ -89,17 +90,18 @@ has_passed() { [ -z "$all" ] || echo "$1" >> $PROGRESS; }
 
 daemons() { pgrep -f "$project/tools/rfs/(bin/rfs|dist/main).js" | sort; }
 
-# Its runner repeats time-outs itself, and names them.
+# npm_test RUN: its runner repeats time-outs itself, and names them.
 npm_test() {
-  local log=$logs/npm-test.log code
-  step "npm test"
-  npm test > "$log" 2>&1
+  local log=$logs/${1// /-}.log code passed
+  step "$1"
+  $1 > "$log" 2>&1
   code=$?
   [ $code = 0 ] || { sed -n '/failing tests:/,$p' "$log" | head -n 200; tail -n 30 "$log"; }
   grep -E '^slowest|^[0-9]+ passed, [0-9]+ failed$' "$log" | sed 's/^/npm test: /'
   grep '^needed a second try' "$log" >> "$logs/notes"
-  unit_passed=$(sed -nE 's/^([0-9]+) passed, [0-9]+ failed$/\1/p' "$log" | tail -n 1)
-  if [ $code = 0 ]; then has_passed "npm test"; else grep '^FAILED: ' "$log" >> "$logs/failed" || fail "npm test"; fi
+  passed=$(sed -nE 's/^([0-9]+) passed, [0-9]+ failed$/\1/p' "$log" | tail -n 1)
+  unit_passed=$((unit_passed + ${passed:-0}))
+  if [ $code = 0 ]; then has_passed "$1"; else grep '^FAILED: ' "$log" >> "$logs/failed" || fail "$1"; fi
 }
 
 # attempt first|second RUN: runs a line of runs.txt, records its result, and prints it in one piece
@@ -161,7 +163,11 @@ second_tries() {
 run_these() {
   local run scripts=()
   for run in "$@"; do
-    if [ "$run" = 'npm test' ]; then npm_test; else scripts+=("$run"); fi
+    case $run in
+      'npm test'*) npm_test "$run" ;;
+      LIMIT_S=*) side_by_side "$run" ;;
+      *) scripts+=("$run") ;;
+    esac
   done
   side_by_side "${scripts[@]}"
   second_tries
@@ -223,7 +229,7 @@ fi
 nothing_left_behind "$before"
 
 step "result"
-passed=$((${unit_passed:-0} + $(wc -l < "$logs/passed")))
+passed=$((unit_passed + $(wc -l < "$logs/passed")))
 failed=$(wc -l < "$logs/failed")
 problems=$(cat "$logs/notes" "$logs/failed")
 if [ -z "$problems" ]; then rm -rf "$logs"; else printf 'logs: %s\n%s\n' "$logs" "$problems"; fi

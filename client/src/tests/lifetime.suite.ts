@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { connect } from 'rfs-hdfs-client';
 import { evaluating, example, runNode, type Target } from './target.fixture.js';
 
-/** What each example prints. That of the test cluster is in cluster.it.test.ts. */
+/** What each example prints. That of the test cluster is in cluster.ci.test.ts. */
 const EXAMPLES = {
   copy: 'a.csv 4\n',
   errors: 'ENOENT open /missing.json java.io.FileNotFoundException\n',

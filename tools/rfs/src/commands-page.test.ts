@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { COMMANDS } from './features/index.js';
+import { COMMANDS } from './program/index.js';
 
 const PAGE = new URL('../../../docs/reference/commands.md', import.meta.url);
 

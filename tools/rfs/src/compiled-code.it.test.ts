@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { after, beforeEach, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-const CLI = fileURLToPath(new URL('../../cli', import.meta.url));
+const CLI = fileURLToPath(new URL('..', import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), 'rfs-compiled-'));
 const compiled = join(directory, 'dist/compiled');
 after(() => rmSync(directory, { recursive: true }));

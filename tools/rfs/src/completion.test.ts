@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { told } from '@rfs/cli/commands/told.fixture';
-import { COMMANDS } from './features/index.js';
+import { toldWith } from '@rfs/cli/commands/told.fixture';
+import { COMMANDS, FEATURES } from './program/index.js';
 
 const completion = await COMMANDS.completion!.load();
 const PROGRAM = fileURLToPath(new URL('../bin/rfs.js', import.meta.url));
@@ -24,7 +24,7 @@ function offered(script: string, ...words: readonly string[]): string[] {
 }
 
 test('bash completes commands, verbs, options and paths of the cluster', async () => {
-  const { code, out } = await told(completion, 'bash');
+  const { code, out } = await toldWith(FEATURES, completion, 'bash');
   assert.equal(code, 0);
   assert.deepEqual(offered(out, 'rfs', 'dfs'), ['dfsadmin']);
   assert.deepEqual(offered(out, 'rfs', 'dfsadmin', '-saf'), ['-safemode']);
@@ -36,13 +36,13 @@ test('bash completes commands, verbs, options and paths of the cluster', async (
 });
 
 test('an unknown shell is refused with the usage, and every shell has a script', async () => {
-  const refused = await told(completion, 'tcsh');
+  const refused = await toldWith(FEATURES, completion, 'tcsh');
   assert.equal(refused.code, 2);
   assert.match(refused.err, /bash\|zsh\|fish/);
-  for (const shell of ['zsh', 'fish']) assert.match((await told(completion, shell)).out, /-getfacl/);
+  for (const shell of ['zsh', 'fish']) assert.match((await toldWith(FEATURES, completion, shell)).out, /-getfacl/);
 });
 
 test('the bundled program prints the same script, although it lacks the code of some commands', async () => {
   const bundled = execFileSync(process.execPath, [PROGRAM, 'completion', 'bash'], { encoding: 'utf8' });
-  assert.equal(bundled, (await told(completion, 'bash')).out);
+  assert.equal(bundled, (await toldWith(FEATURES, completion, 'bash')).out);
 });

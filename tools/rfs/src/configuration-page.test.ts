@@ -13,7 +13,7 @@ import {
   s3Options,
 } from '@rfs/base/config';
 import { settingsOfFeatures } from '@rfs/cli/contract';
-import { FEATURES } from './features/index.js';
+import { FEATURES } from './program/index.js';
 
 const PAGE = new URL('../../../docs/reference/configuration.md', import.meta.url);
 

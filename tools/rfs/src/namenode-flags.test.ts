@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { toldWith } from '@rfs/cli/commands/told.fixture';
-import { COMMANDS, FEATURES } from './features/index.js';
+import { COMMANDS, FEATURES } from './program/index.js';
 
 test('a command line whose part would be ignored is refused before anything is changed', async () => {
   const refusals = {

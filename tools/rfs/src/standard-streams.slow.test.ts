@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { COMMANDS } from './features/index.js';
+import { COMMANDS } from './program/index.js';
 
 const RFS = fileURLToPath(import.meta.resolve('../bin/rfs.js'));
 const directory = mkdtempSync(join(tmpdir(), 'rfs-streams-'));

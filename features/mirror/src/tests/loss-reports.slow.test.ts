@@ -1,3 +1,4 @@
+// Needs the features: backup migration
 // One property for all recovery procedures, after random changes: each byte that was acknowledged before the recovery point is
 // readable or its file is listed, and later changes are listed if a surviving namespace shows them.
 import assert from 'node:assert/strict';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { Errno } from '@rfs/client/errno';
-import { clientOf, ProcessCluster, runRfs } from '@rfs/testing/cluster';
+import { callRfs, clientOf, ProcessCluster } from '@rfs/testing/cluster';
 import { Spool } from '../files/index.js';
 import type { Opened } from '../fuse/index.js';
 import { Context, errnoOf, fileSystemOf } from './index.js';
@@ -41,7 +41,7 @@ export async function startCluster() {
   return {
     client,
     mount: (path: string, options: Options = {}) => mount(clientFor, join(spools, path), path, options),
-    rfs: (...args: string[]) => runRfs(args, { HADOOP_CONF_DIR: cluster.description.conf }),
+    rfs: (...args: string[]) => callRfs(args, { HADOOP_CONF_DIR: cluster.description.conf }),
     async put(path: string, text: string): Promise<void> {
       const out = await client.create(path);
       await out.write(Buffer.from(text));

@@ -95,6 +95,9 @@ function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   apply(harness, 'root', CommandKind.MKDIRS, { path: '/u', mode: 0o777 });
   harness.run('root', CommandKind.DELETE, { path: '/u', recursive: true });
   apply(harness, 'root', CommandKind.UNDELETE, { path: '/u' });
+  const xattr = { path: '/u', namespace: 0, name: 'a' };
+  harness.run('root', CommandKind.SET_XATTR, { ...xattr, value: Uint8Array.of(1), flags: 1, limit: 32 });
+  apply(harness, 'root', CommandKind.REMOVE_XATTR, xattr);
 
   for (let seed = 1; seed < 1000 && untested.size > 0; seed++) {
     const harness = Harness.made();

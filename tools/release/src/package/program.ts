@@ -1,5 +1,5 @@
 import { helpOf } from '@rfs/cli/contract';
-import { COMMANDS, FEATURES } from '@rfs/program/features';
+import { COMMANDS, FEATURES } from '@rfs/main/program';
 import { readManifest, readText, run } from '../project.js';
 import { locked } from '../third-party/index.js';
 import { manualPage, type Page, pageName } from './manual-page.js';

@@ -1,6 +1,6 @@
 /**
  * run-tests.js [--all] [PART_OF_PATH...] runs the compiled test files of the project, or those whose path contains one of
- * the arguments. Files named *.slow.test.js run only with --all. With CI=true a skipped test counts as failed. The last
+ * the arguments. Files named *.ci.test.js or *.slow.test.js run only with --all. With CI=true a skipped test counts as failed. The last
  * line of the output is "N passed, N failed".
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -19,8 +19,8 @@ const SLOW_TIMEOUT_MS = 15 * 60_000;
 /** Half a second to load the code is more than most test files need, so this many of one package share a process. */
 const FILES_IN_PROCESS = 16;
 /** Test files that get a process of their own, because they take long or start processes and threads. */
-const OWN_PROCESS = /\.(it|sim|slow)\.test\.js$/;
-const SLOW = /\.slow\.test\.js$/;
+const OWN_PROCESS = /\.(it|sim|ci|slow)\.test\.js$/;
+const SLOW = /\.(ci|slow)\.test\.js$/;
 const SLOWEST_SHOWN = 8;
 const OUTPUT_TAIL_CHARACTERS = 4000;
 /** The totals of node:test for one process, and the heading of its list of failures. */
@@ -99,7 +99,7 @@ const leftOut = matching.length - wanted.length;
 const ending = [
   ...(failures.length > 0 ? [FAILURES, ...failures] : []),
   ...(results.length > SLOWEST_SHOWN ? slowest.map((result) => `slowest: ${withDuration(result)}`) : []),
-  ...(leftOut > 0 ? [`${leftOut} slow test files run only with --all (npm run test:all)`] : []),
+  ...(leftOut > 0 ? [`${leftOut} slow test files run only with --all (.ci/run or npm run test:all)`] : []),
   ...wanted
     .filter((path) => !chosen.includes(path))
     .map((path) => `not run without ${missingFeatures(path).join(', ')}: ${path}`),

@@ -11,7 +11,7 @@ git -C "$project" ls-files -z --cached --others --exclude-standard | tar -C "$pr
 cp -a "$project/node_modules" .
 for name in "$@"; do
   rm -r "features/$name"
-  sed -i "\,'@rfs/$name',d" tools/rfs/src/features/list.ts
+  sed -i "\,'@rfs/$name',d" tools/rfs/src/features.ts
 done
 
 npm test -- ${TESTS:-} > "$work/test.log" 2>&1 || wrong "npm test without $*: $(tail -n 100 "$work/test.log")"

@@ -1,6 +1,6 @@
 // A feature with HTTP routes has its rows of the authorization tests in `src/server/authorization.fixture.ts`.
 import { existsSync, readdirSync } from 'node:fs';
-import { FEATURES } from '@rfs/program/features';
+import { FEATURES } from '@rfs/main/program';
 import { accessByRoute } from '@rfs/protocol/http';
 import type { RouteRight } from './rights.fixture.js';
 import type { Rows } from './row.fixture.js';

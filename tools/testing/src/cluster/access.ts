@@ -3,7 +3,8 @@ import { systemClock, systemRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { ClientIdentity, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { type ProcessCluster, runRfs } from './process-cluster.js';
+import type { ProcessCluster } from './process-cluster.js';
+import { runRfs } from './run-rfs.js';
 
 /**
  * An RPC client for ClientProtocol at a namenode, by default the first one and as the user that runs the cluster. The

@@ -8,9 +8,8 @@ export {
   isAlive,
   killHard,
   openFiles,
-  PROGRAM,
   ProcessCluster,
   resume,
-  runRfs,
   until,
 } from './process-cluster.js';
+export { callRfs, PROGRAM, runRfs } from './run-rfs.js';

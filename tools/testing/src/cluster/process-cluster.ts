@@ -1,11 +1,8 @@
-import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { UpProcess } from '@rfs/client/local-cluster';
+import { PROGRAM } from './run-rfs.js';
 
-/** The rfs command. */
-export const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
 const POLL_MS = 20;
 /** What rfs up says about a daemon that has ended in a way that no test asks for. */
 const CRASH = /^(\S+) ended (?!by SIGKILL|by SIGTERM|with code 0).*/m;
@@ -187,30 +184,4 @@ export async function until(
     if (performance.now() > deadlineMs) throw timeoutError(`still not after ${timeoutMs} ms: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
-}
-
-/** Runs the rfs command and waits for its end. After `killAfterMs` it is killed, and its code is null. */
-export function runRfs(
-  words: readonly string[],
-  environment: Readonly<Record<string, string>> = {},
-  killAfterMs?: number,
-): Promise<{ readonly code: number | null; readonly out: string; readonly err: string }> {
-  const child = spawn(process.execPath, [PROGRAM, ...words], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...environment },
-    timeout: killAfterMs,
-    killSignal: 'SIGKILL',
-  });
-  let out = '';
-  let err = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    out += text;
-  });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    err += text;
-  });
-  return new Promise((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', (code) => resolve({ code, out, err }));
-  });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientOf, ProcessCluster, runRfs } from '../cluster/index.js';
+import { callRfs, clientOf, ProcessCluster } from '../cluster/index.js';
 import { GuideSection } from './guide.fixture.js';
 
 test('the commands of the guide bring back what was deleted, and purge it', async (t) => {
@@ -25,10 +25,10 @@ test('the commands of the guide bring back what was deleted, and purge it', asyn
 
   for (const path of [file, '/warehouse/sales/2026', '/warehouse/sales']) await client.delete(path, false);
   await guide.run('rfs fs -undelete -since', environment);
-  assert.equal((await runRfs(['fs', '-cat', file], environment)).out, 'rows');
+  assert.equal((await callRfs(['fs', '-cat', file], environment)).out, 'rows');
 
   await client.delete('/warehouse', true);
-  assert.match((await runRfs(['doctor'], environment)).out, /undeleted for 1 day. Deleted files take [1-9]/);
+  assert.match((await callRfs(['doctor'], environment)).out, /undeleted for 1 day. Deleted files take [1-9]/);
   assert.match(await guide.run('rfs dfsadmin -listDeleted', environment), / \/warehouse\/\n$/);
   assert.match(await guide.run('rfs dfsadmin -purgeDeleted', environment), /^Purged 1 deleted entry/);
   await client.deleted.undelete('/warehouse');

@@ -132,7 +132,7 @@ test('wrong settings are all named, and nothing else is tried', async () => {
 });
 
 test('who has named no configuration is told how to do it', () => {
-  const context = { environment: {}, workingDirectory: '/' } as CommandContext;
+  const context = { environment: {}, workingDirectory: '/', features: [] } as unknown as CommandContext;
   const nextOf = (...args: readonly string[]): string => checkSettings(takeGeneric(args), context).found[0]?.next ?? '';
   assert.match(nextOf(), /HADOOP_CONF_DIR/);
   assert.equal(nextOf('-fs', 'hdfs://nn1'), '');

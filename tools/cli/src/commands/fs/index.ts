@@ -23,3 +23,5 @@ export const fs: Command = {
     return code;
   },
 };
+
+export { runShell };

@@ -18,7 +18,7 @@ const AREAS = ['consensus/raft', 'namespace', 'blocks', 'federation'].map((name)
 /** Where the tests are that may kill a mutant. Those with real processes and the slow ones are left out. */
 const TEST_DIRECTORIES = ['namenode/dist', 'tools/testing/dist/sim', 'features'];
 /** default-path.test.js takes V8's coverage for itself, and would hide what the tests beside it execute. */
-const TESTS = /(?<!\.it|\.slow|\/default-path)\.test\.js$/;
+const TESTS = /(?<!\.it|\.ci|\.slow|\/default-path)\.test\.js$/;
 /** The copy has its own fast-check, so it needs its own seed. */
 const FIXED_SEED = 'tools/testing/checks/dist/fixed-seed.js';
 const STOP_AT_FAILURE = fileURLToPath(new URL('./stop-at-failure.js', import.meta.url));

@@ -26,10 +26,10 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@rfs/s3',
     '@rfs/mount',
   ],
-  '@rfs/program': ['@rfs/base', '@rfs/cli'],
+  '@rfs/main': ['@rfs/base', '@rfs/cli'],
   '@rfs/testing': [
     '@rfs/cli',
-    '@rfs/program',
+    '@rfs/main',
     '@rfs/flight',
     '@rfs/mount',
     '@rfs/s3',
@@ -43,7 +43,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/bench': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/testing'],
   '@rfs/checks': [],
   '@rfs/protogen': [],
-  '@rfs/release': ['@rfs/cli', '@rfs/program'],
+  '@rfs/release': ['@rfs/cli', '@rfs/main'],
 };
 
 /** What an optional feature may import. No feature imports another, and only the list of features imports them. */
@@ -54,7 +54,7 @@ export const FEATURE_MAY_IMPORT: readonly string[] = [
   '@rfs/namenode',
   '@rfs/cli',
 ];
-export const FEATURE_LIST = 'tools/rfs/src/features/list.ts';
+export const FEATURE_LIST = 'tools/rfs/src/features.ts';
 
 /** What the files that put a daemon together (`src/node` or `src/node.ts`) may import in addition. */
 export const COMPOSITION_EXTRA: readonly string[] = ['@rfs/webhdfs'];

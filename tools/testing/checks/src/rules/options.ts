@@ -11,13 +11,15 @@ export function unreadOptions({ files }: Project): Finding[] {
   const tables = files.filter((file) => TABLES.test(file.path) && !file.test);
   const isReader = (path: string): boolean =>
     !(path.startsWith(CONFIG) || TABLES.test(path)) || path === `${CONFIG}secure.ts`;
-  const readers = files.filter((file) => !file.test && isReader(file.path)).map((file) => file.code);
+  const readers = files.filter((file) => !file.test && isReader(file.path));
+  const readNames = new Set(
+    readers.flatMap(({ code }) => Array.from(code.matchAll(/\.\s*(\w+)/g), ([, name]) => name)),
+  );
   const texts = tables.map((file) => file.text);
   return tables.flatMap((file) =>
     [...file.text.matchAll(/^ {2}(\w+): (?:option|optional)\(\{\s*key: '([^']+)'/gm)].flatMap((match) => {
       const [, name, key] = match as unknown as [string, string, string];
-      const isRead = readers.some((code) => new RegExp(`\\.\\s*${name}\\b`).test(code));
-      if (isRead || texts.some((text) => text.includes(`\${${key}}`))) return [];
+      if (readNames.has(name) || texts.some((text) => text.includes(`\${${key}}`))) return [];
       return [
         finding('unread-options', file, match.index, `declares ${name}, read by nobody`, 'use it or take it out'),
       ];

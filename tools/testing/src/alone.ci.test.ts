@@ -1,3 +1,4 @@
+// Needs the features: backup
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';

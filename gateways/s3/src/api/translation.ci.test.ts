@@ -3,7 +3,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { ProcessCluster, runRfs } from '@rfs/testing/cluster';
+import { callRfs, ProcessCluster } from '@rfs/testing/cluster';
 import { setAttribute } from '../store/index.js';
 import { type Asking, PART, TestGateway } from './gateway.fixture.js';
 
@@ -21,7 +21,7 @@ after(async () => {
 });
 
 async function rfs(words: string): Promise<void> {
-  const { code, err } = await runRfs(words.split(' '), { HADOOP_CONF_DIR: cluster.description.conf });
+  const { code, err } = await callRfs(words.split(' '), { HADOOP_CONF_DIR: cluster.description.conf });
   assert.equal(code, 0, err);
 }
 

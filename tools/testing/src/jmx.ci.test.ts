@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, killHard, ProcessCluster, runRfs, until } from './cluster/index.js';
+import { callRfs, clientOf, killHard, ProcessCluster, until } from './cluster/index.js';
 
 type Attributes = Readonly<Record<string, unknown>>;
 
@@ -67,7 +67,7 @@ describe('what monitoring reads from /jmx', () => {
   });
 
   const rfs = async (...words: readonly string[]): Promise<string> => {
-    const { code, out, err } = await runRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
+    const { code, out, err } = await callRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
     assert.equal(code, 0, err);
     return out;
   };

@@ -1,3 +1,4 @@
+// Needs the features: backup console metadata migration mirror ranger remote-store tiering
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

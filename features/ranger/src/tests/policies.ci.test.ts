@@ -6,7 +6,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { type TestContext, test } from 'node:test';
-import { killHard, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+import { callRfs, killHard, ProcessCluster, until } from '@rfs/testing/cluster';
 
 const ROOT = userInfo().username;
 const ALL = ['read', 'write', 'execute'].map((type) => ({ type }));
@@ -103,7 +103,7 @@ class Site {
   }
 
   async rfs(...words: string[]): Promise<string> {
-    const { out, err } = await runRfs(words, { HADOOP_CONF_DIR: this.cluster.description.conf });
+    const { out, err } = await callRfs(words, { HADOOP_CONF_DIR: this.cluster.description.conf });
     return out + err;
   }
 }

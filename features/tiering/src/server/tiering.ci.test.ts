@@ -6,7 +6,7 @@ import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { layoutRefusal } from '@rfs/protocol/erasure-coding';
 import { StorageTypeProto, type TokenProto } from '@rfs/protocol/messages';
-import { clientOf, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+import { callRfs, clientOf, ProcessCluster, until } from '@rfs/testing/cluster';
 
 const SETTINGS = {
   'dfs.heartbeat.interval': '200ms',
@@ -25,7 +25,7 @@ let cluster: ProcessCluster;
 let client: DfsClient;
 
 async function rfs(name: string, ...words: string[]): Promise<string> {
-  const { code, out, err } = await runRfs([name, '--conf', cluster.description.conf, ...words]);
+  const { code, out, err } = await callRfs([name, '--conf', cluster.description.conf, ...words]);
   assert.equal(code, 0, out + err);
   return out;
 }
@@ -78,7 +78,7 @@ test('a conversion in either direction keeps the file, and leaves no replica beh
   await until('only the replicas of five blocks are left', () => replicasOnDisk() === 10);
   await assertContent('/convert/f');
   const again = ['-convert', '-path', '/convert', '-policy', POLICY];
-  const { err } = await runRfs(['ec', '--conf', cluster.description.conf, ...again]);
+  const { err } = await callRfs(['ec', '--conf', cluster.description.conf, ...again]);
   assert.match(err, /it was converted before, so a Hadoop stream that is still open could get wrong bytes/);
   assert.match(await rfs('ec', ...again, '-readersClosed'), /^Converted 1 file/);
   await assertContent('/convert/f');

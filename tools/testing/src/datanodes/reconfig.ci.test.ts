@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { callRfs, clientOf, ProcessCluster, until } from '../cluster/index.js';
 
 const DATA = Buffer.from(seededRandom(7).bytes(300_000));
 const FILES = ['/0', '/1', '/2', '/3', '/4', '/5'];
@@ -29,7 +29,7 @@ describe('daemons are reconfigured while they run', () => {
 
   const datanode = () => cluster.description.datanodes[0]!;
   const admin = async (...words: readonly string[]): Promise<string> => {
-    const { code, out, err } = await runRfs(['dfsadmin', ...words], { HADOOP_CONF_DIR: cluster.description.conf });
+    const { code, out, err } = await callRfs(['dfsadmin', ...words], { HADOOP_CONF_DIR: cluster.description.conf });
     assert.equal(code, 0, err);
     return out;
   };

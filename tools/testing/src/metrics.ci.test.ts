@@ -1,3 +1,4 @@
+// Needs the features: backup ranger tiering
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -10,7 +11,7 @@ Each daemon serves its metrics at \`/metrics\` on its HTTP port, in Prometheus's
 \`docker/grafana\` and \`docker/prometheus\`. HDFS's own beans are at \`/jmx\`. A remote store adds [its own](../guides/clusters/stores.md#watching-it),
 and so do [backups](../guides/emergencies/disaster-recovery.md#backups-by-themselves) and [access policies](../guides/security/ranger.md#when-something-fails).
 
-This page is generated from a running cluster: \`UPDATE=1 node --test tools/testing/dist/metrics.it.test.js\`.
+This page is generated from a running cluster: \`UPDATE=1 node --test tools/testing/dist/metrics.ci.test.js\`.
 `;
 
 /** One row of the page for each metric of these daemons. */

@@ -1,0 +1,74 @@
+import { spawn } from 'node:child_process';
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { systemClock, systemRandom } from '@rfs/base/system';
+
+/** The rfs command. */
+export const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
+
+type Environment = Readonly<Record<string, string>>;
+
+interface Outcome {
+  readonly code: number | null;
+  readonly out: string;
+  readonly err: string;
+}
+
+/** Runs the rfs command and waits for its end. After `killAfterMs` it is killed, and its code is null. */
+export function runRfs(
+  words: readonly string[],
+  environment: Environment = {},
+  killAfterMs?: number,
+): Promise<Outcome> {
+  const child = spawn(process.execPath, [PROGRAM, ...words], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: { ...process.env, ...environment },
+    timeout: killAfterMs,
+    killSignal: 'SIGKILL',
+  });
+  let out = '';
+  let err = '';
+  child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+    out += chunk;
+  });
+  child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+    err += chunk;
+  });
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('close', (code) => resolve({ code, out, err }));
+  });
+}
+
+/** Like `runRfs`, but in this process, which saves about 0.4 s of CPU time. Only for clients that need no signal and no input. */
+export async function callRfs(words: readonly string[], variables: Environment = {}): Promise<Outcome> {
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const [out, err] = [text(stdout), text(stderr)];
+  const place = { environment: { ...process.env, ...variables }, workingDirectory: process.cwd() };
+  const runShell = async () =>
+    (await import('@rfs/cli/commands/fs')).runShell(words.slice(1), {
+      ...place,
+      stdin: Readable.from([]),
+      stdout,
+      stderr,
+      clock: systemClock,
+      random: systemRandom(),
+      interrupted: new Promise(() => undefined),
+    });
+  const runOther = async () =>
+    (await import('@rfs/main/program')).dispatch(words, {
+      ...place,
+      terminal: {
+        out: (chunk) => stdout.write(chunk),
+        err: (chunk) => stderr.write(chunk),
+        taken: async () => {},
+        interactive: false,
+        columns: 80,
+      },
+    });
+  const code = await (words[0] === 'fs' ? runShell() : runOther());
+  stdout.end();
+  stderr.end();
+  return { code, out: await out, err: await err };
+}
