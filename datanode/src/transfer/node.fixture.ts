@@ -101,7 +101,7 @@ export class TestNode {
   /** The data ports that are not in the node's cluster. */
   readonly foreignPorts = new Set<number>();
   private server!: Server;
-  private files!: QueuedFiles;
+  files!: QueuedFiles;
   private taker!: DigestQueue;
   private listeners: (() => void)[] = [];
 

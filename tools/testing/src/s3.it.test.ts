@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { callRfs, ProcessCluster, until } from './cluster/index.js';
+import { ProcessCluster, runRfs, until } from './cluster/index.js';
 
 describe('rfs up --s3, and the commands for keys and tenants', () => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-s3-'));
@@ -19,7 +19,7 @@ describe('rfs up --s3, and the commands for keys and tenants', () => {
   });
 
   const as = (user: string, words: string) =>
-    callRfs(words.split(' '), { HADOOP_CONF_DIR: cluster.description.conf, HADOOP_USER_NAME: user });
+    runRfs(words.split(' '), { HADOOP_CONF_DIR: cluster.description.conf, HADOOP_USER_NAME: user });
   const rfs = (words: string) => as('', words);
   const gateway = () => cluster.description.s3 ?? assert.fail('there is no gateway');
 

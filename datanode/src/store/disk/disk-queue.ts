@@ -102,6 +102,11 @@ export class DiskQueue {
     return this.total(STUCK) > 0;
   }
 
+  /** True while a call of this thread is running. */
+  get isBusy(): boolean {
+    return this.running.size > 0;
+  }
+
   enter(call: AnyCall): void {
     const stall = call.timeouts === 'leaves' ? this.stall : this.failure;
     if (stall !== null) call.drop(stall);

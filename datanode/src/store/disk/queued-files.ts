@@ -109,6 +109,11 @@ export class QueuedFiles implements FileSystem {
     return this.queues.some((queue) => queue.isStuck);
   }
 
+  /** True while a disk call of this thread is running. */
+  get isBusy(): boolean {
+    return this.queues.some((queue) => queue.isBusy);
+  }
+
   /** Must be called when the start is complete. */
   serve(): void {
     this.timeouts = 'waits';

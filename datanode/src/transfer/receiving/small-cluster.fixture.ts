@@ -19,7 +19,7 @@ import { HangingNetwork } from './hanging-network.fixture.js';
 const TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 const REPLICATION = 3;
 const BLOCK_BYTES = 1024 * 1024;
-/** A datanode that still works on a disk is never inactive for this many turns. */
+/** A datanode that does not wait for its disk or a timer is never inactive for this many turns. */
 const CALM_TURNS = 30;
 
 /** A datanode that the test can make fail. */
@@ -163,13 +163,22 @@ export class SmallCluster {
     for (const { network, clock } of this.members) if (!network.isHanging) clock.advance(1000);
   }
 
+  /** A sync can take long on a busy machine, and must not look like a datanode that hangs. */
+  private get usesDisk(): boolean {
+    return (
+      this.members.some(({ node }) => node.files.isBusy) ||
+      process.getActiveResourcesInfo().some((name) => /^(FS|Close)Req/.test(name))
+    );
+  }
+
   /** Resolves when everybody waits. */
   private async calm(): Promise<void> {
     const events = (): number => this.members.reduce((sum, { network }) => sum + network.events, 0);
     for (let calm = 0, seen = events(); calm < CALM_TURNS; calm++) {
-      // After this call, earlier requests to the disk are complete too.
       await fs.promises.stat('.');
-      if (events() !== seen) calm = 0;
+      // That request is listed as active until the next iteration of the event loop.
+      await new Promise((resolve) => setImmediate(resolve));
+      if (events() !== seen || this.usesDisk) calm = 0;
       seen = events();
     }
   }
