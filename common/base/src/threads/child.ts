@@ -10,6 +10,7 @@ export interface Child<Remote> {
   readonly exited: Promise<string>;
   /** Closes the child's end of the channel, so that it exits when it has released its resources. */
   close(): void;
+  /** A thread that may be inside LMDB's native code must not be killed, because that aborts the process. */
   kill(): void;
 }
 

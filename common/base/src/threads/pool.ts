@@ -12,10 +12,7 @@ import type { ErrorClasses } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
 
 export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
-  /**
-   * The program that calls `runWorker`, as `new URL('./NAME.js', import.meta.url)`. It must be listed in
-   * tools/rfs/bundle.js.
-   */
+  /** The program that calls `runWorker`. The bundler finds it only in the form `new URL('./NAME.js', import.meta.url)`. */
   readonly entry: URL;
   readonly count: number;
   readonly config: Config;

@@ -2,18 +2,21 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
+import { FailureError } from '@rfs/base/failure';
 import { openApiPort } from '@rfs/namenode/endpoints/api/api.fixture';
+import { failure } from '@rfs/protocol/exceptions';
 import { addBackup } from './endpoint.js';
 import { namenode } from './namenode.js';
 
-const open = (t: TestContext) =>
+const backupFor = async (user: string) => Readable.from([`backup for ${user}`], { objectMode: false });
+const open = (t: TestContext, openBackup = backupFor) =>
   openApiPort(t, {
     routeAccess: namenode.routeAccess,
     extend: ({ callers }) => ({
       plugin: (scope) =>
         addBackup(scope, {
           callers,
-          openBackup: async (user) => Readable.from([`backup for ${user}`], { objectMode: false }),
+          openBackup,
         }),
     }),
   });
@@ -22,4 +25,12 @@ test('only a superuser gets a backup', async (t) => {
   const { ask } = await open(t);
   assert.match((await ask('/api/v1/backup?user.name=root')).text, /^backup for root/);
   assert.match((await ask('/api/v1/backup?user.name=ann')).text, /AccessControlException/);
+});
+
+test('a backup that is refused answers with the reason', async (t) => {
+  const { ask } = await open(t, () =>
+    Promise.reject(new FailureError(failure('RetriableException', 'too many backups'))),
+  );
+  const { status, text } = await ask('/api/v1/backup?user.name=root');
+  assert.deepEqual([status, JSON.parse(text).RemoteException.message], [503, 'too many backups']);
 });

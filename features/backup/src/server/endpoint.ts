@@ -14,6 +14,8 @@ import type { FastifyInstance } from 'fastify';
 
 export const BACKUP_PATH = `${API}/backup`;
 
+const MEDIA_TYPE = 'application/octet-stream';
+
 export interface BackupEndpointOptions {
   readonly callers: CallerOptions;
   /** Begins a backup for this user. Rejects with FailureError. */
@@ -28,12 +30,11 @@ export function addBackup(scope: FastifyInstance, { callers, openBackup }: Backu
     const caller = await callerOf(request, callers);
     if (isFailure(caller)) return refuse(reply, caller);
     if (!caller.superuserByRight) return refuse(reply, superuserRefusal(caller.user));
-    void reply.type('application/octet-stream');
-    if (request.method === 'HEAD') return reply.send();
+    if (request.method === 'HEAD') return reply.type(MEDIA_TYPE).send();
     try {
       const bytes = await openBackup(caller.user);
       running.add(bytes.once('close', () => running.delete(bytes)));
-      return reply.send(bytes);
+      return reply.type(MEDIA_TYPE).send(bytes);
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
       return refuse(reply, error.failure);
@@ -50,5 +51,5 @@ export const BACKUP_OPERATION = {
   operationId: 'backup',
   summary: 'A backup of all nameservices, for a superuser. "rfs backup --verify" checks that it is complete.',
   parameters: USER_PARAMETERS,
-  responses: { '200': { description: 'The file.', content: { 'application/octet-stream': {} } }, ...REFUSAL_RESPONSES },
+  responses: { '200': { description: 'The file.', content: { [MEDIA_TYPE]: {} } }, ...REFUSAL_RESPONSES },
 };

@@ -9,7 +9,8 @@ import type { ImageFacts } from './image-file.js';
 
 /** The methods of image-thread.ts. */
 export interface ImageThread {
-  write(location: StoreLocation, descriptor: number, scratchDirectory: string): ImageFacts;
+  /** @param stopped shared memory that becomes 1 when the image is no longer wanted */
+  write(location: StoreLocation, descriptor: number, scratchDirectory: string, stopped: Int32Array): ImageFacts;
 }
 
 const THREAD = new URL('./image-thread.js', import.meta.url);
@@ -27,18 +28,19 @@ export async function fetchImage(
   const directory = await mkdtemp(join(tmpdir(), 'rfs-image-'));
   const file = await open(join(directory, 'image'), 'w+').finally(() => rm(directory, { recursive: true }));
   const thread = startThread<ImageThread>(THREAD);
-  signal.addEventListener('abort', thread.kill);
+  // Killing a thread inside LMDB's native code would abort the process.
+  const stopped = new Int32Array(new SharedArrayBuffer(4));
+  const stop = () => Atomics.store(stopped, 0, 1);
+  signal.addEventListener('abort', stop);
   try {
     signal.throwIfAborted();
-    const facts = await thread.channel.call('write', location, file.fd, tmpdir());
-    thread.close();
+    const facts = await thread.channel.call('write', location, file.fd, tmpdir(), stopped);
     return { ...facts, name: imageName(facts.txid), bytes: file.createReadStream({ start: 0 }) };
   } catch (error) {
-    thread.kill();
-    await thread.exited;
     await file.close();
     throw error;
   } finally {
-    signal.removeEventListener('abort', thread.kill);
+    signal.removeEventListener('abort', stop);
+    thread.close();
   }
 }

@@ -1,5 +1,6 @@
 // Writes an image of the running namenode's store into an open file, and answers with its facts. See `fetchImage`.
 
+import type { StoreReader } from '@rfs/base/store';
 import { serveParent } from '@rfs/base/threads';
 import { openStored } from '@rfs/namenode/namespace';
 import { openView } from '@rfs/namenode/store';
@@ -7,11 +8,20 @@ import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
 import type { ImageThread } from './fetch.js';
 import { writeImageFiles } from './image-file.js';
 
+/** A reader that throws as soon as `stopped` is set. */
+function cancellable(view: StoreReader, stopped: Int32Array): StoreReader {
+  const checked = (): StoreReader => {
+    if (Atomics.load(stopped, 0) === 1) throw new Error('the download was aborted');
+    return view;
+  };
+  return { get: (...args) => checked().get(...args), range: (...args) => checked().range(...args) };
+}
+
 serveParent({
-  write(location, file, scratchDirectory) {
+  write(location, file, scratchDirectory, stopped) {
     const view = openView(location);
     try {
-      const namespace = view && openStored(view);
+      const namespace = view && openStored(cancellable(view, stopped));
       if (namespace === undefined)
         throw new Error('this namenode has no filesystem yet, or has just received a new state');
       return writeImageFiles([file], namespace, {
