@@ -1,3 +1,4 @@
+// Needs the features: migration
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { test } from 'node:test';
