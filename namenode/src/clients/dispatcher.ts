@@ -87,7 +87,10 @@ export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
   }
 }
 
-/** A call as Ranger's audit records describe it. The one command that depends on the request is the newer rename. */
+/** The methods that Ranger's audit records name after the HDFS operation of which they are a variant. */
+const RANGER_NAMES: { readonly [M in ClientMethod]?: string } = { rename2: 'rename', rfsAdoptReplicas: 'recoverLease' };
+
+/** A call as Ranger's audit records describe it. */
 function gatedCallOf(
   method: ClientMethod,
   { audit, target }: CallTraits,
@@ -96,7 +99,7 @@ function gatedCallOf(
 ): GatedCall {
   const rule = audit === 'NONE' ? undefined : audit;
   return {
-    name: typeof rule?.command === 'string' ? rule.command : method.replace(/2$/, ''),
+    name: typeof rule?.command === 'string' ? rule.command : (RANGER_NAMES[method] ?? method),
     callerContext: context.callerContext,
     address: context.clientAddress,
     path: () => (typeof target === 'function' ? target(request).path : rule?.source?.(request, undefined)) ?? '',

@@ -203,16 +203,6 @@ export const reads = {
   getFileInfo: {
     ...entryRead('getfileinfo'),
     handler: (deps, request, _context, caller, sink) => {
-      if (request.rfsChecksMirror === true) {
-        const isInside = isInMirrorTarget(treeFor(deps, request.src), caller, request.src);
-        answer(sink, isInside, (rfsIsInMirrorTarget) => ({ rfsIsInMirrorTarget }));
-        return;
-      }
-      if (request.rfsQuery !== undefined) {
-        const entry = getEntry(treeFor(deps, request.src), caller, request.src, request.rfsQuery);
-        answer(sink, entry, (rfsEntry) => ({ rfsEntry }));
-        return;
-      }
       const status = getFileInfo(treeFor(deps, request.src), caller, request.src);
       if (isFailure(status)) sink.fail(status);
       else sink.reply({ fs: status === undefined ? undefined : statusMessage(status) });
@@ -261,10 +251,7 @@ export const reads = {
       const tree = treeFor(deps, request.src);
       const found = openListing(tree, caller, request.src);
       if (isFailure(found)) sink.fail(found);
-      else if (request.rfsRange !== undefined) {
-        const range = { ...request.rfsRange, limit: Math.min(request.rfsRange.limit, deps.config.listingLimit) };
-        sink.reply({ rfsPage: found instanceof Directory ? listByKey(tree, caller, found, range) : undefined });
-      } else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
+      else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
       else {
         const after = Buffer.from(request.startAfter).toString('utf8');
         const { src, needLocation } = request;
@@ -273,6 +260,26 @@ export const reads = {
         else answer(sink, page(deps, context, tree, src, found, after, needLocation), (dirList) => ({ dirList }));
       }
     },
+  },
+  rfsGetEntry: {
+    ...entryRead('getfileinfo'),
+    handler: (deps, { src, query }, _context, caller, sink) =>
+      answer(sink, getEntry(treeFor(deps, src), caller, src, query), (entry) => ({ entry })),
+  },
+  rfsListEntries: {
+    ...entryRead('listStatus', 'LOCATIONS'),
+    handler: (deps, { src, range }, _context, caller, sink) => {
+      const tree = treeFor(deps, src);
+      const limit = Math.min(range.limit, deps.config.listingLimit);
+      answer(sink, openListing(tree, caller, src), (found) => ({
+        page: found instanceof Directory ? listByKey(tree, caller, found, { ...range, limit }) : undefined,
+      }));
+    },
+  },
+  rfsIsInMirrorTarget: {
+    ...entryRead('getfileinfo'),
+    handler: (deps, { src }, _context, caller, sink) =>
+      answer(sink, isInMirrorTarget(treeFor(deps, src), caller, src), (result) => ({ result })),
   },
   getBatchedListing: {
     route: 'LOCATIONS',

@@ -156,7 +156,7 @@ export class DfsClient {
     });
     this.namenodes = this.group;
     this.attributes = new DfsAttributes(this.namenodes);
-    this.entries = new DfsEntries(this.namenodes);
+    this.entries = new DfsEntries(this.namenodes, clock);
     this.inotify = new DfsInotify(this.namenodes);
     this.lifecycle = new DfsLifecycle(this.namenodes);
     this.deleted = new DfsDeleted(this.namenodes);
@@ -195,7 +195,7 @@ export class DfsClient {
       namenodes,
       attributes: new DfsAttributes(namenodes),
       deleted: new DfsDeleted(namenodes),
-      entries: new DfsEntries(namenodes),
+      entries: new DfsEntries(namenodes, this.clock, this.entries),
       inotify: new DfsInotify(namenodes),
       lifecycle: new DfsLifecycle(namenodes),
       snapshots: new DfsSnapshots(namenodes),

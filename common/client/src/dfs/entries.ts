@@ -1,3 +1,4 @@
+import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -7,20 +8,28 @@ import {
   type RfsKeyRangeProto,
   type RfsPlannedWriteProto,
 } from '@rfs/protocol/messages';
+import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { type Publication, publishFile } from '../writing/index.js';
 
 const NO_NAME = new Uint8Array(0);
+/** Apache's namenode logs each unknown method, so its refusal is cached. The refusal expires, because rfs may replace it. */
+const REFUSAL_TTL_MS = 60_000;
 
 /**
  * Entries with their content versions, and changes that depend on a version: what an object store needs. Apache's
- * namenode has no versions, so the reads throw UnsupportedOperationException there.
+ * namenode has no versions, so the reads throw UnsupportedOperationException there if the path exists.
  */
 export class DfsEntries {
   private readonly namenodes: NamenodeCalls;
+  private readonly clock: Clock;
+  private readonly refusal: { expiresMs: number };
 
-  constructor(namenodes: NamenodeCalls) {
+  /** @param parent the instance whose cached refusal this one shares */
+  constructor(namenodes: NamenodeCalls, clock: Clock, parent?: DfsEntries) {
     this.namenodes = namenodes;
+    this.clock = clock;
+    this.refusal = parent?.refusal ?? { expiresMs: Number.NEGATIVE_INFINITY };
   }
 
   /**
@@ -29,16 +38,19 @@ export class DfsEntries {
    * @param umask asks for `hasOwnSettings` of an empty directory
    */
   async get(path: string, xattrNames: string[] = [], umask?: number): Promise<RfsEntryProto | undefined> {
-    const { fs, rfsEntry } = await this.namenodes.call('getFileInfo', { src: path, rfsQuery: { xattrNames, umask } });
+    const response = await this.callIfSupported('rfsGetEntry', { src: path, query: { xattrNames, umask } });
+    if (response !== undefined) return response.entry;
+    const { fs } = await this.namenodes.call('getFileInfo', { src: path });
     if (fs !== undefined) throw unsupported();
-    return rfsEntry;
+    return undefined;
   }
 
   /** True if only a mirror may change this path, so that automatic cleanup must skip it. Always false in Apache HDFS. */
   async isInMirrorTarget(path: string): Promise<boolean> {
-    return (
-      (await this.namenodes.call('getFileInfo', { src: path, rfsChecksMirror: true })).rfsIsInMirrorTarget === true
-    );
+    const response = await this.callIfSupported('rfsIsInMirrorTarget', { src: path });
+    // An inaccessible path is an error with either namenode.
+    if (response === undefined) await this.namenodes.call('getFileInfo', { src: path });
+    return response?.result === true;
   }
 
   /**
@@ -51,10 +63,15 @@ export class DfsEntries {
 
   /** One page of a directory, in the order of keys. Undefined when `path` is not a directory. */
   async page(path: string, range: RfsKeyRangeProto): Promise<RfsEntryPageProto | undefined> {
-    const request = { src: path, startAfter: NO_NAME, needLocation: false, rfsRange: range };
-    const { dirList, rfsPage } = await this.namenodes.call('getListing', request);
+    const response = await this.callIfSupported('rfsListEntries', { src: path, range });
+    if (response !== undefined) return response.page;
+    const { dirList } = await this.namenodes.call('getListing', {
+      src: path,
+      startAfter: NO_NAME,
+      needLocation: false,
+    });
     if (dirList !== undefined) throw unsupported();
-    return rfsPage;
+    return undefined;
   }
 
   /** Like `DfsOutputStream.publish`, for a staged file that is closed. Throws FileNotFoundException if it is gone. */
@@ -70,6 +87,18 @@ export class DfsEntries {
   /** Deletes a file or an empty directory. Throws InvalidPathHandleException unless it has this version. */
   async delete(path: string, version: string): Promise<void> {
     await this.namenodes.call('delete', { src: path, recursive: false, rfsIfVersion: version });
+  }
+
+  /** Returns undefined if the namenode does not have the method. */
+  private async callIfSupported<M extends ClientMethod>(method: M, request: RequestOf<M>) {
+    if (this.clock.monotonicMs() < this.refusal.expiresMs) return undefined;
+    try {
+      return await this.namenodes.call(method, request);
+    } catch (error) {
+      if (!(error instanceof FailureError) || error.failure.code !== 'RpcNoSuchMethodException') throw error;
+      this.refusal.expiresMs = this.clock.monotonicMs() + REFUSAL_TTL_MS;
+      return undefined;
+    }
   }
 }
 

@@ -36,7 +36,7 @@ export const adoptReplicas = adminCommand({
       const adopted: string[] = [];
       for (const src of paths) {
         try {
-          await admin.namenodes.call('recoverLease', { src, clientName: 'rfs-restore', rfsAdoptsNewer: true });
+          await admin.namenodes.call('rfsAdoptReplicas', { src, clientName: 'rfs-restore' });
           adopted.push(src);
           // The namespace forgets the old length, so it is printed at once.
           terminal.err(`${changes.get(src) ?? src}\n`);

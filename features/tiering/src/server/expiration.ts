@@ -110,8 +110,8 @@ export class ExpirationPass {
    * implicit. Otherwise S3 would list it as an object that nobody has put.
    */
   private async prune(src: string, { version }: RfsEntryProto): Promise<void> {
-    const rfsQuery = { xattrNames: [IMPLICIT_ATTRIBUTE, OBJECT_ATTRIBUTE], umask: this.deps.umask };
-    const { rfsEntry: entry } = await this.call('getFileInfo', { src, rfsQuery });
+    const query = { xattrNames: [IMPLICIT_ATTRIBUTE, OBJECT_ATTRIBUTE], umask: this.deps.umask };
+    const { entry } = await this.call('rfsGetEntry', { src, query });
     const has = (name: string) => entry?.xattrs.some((xattr) => xattr.name === name);
     if (entry?.version !== version || entry.childCount > 0 || has(OBJECT_ATTRIBUTE)) return;
     const isBucket = posix.dirname(src) === '/';
@@ -124,7 +124,7 @@ export class ExpirationPass {
   }
 
   private async isInMirrorTarget(src: string): Promise<boolean> {
-    return (await this.call('getFileInfo', { src, rfsChecksMirror: true })).rfsIsInMirrorTarget === true;
+    return (await this.call('rfsIsInMirrorTarget', { src })).result;
   }
 
   private enters(key: string, path: string): boolean {
@@ -211,19 +211,14 @@ export class ExpirationPass {
     for (let from = '', hasMore = true; hasMore && this.job.isWanted(); ) {
       // Reads are answered at once, and clients must get their turn.
       await new Promise<void>((resolve) => this.deps.defer(resolve));
-      const rfsRange = { query: { xattrNames: [UPLOAD_ATTRIBUTE] }, prefix: '', from, limit: PAGE_ENTRIES };
-      const { rfsPage } = await this.call('getListing', {
-        src,
-        startAfter: new Uint8Array(0),
-        needLocation: false,
-        rfsRange,
-      });
-      for (const entry of rfsPage?.entries ?? []) {
+      const range = { query: { xattrNames: [UPLOAD_ATTRIBUTE] }, prefix: '', from, limit: PAGE_ENTRIES };
+      const { page } = await this.call('rfsListEntries', { src, range });
+      for (const entry of page?.entries ?? []) {
         if (!this.job.isWanted()) return;
         from = `${entry.name}${entry.fileType === FileType.IS_DIR ? '/' : ''}\0`;
         yield entry;
       }
-      hasMore = rfsPage?.hasMore === true;
+      hasMore = page?.hasMore === true;
     }
   }
 

@@ -103,9 +103,9 @@ export class TrashEmptier {
     if (isFailure(found)) return found;
     if (found.fs === undefined) return undefined;
     // The source site empties a mirrored trash.
-    const mirror = await this.ask('getFileInfo', { src: trash.root, rfsChecksMirror: true });
+    const mirror = await this.ask('rfsIsInMirrorTarget', { src: trash.root });
     if (isFailure(mirror)) return mirror;
-    if (mirror.rfsIsInMirrorTarget === true) return undefined;
+    if (mirror.result) return undefined;
     // In the shared trash of a zone, anybody can make a directory with the name of a superuser.
     const { owner } = found.fs;
     if (owner !== trash.user && owner !== this.deps.user) {

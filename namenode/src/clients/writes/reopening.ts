@@ -13,7 +13,7 @@ import {
   NOBODY,
 } from '../../namespace/index.js';
 import { ReplyingSink } from '../../runtime/index.js';
-import type { Calls } from '../call.js';
+import type { Call, Calls } from '../call.js';
 import { statusMessage } from '../convert/statuses.js';
 import type { LeaseManager } from '../leases/lease-manager.js';
 import type { LeaseTable } from '../leases/lease-table.js';
@@ -69,6 +69,33 @@ function adoptionFacts({ blocks }: ReopenDeps, caller: Caller, path: string, fil
     'IOException',
     `${path} is no closed file whose last block has only newer replicas. If an earlier block has, and all behind it are lost, truncate the file at its end first`,
   );
+}
+
+/** A call that recovers a file. `adopt` selects the replicas that replace its last block. */
+function leaseRecovery(adopt?: typeof adoptionFacts) {
+  return {
+    route: 'CHANGE',
+    target: ({ src }) => ({ path: src, reach: 'ENTRY' }),
+    audit: 'NONE',
+    handler: (deps, request, context, caller, sink) => {
+      const { src, clientName, rfsHolder: holder } = request;
+      const refusal = deps.checkStartup(() => `Cannot recover the lease of ${src}`);
+      if (refusal !== undefined) {
+        sink.fail(refusal);
+        return;
+      }
+      const file = fileForWriting(deps, caller, src, 0);
+      const adoption = adopt?.(deps, caller, src, file) ?? {};
+      if (isFailure(adoption)) {
+        sink.fail(adoption);
+        return;
+      }
+      const facts = { ...deps.leaseManager.releaseFacts(file), ...adoption };
+      const command = { ...facts, path: src, holder, newHolder: clientName };
+      const respond = (result: boolean) => ({ result });
+      deps.proposer.propose(CommandKind.RELEASE_LEASE, command, caller, context, new ReplyingSink(sink, respond));
+    },
+  } satisfies Call<'recoverLease', ReopenDeps>;
 }
 
 /** Calls that open a closed file again, or close a file whose writer is gone. */
@@ -137,27 +164,6 @@ export const reopening = {
       deps.proposer.propose(CommandKind.TRUNCATE, command, caller, context, new ReplyingSink(sink, respond));
     },
   },
-  recoverLease: {
-    route: 'CHANGE',
-    target: ({ src }) => ({ path: src, reach: 'ENTRY' }),
-    audit: 'NONE',
-    handler: (deps, request, context, caller, sink) => {
-      const { src, clientName, rfsHolder: holder } = request;
-      const refusal = deps.checkStartup(() => `Cannot recover the lease of ${src}`);
-      if (refusal !== undefined) {
-        sink.fail(refusal);
-        return;
-      }
-      const file = fileForWriting(deps, caller, src, 0);
-      const adoption = request.rfsAdoptsNewer === true ? adoptionFacts(deps, caller, src, file) : {};
-      if (isFailure(adoption)) {
-        sink.fail(adoption);
-        return;
-      }
-      const facts = { ...deps.leaseManager.releaseFacts(file), ...adoption };
-      const command = { ...facts, path: src, holder, newHolder: clientName };
-      const respond = (result: boolean) => ({ result });
-      deps.proposer.propose(CommandKind.RELEASE_LEASE, command, caller, context, new ReplyingSink(sink, respond));
-    },
-  },
+  recoverLease: leaseRecovery(),
+  rfsAdoptReplicas: leaseRecovery(adoptionFacts),
 } satisfies Calls<ReopenDeps>;

@@ -23,7 +23,7 @@ export function* spreadStatus(
 ): Task<ResponseOf<StatusMethod>> {
   const answers = yield* askEach(parts, directory.owners, method, request);
   const statuses = answers.flatMap(({ fs }) => fs ?? []);
-  return { ...answers[0], fs: statuses.length === 0 ? undefined : joinStatuses(statuses, directory) };
+  return { fs: statuses.length === 0 ? undefined : joinStatuses(statuses, directory) };
 }
 
 function joinStatuses(statuses: readonly HdfsFileStatusProto[], { children }: SharedDirectory): HdfsFileStatusProto {
@@ -32,6 +32,16 @@ function joinStatuses(statuses: readonly HdfsFileStatusProto[], { children }: Sh
     childrenNum: sumOf(statuses, 'childrenNum') - (statuses.length - 1) * children.size,
     modification_time: maxOf(statuses.map((status) => status.modification_time)),
   };
+}
+
+/** Whether a spread directory is in a mirror's target. All owners have its attributes, so the first response counts. */
+export function* spreadMirrorCheck(
+  parts: Scatter,
+  request: RequestOf<'rfsIsInMirrorTarget'>,
+  { owners }: SharedDirectory,
+): Task<ResponseOf<'rfsIsInMirrorTarget'>> {
+  const [first] = yield* askEach(parts, owners, 'rfsIsInMirrorTarget', request);
+  return { result: first?.result === true };
 }
 
 /** The newest time among the owners counts, so each of them sets it. */

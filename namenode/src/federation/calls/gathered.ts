@@ -5,7 +5,14 @@ import type { GatheredMethod } from '../../routing/index.js';
 import { run, settleAll, type Task, wait } from '../../runtime/index.js';
 import { blockStats, datanodeReport, fsStats, storageReport } from './datanodes.js';
 import { findDeleted, purgeDeleted, sharedDeleted } from './deleted.js';
-import { dividedListing, dividedSummary, dividedUsage, spreadStatus, spreadTimes } from './directories.js';
+import {
+  dividedListing,
+  dividedSummary,
+  dividedUsage,
+  spreadMirrorCheck,
+  spreadStatus,
+  spreadTimes,
+} from './directories.js';
 import { dividedKeys, spreadEntry } from './keys.js';
 import {
   batchedListing,
@@ -29,14 +36,13 @@ const OF_DIRECTORIES: {
     directory: SharedDirectory,
   ) => Task<ResponseOf<M>>;
 } = {
-  getFileInfo: (parts, request, directory) =>
-    request.rfsQuery === undefined
-      ? spreadStatus(parts, 'getFileInfo', request, directory)
-      : spreadEntry(parts, request, directory),
+  getFileInfo: (parts, request, directory) => spreadStatus(parts, 'getFileInfo', request, directory),
   getFileLinkInfo: (parts, request, directory) => spreadStatus(parts, 'getFileLinkInfo', request, directory),
   getLocatedFileInfo: (parts, request, directory) => spreadStatus(parts, 'getLocatedFileInfo', request, directory),
-  getListing: (parts, request, directory) =>
-    (request.rfsRange === undefined ? dividedListing : dividedKeys)(parts, request, directory),
+  getListing: dividedListing,
+  rfsGetEntry: spreadEntry,
+  rfsListEntries: dividedKeys,
+  rfsIsInMirrorTarget: spreadMirrorCheck,
   getContentSummary: dividedSummary,
   getQuotaUsage: dividedUsage,
   setTimes: spreadTimes,

@@ -53,16 +53,16 @@ test('a spread directory is listed in the order of S3, page by page, with the en
   const query = { xattrNames: [] };
   const keys: string[] = [];
   for (let from = '', hasMore = true; hasMore; ) {
-    const rfsRange = { query, prefix: '', from, limit: 2 };
-    const { rfsPage } = ask('getListing', { src: '/s', startAfter: new Uint8Array(0), needLocation: false, rfsRange });
-    assert.ok(rfsPage !== undefined && rfsPage.entries.length <= 2);
-    for (const { name, fileType, childCount } of rfsPage.entries)
+    const range = { query, prefix: '', from, limit: 2 };
+    const { page } = ask('rfsListEntries', { src: '/s', range });
+    assert.ok(page !== undefined && page.entries.length <= 2);
+    for (const { name, fileType, childCount } of page.entries)
       keys.push(fileType === 1 ? `${name}/${childCount}` : name);
     from = `${keys.at(-1)}\0`;
-    hasMore = rfsPage.hasMore;
+    hasMore = page.hasMore;
   }
   assert.deepEqual(keys, ['a.b', 'a/0', ...NAMES.slice(2), 'm/1']);
-  assert.equal(ask('getFileInfo', { src: '/s', rfsQuery: query }).rfsEntry?.childCount, NAMES.length + 1);
+  assert.equal(ask('rfsGetEntry', { src: '/s', query }).entry?.childCount, NAMES.length + 1);
 });
 
 test('a batched listing has the paths of all nameservices, and a refusal for each missing one', () => {

@@ -124,6 +124,20 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   getSnapshotListing: read('directory', (t) => ['getSnapshotListing', { snapshotRoot: t.dir }]),
   getSnapshotDiffReport: read('directory', (t) => ['getSnapshotDiffReport', diff(t)], 'name'),
   getSnapshotDiffReportListing: read('directory', (t) => ['getSnapshotDiffReportListing', diff(t)], 'name'),
+  rfsGetEntry: read(
+    'status',
+    (t) => ['rfsGetEntry', { src: file(t), query: { xattrNames: [XATTR.name] } }],
+    'attribute',
+  ),
+  rfsListEntries: read(
+    'directory',
+    (t) => [
+      'rfsListEntries',
+      { src: t.dir, range: { query: { xattrNames: [XATTR.name] }, prefix: '', from: '', limit: 99 } },
+    ],
+    'attribute',
+  ),
+  rfsIsInMirrorTarget: read('status', (t) => ['rfsIsInMirrorTarget', { src: file(t) }]),
   rfsListDeleted: read('directory', (t) => ['rfsListDeleted', { src: t.dir }], 'deletedName'),
   getSnapshottableDirListing: filtered(() => ['getSnapshottableDirListing', {}]),
   listCacheDirectives: filtered(() => ['listCacheDirectives', { prevId: 0, filter: {} }]),
@@ -207,24 +221,11 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   ...all(ADMINISTRATORS, 'enableErasureCodingPolicy', 'disableErasureCodingPolicy', 'getCurrentEditLogTxid'),
   ...all(ADMINISTRATORS, 'getEditsFromTxid', 'rfsSwapBlocks', 'rfsFinalizeTrial', 'rfsFindDeleted', 'rfsPurgeDeleted'),
   ...all(ADMINISTRATORS, 'rfsGetS3Secret', 'rfsAddNameservice', 'rfsMove', 'rfsRemoveNameservice', 'rfsCancelMove'),
-  ...all(ADMINISTRATORS, 'rfsRecoverFederation', 'rfsFollowAdvice'),
+  ...all(ADMINISTRATORS, 'rfsRecoverFederation', 'rfsFollowAdvice', 'rfsAdoptReplicas'),
 };
 
 /** Other forms of some calls, which take other paths through the namenode. */
 export const RPC_VARIANT_ROWS: Rows = {
-  'getFileInfo with attributes': read(
-    'status',
-    (t) => ['getFileInfo', { src: file(t), rfsQuery: { xattrNames: [XATTR.name] } }],
-    'attribute',
-  ),
-  'getListing of a range of keys': read(
-    'directory',
-    (t) => [
-      'getListing',
-      { src: t.dir, ...FROM_START, rfsRange: { query: { xattrNames: [XATTR.name] }, prefix: '', from: '', limit: 99 } },
-    ],
-    'attribute',
-  ),
   'getContentSummary from above': filtered((t) => ['getContentSummary', { path: t.parent }]),
   'reading all that a listing finds': { needs: undefined, changes: false, shows: 'content', run: readAll },
 };
