@@ -11,7 +11,7 @@ import type { Callers } from './callers.js';
 import type { GatedCall } from './policy-gate.js';
 
 export interface DispatcherDeps {
-  readonly machine: Pick<StateMachine, 'misses'>;
+  readonly machine: Pick<StateMachine, 'misses' | 'mayMiss'>;
   readonly blocks: BlockManager;
   readonly callers: Callers;
   /** Counts calls by user, method, job and directory. */
@@ -30,17 +30,34 @@ export interface Admitted {
   readonly handler?: Handler<ClientMethod, unknown>;
 }
 
+/** The declaration of a method, with the dependencies of its handler. */
+interface BoundCall extends CallTraits {
+  readonly handler: Handler<ClientMethod, unknown>;
+  readonly deps: unknown;
+}
+
+/** Gives the handlers of one layer their dependencies. */
+export function bindCalls<Deps, Table extends Calls<Deps>>(deps: Deps, calls: Table): Record<keyof Table, BoundCall> {
+  return Object.fromEntries(
+    Object.entries(calls).map(([method, { route, target, audit, handler }]) => [
+      method,
+      { route, target, audit, handler, deps },
+    ]),
+  ) as Record<keyof Table, BoundCall>;
+}
+
+const runNow = (step: () => void): void => step();
+
 /**
  * Answers a call from this node's own state: identifies the caller, and runs the handler of the method. When a step of the
  * call misses a row of a remote store, the dispatcher starts that step again.
  */
-export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
-  private readonly deps: Deps;
+export class Dispatcher {
+  private readonly deps: DispatcherDeps;
   /** PERF: this is a Map, because an object with many names is slower to look up. */
-  private readonly calls: ReadonlyMap<string, unknown>;
+  private readonly calls: ReadonlyMap<string, BoundCall>;
 
-  /** @param deps everything that one of the handlers needs */
-  constructor(deps: Deps, calls: Required<Calls<NoInfer<Deps>>>) {
+  constructor(deps: DispatcherDeps, calls: Record<ClientMethod, BoundCall>) {
     this.deps = deps;
     this.calls = new Map(Object.entries(calls));
   }
@@ -52,25 +69,15 @@ export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
     sink: ReplySink<unknown>,
     instead?: Admitted['handler'],
   ): void {
-    const call = this.calls.get(method) as CallTraits & { readonly handler: Handler<ClientMethod, Deps> };
-    const handler = instead ?? call.handler;
+    const declared = this.calls.get(method) as BoundCall;
+    const call = instead === undefined ? declared : { ...declared, handler: instead };
     const { deps } = this;
     const client = deps.blocks.safeMode.on ? namingHost(sink, deps.hostName) : sink;
     const answers = context.isPart ? client : recorded(deps, method, call.audit, request as object, context, client);
-    const resume = (step: () => void): void => withRows(deps.machine.misses, step, answers);
-    const start = (caller: Caller | Failure): void => {
-      const { gate } = deps.callers;
-      if (isFailure(caller)) answers.fail(caller);
-      else if (gate?.appliesTo(caller)) {
-        gate.serve(caller, gatedCallOf(method, call, request, context), answers, (admitted, audited) =>
-          resume(() => handler(deps, request as never, context, admitted, audited, resume)),
-        );
-      } else resume(() => handler(deps, request as never, context, caller, answers, resume));
-    };
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
-    if (caller === undefined) deps.callers.resolve(user, start);
-    else start(caller);
+    if (caller !== undefined) this.start(method, call, request, context, caller, answers);
+    else deps.callers.resolve(user, (resolved) => this.start(method, call, request, context, resolved, answers));
   }
 
   /** Serves a call unless `admit` refuses it. `admit` may read the namespace. `sink` gets its refusal. */
@@ -84,6 +91,26 @@ export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
       },
       sink,
     );
+  }
+
+  private start(
+    method: ClientMethod,
+    call: BoundCall,
+    request: unknown,
+    context: CallContext,
+    caller: Caller | Failure,
+    sink: ReplySink<unknown>,
+  ): void {
+    const { machine, callers } = this.deps;
+    const { handler, deps } = call;
+    const resume = machine.mayMiss ? (step: () => void) => withRows(machine.misses, step, sink) : runNow;
+    if (isFailure(caller)) sink.fail(caller);
+    else if (callers.gate?.appliesTo(caller)) {
+      callers.gate.serve(caller, gatedCallOf(method, call, request, context), sink, (admitted, audited) =>
+        resume(() => handler(deps, request as never, context, admitted, audited, resume)),
+      );
+    } else if (machine.mayMiss) resume(() => handler(deps, request as never, context, caller, sink, resume));
+    else handler(deps, request as never, context, caller, sink, resume);
   }
 }
 

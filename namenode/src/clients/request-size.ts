@@ -12,7 +12,9 @@ const MAX_LIST_LENGTH = 10_000;
  */
 export function checkRequestSize(method: string, message: object): Failure | undefined {
   for (const field in message) {
-    const refusal = checkValue(method, field, (message as Record<string, unknown>)[field]);
+    const value = (message as Record<string, unknown>)[field];
+    if (typeof value !== 'string' && typeof value !== 'object') continue;
+    const refusal = checkValue(method, field, value);
     if (refusal !== undefined) return refusal;
   }
   return undefined;

@@ -85,6 +85,8 @@ export class StateMachine {
   readonly tree: Tree;
   /** Sets what a read does that misses a row of a remote store. */
   readonly misses: MissScope;
+  /** False with a local store, whose reads never miss a row. */
+  readonly mayMiss: boolean;
   readonly release: Release;
   readonly hashSeed: number;
   readonly leases = new Leases();
@@ -117,6 +119,7 @@ export class StateMachine {
   constructor(store: Store, events: NamespaceEvents, options: StateMachineOptions = {}) {
     this.store = store;
     this.misses = store.misses ?? new MissScope();
+    this.mayMiss = store.misses !== undefined;
     this.target = events;
     this.maxBatchBytes = options.maxBatchBytes ?? MAX_BATCH_BYTES;
     this.release = options.release ?? RELEASE;

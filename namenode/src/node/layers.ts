@@ -20,8 +20,10 @@ import {
   BlockIdForecast,
   type BlockTokenSettings,
   BlockTokens,
+  bindCalls,
   CacheMonitor,
   type Callers,
+  clientCalls,
   DatanodeWaits,
   Dispatcher,
   EdekCache,
@@ -51,7 +53,7 @@ import type { StateReader } from '../federation/index.js';
 import { type ControlDeps, FederationLayer, type FederationLinks, type Refresh } from '../federation/index.js';
 import type { Limits, StateMachine } from '../namespace/index.js';
 import {
-  calls,
+  adminCalls,
   FairCallQueue,
   ForwardedCalls,
   HedgedCalls,
@@ -117,12 +119,15 @@ export interface ServiceDeps {
   readonly onActive?: () => void;
 }
 
+/** The dependencies that every layer uses, and the named ones. */
+type LayerDeps<Names extends keyof ServiceDeps> = Pick<ServiceDeps, 'machine' | 'blocks' | 'group' | 'clock' | Names>;
 type Runtime = ReturnType<typeof runtimeLayer>;
 type Clients = ReturnType<typeof clientsLayer>;
 type Routing = ReturnType<typeof routingLayer>;
 
 /** The proposer, and the queues of long work. */
-export function runtimeLayer({ machine, blocks, group, log, clock, defer, logger, disk }: ServiceDeps) {
+export function runtimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 'disk'>) {
+  const { machine, blocks, group, log, clock, defer, logger, disk } = deps;
   const scheduler = new CooperativeScheduler(machine.misses, clock, defer, logger);
   const ticker = new BlockTicker(blocks, scheduler, clock, group);
   return {
@@ -134,13 +139,40 @@ export function runtimeLayer({ machine, blocks, group, log, clock, defer, logger
   };
 }
 
-/** What the handlers of ClientProtocol keep in memory. `service` is asked only after the start. */
-export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime, service: () => ClientService) {
-  const { machine, blocks, clock, config, defer, logger } = deps;
+/** The dependencies and the in-memory state of the handlers in `clients`. `service` is asked only after the start. */
+export function clientsLayer(
+  deps: LayerDeps<
+    | 'config'
+    | 'defer'
+    | 'logger'
+    | 'random'
+    | 'callers'
+    | 'shortName'
+    | 'sendAccessTimes'
+    | 'blockTokens'
+    | 'keyProvider'
+    | 'secret'
+  >,
+  { proposer, scans, wakeBlocks }: Runtime,
+  service: () => ClientService,
+) {
+  const { machine, blocks, clock, config, defer, logger, random, callers, shortName } = deps;
   const leases = new LeaseTable(config.leases);
   const waits = new ReplicaWaits(blocks, clock, config.completeWaitMs);
   const checkStartup: StartupCheck = (what) => startupRefusal(blocks, clock, what);
   return {
+    machine,
+    blocks,
+    clock,
+    config,
+    random,
+    shortName,
+    proposer,
+    scans,
+    wakeBlocks,
+    blockIds: new BlockIdForecast(machine),
+    listingCache: new ListingCache(),
+    snapshotDiffs: new SnapshotDiffs(machine, scans),
     leases,
     openFileLimit: new OpenFileLimit(machine, clock, config.openFilesPerUser),
     waits,
@@ -159,9 +191,9 @@ export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime, service: 
         defer,
         logger,
         service,
-        superuser: deps.callers.owner,
+        superuser: callers.owner,
         isLeading: () => deps.group.leading,
-        random: deps.random.fork('caching'),
+        random: random.fork('caching'),
       },
       config.caching,
     ),
@@ -171,7 +203,11 @@ export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime, service: 
 }
 
 /** DatanodeProtocol. */
-export function datanodesLayer(deps: ServiceDeps, { proposer, wakeBlocks }: Runtime, { blockTokens }: Clients) {
+export function datanodesLayer(
+  deps: LayerDeps<'hosts' | 'logger'>,
+  { proposer, wakeBlocks }: Runtime,
+  { blockTokens }: Clients,
+) {
   const { machine, blocks, hosts, clock, logger } = deps;
   return {
     service: new DatanodeService(
@@ -184,7 +220,7 @@ export function datanodesLayer(deps: ServiceDeps, { proposer, wakeBlocks }: Runt
 
 /** What only the leader runs. */
 export function activeLayer(
-  deps: ServiceDeps,
+  deps: LayerDeps<'logger' | 'config' | 'disk' | 'limits' | 'onActive'>,
   { proposer, scans, wakeBlocks }: Runtime,
   { leases, leaseManager, edeks }: Clients,
 ) {
@@ -221,63 +257,56 @@ export function activeLayer(
 
 /** The record of what happens, and the dispatcher with the handlers of all calls. */
 export function adminLayer(
-  deps: ServiceDeps,
-  { proposer, scheduler, scans, wakeBlocks }: Runtime,
+  deps: LayerDeps<'config' | 'callers' | 'audit' | 'hosts' | 'metaFiles' | 'saveNamespace' | 'hostName'>,
+  { proposer, scheduler, wakeBlocks }: Runtime,
   clients: Clients,
   lostIds: LostIds,
   federationAdmin: () => FederationAdmin | Failure,
 ) {
-  const { machine, blocks, group, clock, config, random, callers, audit, hosts, shortName, metaFiles, hostName } = deps;
+  const { machine, blocks, group, clock, config, callers, audit, hosts, metaFiles, saveNamespace, hostName } = deps;
   const activity = new Activity({
     clock,
     stats: (nowMs) => blocks.stats(nowMs),
     fileCount: () => machine.tree.root()?.fileCount ?? 0,
     leading: () => group.leading,
   });
-  const { leases, leaseManager, waits, datanodeWaits, accessTimes, events } = clients;
-  const { blockTokens, edeks, signer, poolId, checkStartup } = clients;
-  const handlerDeps = {
+  const admin = {
     machine,
     blocks,
     clock,
     config,
-    random,
-    callers,
-    audit,
     hosts,
-    shortName,
     metaFiles,
-    saveNamespace: deps.saveNamespace,
-    hostName,
+    saveNamespace,
     proposer,
     scheduler,
-    scans,
     wakeBlocks,
-    leases,
-    openFileLimit: clients.openFileLimit,
-    leaseManager,
-    waits,
-    datanodeWaits,
-    accessTimes,
-    events,
-    blockTokens,
-    edeks,
-    signer,
-    poolId,
-    checkStartup,
     lostIds,
     federationAdmin,
-    blockIds: new BlockIdForecast(machine),
-    cacheMonitor: clients.cacheMonitor,
-    listingCache: new ListingCache(),
-    snapshotDiffs: new SnapshotDiffs(machine, scans),
-    topCalls: activity.calls,
   };
-  return { activity, dispatcher: new Dispatcher(handlerDeps, calls) };
+  const dispatcher = new Dispatcher(
+    { machine, blocks, callers, audit, hostName, topCalls: activity.calls },
+    { ...bindCalls(clients, clientCalls), ...bindCalls(admin, adminCalls) },
+  );
+  return { activity, dispatcher };
 }
 
 /** ClientProtocol for this nameservice. `serve` answers from this node's own state. */
-export function routingLayer(deps: ServiceDeps, { accessTimes }: Clients, unmetered: RouterDeps['serve']) {
+export function routingLayer(
+  deps: LayerDeps<
+    | 'forwarder'
+    | 'config'
+    | 'defer'
+    | 'logger'
+    | 'callers'
+    | 'isSteppingDown'
+    | 'isStateVerified'
+    | 'random'
+    | 'clusterId'
+  >,
+  { accessTimes }: Clients,
+  unmetered: RouterDeps['serve'],
+) {
   const { machine, blocks, group, forwarder, clock, config, defer, logger, callers } = deps;
   const isSuperuser = (user: string): boolean => callers.cached(user)?.superuserByRight === true;
   const callQueue = new FairCallQueue({ clock, defer, logger, isSuperuser }, config.callQueue);
@@ -304,7 +333,9 @@ export function routingLayer(deps: ServiceDeps, { accessTimes }: Clients, unmete
 
 /** What this namenode does for a federation. */
 export function federationLayer(
-  deps: ServiceDeps,
+  deps: LayerDeps<
+    'random' | 'logger' | 'config' | 'callers' | 'audit' | 'clusterId' | 'links' | 'refresh' | 'control' | 'openReader'
+  >,
   { proposer, scheduler, scans }: Runtime,
   { checkStartup }: Clients,
   { activity, dispatcher }: ReturnType<typeof adminLayer>,
@@ -344,7 +375,7 @@ export function federationLayer(
 /**
  * Uses the leader's lease. Otherwise datanodes would obey a leader without a quorum until the next leader's heartbeat.
  */
-function leadershipOf({ group, machine }: ServiceDeps): Leadership {
+function leadershipOf({ group, machine }: Pick<ServiceDeps, 'group' | 'machine'>): Leadership {
   return {
     get self() {
       return group.self;

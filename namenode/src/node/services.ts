@@ -16,7 +16,7 @@ import {
 } from '../datanodes/index.js';
 import type { FederationLayer } from '../federation/index.js';
 import type { StateMachine } from '../namespace/index.js';
-import { HedgedService, throttlesIn } from '../routing/index.js';
+import { type Proceed, THIS_NAMENODE, throttlesIn } from '../routing/index.js';
 import { CooperativeScheduler } from '../runtime/index.js';
 import {
   activeLayer,
@@ -73,20 +73,31 @@ export class Services {
     const datanodes = datanodesLayer(deps, runtime, clients);
     const active = activeLayer(deps, runtime, clients);
     const admin = adminLayer(deps, runtime, clients, active.lostIds, () => this.federation.admin());
-    const serving = () => (machine.federation === undefined ? admin.dispatcher : this.federation.gate);
     const routing = routingLayer(deps, clients, (method, request, context, sink) =>
-      serving().serve(method, request, context, sink),
+      (machine.federation === undefined ? admin.dispatcher : this.federation.gate).serve(
+        method,
+        request,
+        context,
+        sink,
+      ),
     );
     for (const queue of [runtime.scheduler, runtime.scans])
       queue.onWork = (user, ms) => routing.callQueue.charge(user, ms);
     const federation = federationLayer(deps, runtime, clients, admin, routing);
 
     // A call passes the federation only if there is a mount table, and the hedging only if there is another namenode.
-    const service = either(() => machine.federation === undefined, routing.service, federation.service);
-    const isOnlyNamenode = (): boolean => routing.router.direct && machine.federation === undefined;
-    const hedged = new HedgedService(service, routing.hedgedCalls);
-    this.service = routing.callQueue.before(service);
-    this.rpcService = routing.callQueue.before(either(isOnlyNamenode, routing.service, hedged));
+    const { router, callQueue, hedgedCalls, service: local } = routing;
+    const route: Proceed = (method, request, context, sink) =>
+      (machine.federation === undefined ? local : federation.service).call(method, request as never, context, sink);
+    const routeOneCopy: Proceed = (method, request, context, sink) => {
+      if (router.direct && machine.federation === undefined) local.call(method, request as never, context, sink);
+      else hedgedCalls.admit(THIS_NAMENODE, method, request, context, sink, route);
+    };
+    const queued = (proceed: Proceed) =>
+      serviceOf(local, (method, request, context, sink) => callQueue.admit(method, request, context, sink, proceed));
+    const service = serviceOf(local, route);
+    this.service = queued(route);
+    this.rpcService = queued(routeOneCopy);
     this.tokens = new DelegationTokenAuthority(
       { machine, signer: clients.signer, service, clock, registry: federation.rootTokens },
       config.tokens,
@@ -200,12 +211,12 @@ export class Services {
   }
 }
 
-/** The service that is `first` while `isFirst` holds, and `second` otherwise. */
-function either(isFirst: () => boolean, first: ClientService, second: ClientService): ClientService {
+/** A service that passes its calls to `call`, and has the state id of `local`. */
+function serviceOf(local: ClientService, call: Proceed): ClientService {
   return {
     get stateId() {
-      return first.stateId;
+      return local.stateId;
     },
-    call: (method, request, context, sink) => (isFirst() ? first : second).call(method, request, context, sink),
+    call,
   };
 }

@@ -9,16 +9,18 @@ import {
 } from '../admin/index.js';
 import { type CallTraits, clientCalls, type Route } from '../clients/index.js';
 
-/** The declarations of all calls. A method of ClientProtocol that is missing here does not compile. */
-export const calls = {
-  ...clientCalls,
+/** The calls whose handlers are in the admin layer. */
+export const adminCalls = {
   ...clusterCalls,
   ...trialCalls,
   ...corruptFileCalls,
   ...dfsAdminCalls,
   ...federationCalls,
   ...metaSaveCalls,
-} satisfies Record<ClientMethod, unknown>;
+};
+
+/** The declarations of all calls. A method of ClientProtocol that is missing here does not compile. */
+export const calls = { ...clientCalls, ...adminCalls } satisfies Record<ClientMethod, unknown>;
 
 /** The methods that every nameservice of a federation answers for its part. */
 export type GatheredMethod = {

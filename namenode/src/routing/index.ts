@@ -1,9 +1,9 @@
 // Decides where a call is answered: here, here after waiting for a state id, or at the leader.
 
 export { type CallQueueSettings, FairCallQueue, throttlesIn } from './call-queue/index.js';
-export { callOf, calls, type GatheredMethod, isChange } from './calls.js';
+export { adminCalls, callOf, calls, type GatheredMethod, isChange } from './calls.js';
 export { ForwardedCalls } from './forwarded-calls.js';
-export { HedgedCalls, HedgedService } from './hedging/index.js';
+export { HedgedCalls, type Proceed, THIS_NAMENODE } from './hedging/index.js';
 export { forwardedCall, forwardProtocol } from './protocol.js';
 export { isRepeatable } from './routed-call.js';
 export { RoutedService } from './routed-service.js';

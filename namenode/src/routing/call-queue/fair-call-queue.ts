@@ -2,13 +2,7 @@ import { type Clock, Throttle } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
-import {
-  type CallContext,
-  type ClientMethod,
-  type ClientService,
-  HTTP_REQUEST_BYTES,
-  type ReplySink,
-} from '@rfs/protocol/service';
+import { type CallContext, type ClientMethod, HTTP_REQUEST_BYTES, type ReplySink } from '@rfs/protocol/service';
 import type { Proceed } from '../hedging/index.js';
 import type { Account as AccountOf } from './account.js';
 import { DecayScheduler } from './decay-scheduler.js';
@@ -103,18 +97,6 @@ export class FairCallQueue {
     return [...this.scheduler.accounts];
   }
 
-  /** The same service, whose calls pass this queue first. */
-  before(service: ClientService): ClientService {
-    const proceed: Proceed = (method, request, context, sink) => service.call(method, request as never, context, sink);
-    return {
-      get stateId() {
-        return service.stateId;
-      },
-      call: (method, request, context, sink) =>
-        this.admit(method, request, context, sink as ReplySink<unknown>, proceed),
-    };
-  }
-
   /** Gives a call to `proceed`, now or when it is its turn. Refuses it with RetriableException if too many wait. */
   admit(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>, proceed: Proceed) {
     // A renewal is the heartbeat of a client. It costs no more than queueing it would.
@@ -138,6 +120,8 @@ export class FairCallQueue {
   metered(serve: Proceed): Proceed {
     return (method, request, context, sink) => {
       const { payer, price } = this;
+      // A call that has not waited since `begin` is being charged already.
+      if (payer?.user === context.user) return serve(method, request, context, sink);
       this.chargeTo(this.scheduler.accountOf(context.user), 1);
       try {
         serve(method, request, context, sink);

@@ -1,4 +1,3 @@
 // Recognizes the copies of a call that a client has sent to several namenodes at once.
 
-export { HedgedCalls, type Proceed, receiverOf } from './hedged-calls.js';
-export { HedgedService } from './hedged-service.js';
+export { HedgedCalls, type Proceed, receiverOf, THIS_NAMENODE } from './hedged-calls.js';
