@@ -14,7 +14,13 @@ export interface Mutant {
   readonly mutated: string;
 }
 
-/** What is replaced, and by what. The compiler puts blanks around each operator, and each statement on its own line. */
+/** A pattern for text with balanced parentheses, up to this depth. */
+const balanced = (depth: number): string => (depth === 0 ? '[^()]*' : `(?:[^()]|\\(${balanced(depth - 1)}\\))*`);
+const CONDITION = balanced(5);
+/** What can precede a statement in its line. */
+const HEAD = `^(?:(?:\\} )?else )?(?:(?:if|for|while) \\(${CONDITION}\\) )*`;
+
+/** What is replaced, and by what. The compiler puts blanks around each operator. */
 const OPERATORS: readonly (readonly [RegExp, string])[] = [
   [/ === /g, ' !== '],
   [/ !== /g, ' === '],
@@ -30,12 +36,12 @@ const OPERATORS: readonly (readonly [RegExp, string])[] = [
   [/\bMath\.max\b/g, 'Math.min'],
   [/\btrue\b/g, 'false'],
   [/\bfalse\b/g, 'true'],
-  [/(?<=^(else )?if \().*(?=\)( \{)?$)/g, 'false'],
+  [new RegExp(`(?<=${HEAD}if \\()${CONDITION}(?=\\))`, 'g'), 'false'],
   // A call or an assignment is left out.
-  [/^(?!super\b)[\w.?]+(\(.*\)| [-+|]?= .*|\+\+|--);$/g, ';'],
+  [new RegExp(`(?<=${HEAD})(?!super\\b)[\\w.?]+(\\(.*\\)| [-+|]?= .*|\\+\\+|--);$`, 'g'), ';'],
 ];
 /** No test can notice a weaker assertion while the code is right, and log lines are not behaviour. */
-const NOT_MUTATED = /^assert\w*\(|\b(log|logger)\.\w+\(/;
+const NOT_MUTATED = /\bassert\w*\(|\b(log|logger)\.\w+\(/;
 
 /** All mutants of a compiled file. Comments and strings stay as they are. */
 export function mutantsOf(path: string, text: string): Mutant[] {
