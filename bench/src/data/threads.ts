@@ -1,5 +1,5 @@
 import { randomFillSync } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
@@ -12,6 +12,7 @@ import { Credentials } from '@rfs/protocol/rpc';
 import { killHard, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
 import { S3Client, WebHdfs } from '../http/index.js';
 import { QUICK_DELETIONS } from '../operations/index.js';
+import { threadSeconds } from '../peers/index.js';
 import { table } from '../report/index.js';
 
 /**
@@ -200,11 +201,4 @@ async function measure(name: string, pid: number, totalMb: number, work: () => P
   const row = [name, ((1000 * totalMb) / tookMs).toFixed(0), ((1024 * total) / totalMb).toFixed(2), ...shares];
   process.stderr.write(`${row.join('  ')}\n`);
   return row;
-}
-
-/** The CPU time of each thread by its id. `schedstat` has it in ns, where `stat` counts only steps of 10 ms. */
-function threadSeconds(pid: number): Map<number, number> {
-  const secondsOf = (id: string) =>
-    Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8'), 10) / 1e9;
-  return new Map(readdirSync(`/proc/${pid}/task`).map((id) => [Number(id), secondsOf(id)]));
 }

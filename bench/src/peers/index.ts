@@ -25,6 +25,7 @@ export {
   pinLoad,
   runProgram,
   sleep,
+  threadSeconds,
 } from './processes.js';
 export type { Daemon, Quorum } from './quorum.js';
 export { describeNow, nodeFlags, PROGRAM, rfsUp } from './rfs.js';

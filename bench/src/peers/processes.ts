@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { openSync, readFileSync } from 'node:fs';
+import { opendirSync, openSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import process from 'node:process';
 import { LOAD_CORE } from './peer.js';
@@ -116,4 +116,19 @@ function accepts(host: string, port: number): Promise<boolean> {
     });
     socket.once('error', () => resolve(false));
   });
+}
+
+/** The CPU time of each thread of a process by its id, in the order of their creation. */
+export function threadSeconds(pid: number): Map<number, number> {
+  const seconds = new Map<number, number>();
+  // readdirSync would sort the names.
+  const tasks = opendirSync(`/proc/${pid}/task`);
+  for (let task = tasks.readSync(); task !== null; task = tasks.readSync()) {
+    seconds.set(
+      Number(task.name),
+      Number.parseInt(readFileSync(`/proc/${pid}/task/${task.name}/schedstat`, 'utf8'), 10) / 1e9,
+    );
+  }
+  tasks.closeSync();
+  return seconds;
 }

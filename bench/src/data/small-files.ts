@@ -1,0 +1,125 @@
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { parseArgs } from 'node:util';
+import { BOTH_CORES, classPath, cpuMs, onAllPeers, type Peer, runProgram, threadSeconds } from '../peers/index.js';
+import { median, table } from '../report/index.js';
+
+/**
+ * What does a file of 4 KB with three replicas cost the servers? Hadoop's client writes and reads with 16 threads. The peers take
+ * turns, and all processes may use all cores. The last line has the cost of a replica in bench/block-floor.mjs.
+ */
+const { values } = parseArgs({
+  options: {
+    peers: { type: 'string', default: 'apache,rfs' },
+    rounds: { type: 'string', default: '3' },
+    seconds: { type: 'string', default: '10' },
+    /** Both peers get faster for about this many files. */
+    'warm-up': { type: 'string', default: '10000' },
+  },
+});
+
+const JAVA = resolve(import.meta.dirname, '../../java/SmallFiles.java');
+const FLOOR = resolve(import.meta.dirname, '../../block-floor.mjs');
+const OPERATIONS = ['write', 'read'] as const;
+const THREAD_KINDS = ['main thread', 'workers', 'thread pool', 'V8'] as const;
+/** Node.js starts these threads first, for the compiler, the garbage collector and the inspector. */
+const V8_THREADS = 6;
+
+type Operation = (typeof OPERATIONS)[number];
+/** Runs the client for one round, and returns the number of files. */
+type Client = (peer: Peer, operation: Operation) => Promise<number>;
+
+/** The rate in files/s, and the CPU time in µs per file. */
+type Round = Record<'rate' | 'namenode' | 'datanodes' | 'servers' | (typeof THREAD_KINDS)[number], number>;
+
+const choice = {
+  peers: values.peers.split(','),
+  datanodes: 3,
+  cores: BOTH_CORES,
+  properties: { 'dfs.replication': '3' },
+};
+await onAllPeers(choice, async (peers) => {
+  const args = ['-Xmx1g', '-cp', await classPath(peers[0]!.conf), JAVA, '4096', '16'];
+  const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const lines = createInterface(stdout)[Symbol.asyncIterator]();
+  const client: Client = async (peer, operation) => {
+    stdin.write(`${operation} hdfs://${peer.rpc}/small ${values.seconds}\n`);
+    const { done, value } = await lines.next();
+    if (done) throw new Error(`Hadoop's client could not ${operation} at ${peer.name}`);
+    return Number(value);
+  };
+  await compare(peers, client).finally(() => stdin.end());
+});
+process.stdout.write(await runProgram(process.execPath, [FLOOR]));
+
+async function compare(peers: readonly Peer[], client: Client): Promise<void> {
+  const names = peers.map(({ name }) => name);
+  const ratioName = `${names.at(-1)} / ${names[0]}`;
+  const rates = [['files/s: median (range)', ...names, ratioName]];
+  const costs = [['CPU time per file, µs', ...names, ratioName]];
+  for (const operation of OPERATIONS) {
+    for (const peer of peers) {
+      for (let files = 0; files < Number(values['warm-up']); ) files += await client(peer, operation);
+    }
+    const rounds = peers.map((): Round[] => []);
+    for (let round = 0; round < Number(values.rounds); round++) {
+      for (const [at, peer] of peers.entries()) rounds[at]!.push(await measure(peer, operation, client));
+    }
+    const figures = (key: keyof Round) =>
+      rounds.map((all) => all.map((each) => Math.round(each[key])).sort((a, b) => a - b));
+    const cells = (key: keyof Round): string[] => {
+      const all = figures(key);
+      return [
+        ...all.map((each) => `${median(each)} (${each[0]}-${each.at(-1)})`),
+        (median(all.at(-1)!) / median(all[0]!)).toFixed(2),
+      ];
+    };
+    rates.push([operation, ...cells('rate')]);
+    for (const key of ['servers', 'namenode', 'datanodes'] as const)
+      costs.push([`${operation}: ${key}`, ...cells(key)]);
+    for (const kind of THREAD_KINDS) {
+      costs.push([
+        `${operation}: datanodes, ${kind}`,
+        ...figures(kind).map((each, at) => (names[at] === 'apache' ? '' : String(median(each)))),
+      ]);
+    }
+  }
+  process.stdout.write(table(rates) + table(costs));
+}
+
+async function measure(peer: Peer, operation: Operation, client: Client): Promise<Round> {
+  const { namenodePid, datanodePids } = peer;
+  const datanodesMs = (): number => datanodePids.reduce((sum, pid) => sum + cpuMs(pid), 0);
+  // Apache's threads come and go.
+  const before = (peer.name === 'apache' ? [] : datanodePids).map((pid) => ({ pid, threads: threadSeconds(pid) }));
+  const [namenodeBeforeMs, datanodesBeforeMs, startMs] = [cpuMs(namenodePid), datanodesMs(), performance.now()];
+  const files = await client(peer, operation);
+  const rate = (1000 * files) / (performance.now() - startMs);
+  const namenode = (1000 * (cpuMs(namenodePid) - namenodeBeforeMs)) / files;
+  const datanodes = (1000 * (datanodesMs() - datanodesBeforeMs)) / files;
+  const round: Round = {
+    rate,
+    namenode,
+    datanodes,
+    servers: namenode + datanodes,
+    'main thread': 0,
+    workers: 0,
+    'thread pool': 0,
+    V8: 0,
+  };
+  for (const { pid, threads } of before) {
+    for (const [at, [id, seconds]] of [...threadSeconds(pid)].entries()) {
+      round[kindOf(pid, id, at)] += (1e6 * (seconds - (threads.get(id) ?? 0))) / files;
+    }
+  }
+  return round;
+}
+
+/** Node.js 20 does not name its threads. An idle thread of the pool waits for a futex, and a worker for its event loop. */
+function kindOf(pid: number, id: number, position: number): (typeof THREAD_KINDS)[number] {
+  if (id === pid) return 'main thread';
+  if (position <= V8_THREADS) return 'V8';
+  return readFileSync(`/proc/${pid}/task/${id}/wchan`, 'utf8').includes('futex') ? 'thread pool' : 'workers';
+}
