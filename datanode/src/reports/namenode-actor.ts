@@ -9,7 +9,10 @@ import type {
   ReceivedDeletedBlockInfoProto,
   RfsOwnershipProto,
 } from '@rfs/protocol/messages';
-import { NNHAStatusHeartbeatProto_State as HaState } from '@rfs/protocol/messages';
+import {
+  ReceivedDeletedBlockInfoProto_BlockStatus as BlockStatus,
+  NNHAStatusHeartbeatProto_State as HaState,
+} from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { Volume } from '../store/index.js';
 import type { ActorOptions, ReportLatencies } from './actor-options.js';
@@ -32,6 +35,11 @@ const SHORT_OUTAGE_MS = 5000;
 const LONG_PAUSE_MS = 1000;
 /** The most changes of replicas that wait for one namenode. Beyond that, it gets a full report instead. */
 const MAX_PENDING_CHANGES = 32_768;
+/**
+ * A replica whose write has begun is reported after this long, or with another change. A small one is finalized by then, and needs
+ * only one report. HDFS waits for the next heartbeat (IncrementalBlockReportManager.notifyNamenodeBlock).
+ */
+const RECEIVING_DELAY_MS = 200;
 /** The most damaged replicas that wait for one namenode. Readers and the block scanner find the others again. */
 const MAX_PENDING_BAD_BLOCKS = 4096;
 
@@ -65,6 +73,8 @@ export class NamenodeActor implements Actor {
   private heartbeatDueMs = 0;
   private fullReportDueMs = 0;
   private incrementalDueMs = 0;
+  /** While all pending changes are replicas whose writes have just begun, their report waits until this time. */
+  private deferredUntilMs = 0;
   private heartbeatAtMs: number | undefined;
   private reportAtMs: number | undefined;
   private leaseId = 0n;
@@ -145,6 +155,10 @@ export class NamenodeActor implements Actor {
   /** A replica has changed. Unless another nameservice owns it, the namenode is told as soon as possible. */
   queueReplica(volume: Volume, info: ReceivedDeletedBlockInfoProto): void {
     if (this.spare || !this.scope.has(info.block.blockId as BlockId)) return;
+    const isFirst = this.reports.isEmpty;
+    const isUrgent = info.status !== BlockStatus.RECEIVING;
+    if (isUrgent || isFirst)
+      this.deferredUntilMs = isUrgent ? 0 : this.options.clock.monotonicMs() + RECEIVING_DELAY_MS;
     this.reports.add(volume, info);
     const { size } = this.reports;
     if (size >= MAX_PENDING_CHANGES / 2) this.incrementalDueMs = 0;
@@ -235,15 +249,17 @@ export class NamenodeActor implements Actor {
     }
     if (!this.registered || this.closed) return 0;
     if (this.badBlocks.length > 0) await this.reportBad();
-    if (this.hasChanges && nowMs >= this.incrementalDueMs) await this.incremental();
+    if (nowMs >= this.changesDueMs) await this.incremental();
     if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) await this.full();
     if (this.service.owners.takeRepeat()) await repeatUnowned(this.service.store!, this.service.owners, this.pause);
     this.planRecheck();
-    return this.hasChanges ? Math.min(this.heartbeatDueMs, this.incrementalDueMs) : this.heartbeatDueMs;
+    return Math.min(this.heartbeatDueMs, this.changesDueMs);
   }
 
-  private get hasChanges(): boolean {
-    return !this.reports.isEmpty || this.recheck !== undefined;
+  /** When the next incremental report is due; infinite if there is nothing to report. */
+  private get changesDueMs(): number {
+    if (this.recheck !== undefined) return this.incrementalDueMs;
+    return this.reports.isEmpty ? Number.POSITIVE_INFINITY : Math.max(this.incrementalDueMs, this.deferredUntilMs);
   }
 
   private readonly pause = (): Promise<void> => new Promise(this.options.defer);

@@ -421,3 +421,23 @@ test('a namenode that was away for too many changes gets a registration and a fu
   assert.ok(sent < 10_000, `${sent} changes were kept`);
   await fixture.end();
 });
+
+test('a small replica needs one report, and a longer write is reported soon after its start', async () => {
+  const fixture = new Fixture().start();
+  const [namenode] = fixture.namenodes as [FakeNamenode];
+  await namenode.until(() => namenode.reports.length === 1);
+  const { service, volume, clock } = fixture;
+  service.receiving({ ...block(1), receivedBytes: 0, volume });
+  await new Promise(setImmediate);
+  service.received(block(1), volume, null, '');
+  await namenode.until(() => namenode.increments.length === 1);
+  service.receiving({ ...block(2), receivedBytes: 0, volume });
+  await new Promise(setImmediate);
+  clock.advance(200);
+  await namenode.until(() => namenode.increments.length === 2);
+  assert.deepEqual(
+    namenode.increments.map(({ blocks }) => blocks[0]?.blocks.map(({ status }) => status)),
+    [[BlockStatus.RECEIVED], [BlockStatus.RECEIVING]],
+  );
+  await fixture.end();
+});

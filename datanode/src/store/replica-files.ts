@@ -39,6 +39,5 @@ export async function openFiles(files: FileSystem, paths: ReplicaPaths, lengthBy
 }
 
 export async function closeFiles({ data, meta }: ReplicaFiles): Promise<void> {
-  await data.close();
-  await meta?.close();
+  await Promise.all([data.close(), meta?.close()]);
 }

@@ -22,7 +22,7 @@ export class Admissions {
     counters.add('connections', 1);
     void connection.gone().then(() => counters.add('connections', -1));
     if (counters.connections > maxConnections) return main.call('admit', id, user);
-    main.notify('admit', id, user);
+    main.notifyLater('admit', id, user);
     return true;
   }
 
@@ -42,7 +42,7 @@ export class Admissions {
     this.connections.set(id, connection);
     void connection.gone().then(() => {
       this.connections.delete(id);
-      this.main.notify('leave', id);
+      this.main.notifyLater('leave', id);
     });
     return id;
   }

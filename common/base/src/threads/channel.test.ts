@@ -48,3 +48,15 @@ test('closing rejects waiting calls and later ones', async () => {
   await assert.rejects(waiting, ChannelClosed);
   await assert.rejects(channel.call('same', 1), ChannelClosed);
 });
+
+test('a deferred notification keeps its place before a later call, and arrives also without one', async () => {
+  const seen: number[] = [];
+  const [near, far] = channelPair<{ add(value: number): number }, object>();
+  far.serve({ add: (value: number) => seen.push(value) });
+  near.notifyLater('add', 1);
+  await near.call('add', 2);
+  near.notifyLater('add', 3);
+  assert.deepEqual(seen, [1, 2]);
+  await new Promise(setImmediate);
+  assert.deepEqual(seen, [1, 2, 3]);
+});

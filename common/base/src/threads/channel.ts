@@ -2,8 +2,8 @@ import { type ErrorClasses, ErrorCodec } from './errors.js';
 
 /** What is needed of a `Worker` or a `MessagePort`. */
 interface Port {
-  postMessage(message: Request | Reply, transfer?: readonly ArrayBuffer[]): void;
-  on(event: 'message', listener: (message: Request | Reply) => void): unknown;
+  postMessage(batch: Batch, transfer?: readonly ArrayBuffer[]): void;
+  on(event: 'message', listener: (batch: Batch) => void): unknown;
 }
 
 type ArgumentsOf<F> = F extends (...args: infer A) => unknown ? A : never;
@@ -12,6 +12,8 @@ type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
 /** A notification has the id 0. */
 type Request = { readonly id: number; readonly method: string; readonly args: readonly unknown[] };
 type Reply = { readonly id: number; readonly isError: boolean; readonly value: unknown };
+/** Messages that are posted together, so that the other thread wakes up once. */
+type Batch = readonly (Request | Reply)[];
 
 /** The other thread has ended, so it is unknown whether it has run the call. */
 export class ChannelClosed extends Error {
@@ -39,6 +41,8 @@ export class Channel<Remote> {
   private readonly pending = new Map<number, { resolve(value: never): void; reject(error: unknown): void }>();
   /** The requests that came before `serve`. */
   private readonly early: Request[] = [];
+  /** The notifications that `notifyLater` has not posted yet. */
+  private readonly deferred: Request[] = [];
   private handlers: readonly object[] | undefined;
   private lastId = 0;
   private closedBy: ChannelClosed | undefined;
@@ -46,7 +50,9 @@ export class Channel<Remote> {
   constructor(port: Port, errors?: ErrorClasses) {
     this.port = port;
     this.errors = new ErrorCodec({ ChannelClosed, ...errors });
-    port.on('message', (message) => this.receive(message));
+    port.on('message', (batch) => {
+      for (const message of batch) this.receive(message);
+    });
   }
 
   /** Answers the other side with the methods of these objects. Its requests wait until then. */
@@ -70,6 +76,19 @@ export class Channel<Remote> {
     this.request(0, method, args);
   }
 
+  /**
+   * Like `notify`, for bookkeeping that nobody waits for. It is posted with the next message, and at the latest when this
+   * iteration of the event loop ends, so the order stays. The arguments must be primitive values.
+   */
+  notifyLater<K extends keyof Remote & string>(method: K, ...args: ArgumentsOf<Remote[K]>): void {
+    if (this.deferred.push({ id: 0, method, args }) === 1) setImmediate(this.postDeferred);
+  }
+
+  private readonly postDeferred = (): void => {
+    const batch = this.deferred.splice(0);
+    if (batch.length > 0 && this.closedBy === undefined) this.port.postMessage(batch);
+  };
+
   /** Rejects the calls that wait. Nothing is sent or received any more. */
   close(reason: string): void {
     this.closedBy ??= new ChannelClosed(reason);
@@ -84,7 +103,8 @@ export class Channel<Remote> {
   private post(message: Request | Reply, values: readonly unknown[]): void {
     if (this.closedBy !== undefined) return;
     const buffers = values.flatMap((value) => transfers.get(value as object) ?? []);
-    this.port.postMessage(message, buffers);
+    this.port.postMessage([...this.deferred, message], buffers);
+    this.deferred.length = 0;
   }
 
   private receive(message: Request | Reply): void {
@@ -124,7 +144,7 @@ export class Channel<Remote> {
 
 /** Both ends of a channel in one thread, for tests: the first calls `A`, the second `B`. Messages are cloned as usual. */
 export function channelPair<A, B>(errors?: ErrorClasses): [Channel<A>, Channel<B>] {
-  const listeners: ((message: Request | Reply) => void)[] = [];
+  const listeners: ((batch: Batch) => void)[] = [];
   const portOf = (side: number): Port => ({
     on: (_event, listener) => listeners.push(listener),
     postMessage(message, transfer = []) {

@@ -43,14 +43,14 @@ export class ForwardingCounter implements ConnectionCounter {
     const id = ++this.lastId;
     this.counted.set(connection, { id, isAnonymous: true });
     this.closers.set(id, close);
-    this.pool.notify('pool.count', id, address);
+    this.pool.notifyLater('pool.count', id, address);
   }
 
   logIn(connection: object, user: string): void {
     const counted = this.counted.get(connection);
     if (counted?.isAnonymous !== true) return;
     counted.isAnonymous = false;
-    this.pool.notify('pool.logIn', counted.id, user);
+    this.pool.notifyLater('pool.logIn', counted.id, user);
   }
 
   remove(connection: object): void {
@@ -58,7 +58,7 @@ export class ForwardingCounter implements ConnectionCounter {
     if (counted === undefined) return;
     this.counted.delete(connection);
     this.closers.delete(counted.id);
-    this.pool.notify('pool.uncount', counted.id);
+    this.pool.notifyLater('pool.uncount', counted.id);
   }
 
   evict(id: number): void {

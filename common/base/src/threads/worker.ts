@@ -89,7 +89,7 @@ export async function runWorker<MainCalls, WorkerCalls extends object, Data = un
         Atomics.add(counters, TAKEN, 1);
         const open: HandedConnection['open'] = (options) =>
           watchPeer(new Socket({ fd, allowHalfOpen: true, ...options })).once('close', () =>
-            pool.notify('pool.closed', id),
+            pool.notifyLater('pool.closed', id),
           );
         service.accept({ kind, open });
       },

@@ -9,6 +9,9 @@ import type { WritableFiles } from './replica-user.js';
 import { WriteBuffer } from './write-buffer.js';
 import type { WriteProgress } from './write-progress.js';
 
+/** PERF: shared, because capturing a stack for each replica is expensive. */
+const CLOSED = new Error('closed');
+
 /** PERF: the page cache takes data for half the cost if a write begins and ends at multiples of this. */
 const LARGE_PAGE_BYTES = 256 * 1024;
 
@@ -148,7 +151,7 @@ export class ReplicaWriter {
     await this.drained();
     // After a failure, a write may still be running.
     const hasSpareRoom = this.failure === null && this.lengthBytes > ROOM_BYTES;
-    this.failure ??= new Error('closed');
+    this.failure ??= CLOSED;
     try {
       if (hasSpareRoom) await this.data.truncate(await this.data.sizeBytes());
     } finally {

@@ -5,7 +5,11 @@ export class ConnectionLost extends Error {
   readonly hungUp: boolean;
 
   constructor(message: string, hungUp = false) {
+    // PERF: every connection ends with one of these, and its stack would only show the socket's event.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     super(message);
+    Error.stackTraceLimit = stackTraceLimit;
     this.hungUp = hungUp;
   }
 }

@@ -129,7 +129,8 @@ export class NodeTransferSocket implements TransferSocket {
   }
 
   end(): void {
-    this.socket?.end();
+    // PERF: Node.js builds an error for a second end, and discards it.
+    if (this.socket?.writable === true) this.socket.end();
   }
 
   finish(): void {
