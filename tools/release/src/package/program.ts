@@ -1,6 +1,8 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { helpOf } from '@rfs/cli/contract';
 import { COMMANDS, FEATURES } from '@rfs/main/program';
-import { readManifest, readText, run } from '../project.js';
+import { ROOT, readManifest, readText, run } from '../project.js';
 import { locked } from '../third-party/index.js';
 import { manualPage, type Page, pageName } from './manual-page.js';
 import { type Contents, readLock } from './pack.js';
@@ -27,8 +29,12 @@ const FILES = [
   'docs/tutorials',
   'tools/rfs/bin',
   'tools/rfs/dist/bundle',
-  'features/console/dist/web',
 ];
+
+/** The features that bundle a web page. */
+const PAGES = readdirSync(join(ROOT, 'features'))
+  .map((name) => `features/${name}`)
+  .filter((directory) => existsSync(join(ROOT, directory, 'dist/web')));
 
 /** The package of the program `rfs`. Its name, version and description are those of the clone's package.json. */
 export async function programContents(): Promise<Contents> {
@@ -51,9 +57,14 @@ export async function programContents(): Promise<Contents> {
       dependencies: externalPackages({ optional: false }),
       optionalDependencies: externalPackages({ optional: true }),
     },
-    copied: { ...Object.fromEntries(FILES.map((path) => [path, path])), 'README.md': README },
+    copied: {
+      ...Object.fromEntries(
+        [...FILES, ...PAGES.map((directory) => `${directory}/dist/web`)].map((path) => [path, path]),
+      ),
+      'README.md': README,
+    },
     generated: manual,
-    bundles: ['tools/rfs', 'features/console'],
+    bundles: ['tools/rfs', ...PAGES],
   };
 }
 
