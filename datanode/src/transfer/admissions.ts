@@ -42,7 +42,7 @@ export class Admissions {
     this.connections.set(id, connection);
     void connection.gone().then(() => {
       this.connections.delete(id);
-      this.main.notifyLater('leave', id);
+      this.main.notify('leave', id);
     });
     return id;
   }
