@@ -3,6 +3,7 @@ import { clientOptions, loadConfig } from '@rfs/base/config';
 import { Failure, FailureError } from '@rfs/base/failure';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
+import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
 import { SafeModeActionProto, type VersionResponseProto } from '@rfs/protocol/messages';
 import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { DataFrames } from './data-frames.js';
@@ -72,7 +73,8 @@ const client = new DfsClient({
 
 async function writeAndRead(path: string): Promise<void> {
   const content = Buffer.from(seededRandom(path).bytes(FILE_BYTES));
-  const out = await client.create(path, { overwrite: true });
+  // A valid random request may have given the root an erasure coding policy, which needs more datanodes.
+  const out = await client.create(path, { overwrite: true, ecPolicyName: REPLICATION_POLICY.name });
   await out.write(content);
   await out.close();
   const file = await client.open(path);
