@@ -24,6 +24,7 @@ const HEADLINES: readonly (readonly [text: string, command: string, ...rows: str
   ['Spark writes and reads a table of 1,000 partitions', 'cluster/jobs.js', 'Spark write', 'Spark read'],
   ['TestDFSIO writes and reads, three replicas', 'cluster/jobs.js', 'TestDFSIO write', 'TestDFSIO read'],
   ["Hadoop's client writes and reads one file", 'data/native-io.js', 'write', 'read'],
+  ["Hadoop's client writes and reads files of 4 KB", 'data/small-files.js', 'write', 'read'],
   ['getFileInfo and a listing, on one core', 'metadata/metadata.js', 'getFileInfo', 'getListing'],
   ['create and rename through three replicas', 'metadata/quorum.js', 'create', 'rename'],
 ];
