@@ -16,7 +16,7 @@ export interface WatchOptions extends Abortable {
   readonly recursive?: boolean | undefined;
   /** Goes on at the `cursor` of an earlier event or watcher, instead of now. Fails with `ESTALE` if the events since then are no longer kept. */
   readonly cursor?: number | undefined;
-  /** The pause in ms before the namenode is asked again when it had nothing new. By default 250. */
+  /** The polling interval in ms after a response without new events. By default 250. */
   readonly interval?: number | undefined;
 }
 

@@ -71,7 +71,7 @@ export interface FileHandle extends AsyncDisposable {
    * the end of this process. Fails with `ENOTSUP` for an erasure-coded file, where HDFS cannot promise that.
    */
   hflush(options?: Abortable): Promise<void>;
-  /** Like `hflush`, but the datanodes also sync the bytes to disk, and `stat` shows the new size to everybody. */
+  /** Like `hflush`, but the datanodes also sync the bytes to disk, and `stat` shows the new size to all clients. */
   hsync(options?: Abortable): Promise<void>;
   /** The name that `node:fs` has for `hsync`. */
   sync(options?: Abortable): Promise<void>;

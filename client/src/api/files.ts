@@ -8,7 +8,10 @@ export interface FileCalls {
   /** Reads a whole file, as a string if an encoding is given. Fails with `EFBIG` above 2 GiB. */
   readFile(path: string, options?: Abortable & { encoding?: null | undefined }): Promise<Buffer>;
   readFile(path: string, options: BufferEncoding | (Abortable & { encoding: BufferEncoding })): Promise<string>;
-  /** Writes a whole file. `flag` is `w` by default. When the promise resolves, the file is closed and everybody can read it. */
+  /**
+   * Writes a whole file. `flag` is `w` by default. When the promise resolves, the file is closed and other clients can
+   * read it.
+   */
   writeFile(
     path: string,
     data: FileData,
@@ -22,7 +25,7 @@ export interface FileCalls {
   ): Promise<void>;
   /** A stream of the bytes of a file, or of a range of them. The file is opened when the stream is first read. */
   createReadStream(path: string, options?: BufferEncoding | ReadStreamOptions): Readable;
-  /** A stream into a file. At its event `finish`, the file is closed and everybody can read it. */
+  /** A stream into a file. At its event `finish`, the file is closed and other clients can read it. */
   createWriteStream(path: string, options?: BufferEncoding | WriteStreamOptions): Writable;
   /** Opens a file for reading (`r`, the default) or for writing. A number or a string as `options` is the mode. A signal aborts only the opening. */
   open(path: string, flags?: 'r' | WriteFlag | number, options?: Mode | WriteOptions): Promise<FileHandle>;

@@ -32,7 +32,7 @@ export function attributeCalls(session: Session): AttributeCalls {
 
     access: (path, mode = 0, options = {}) =>
       session.call('access', path, options, async (absolute, client) => {
-        // No policy of Ranger allows a check without access bits, so F_OK requests the status.
+        // Ranger denies a check without access bits, so F_OK requests the file status instead.
         if (checkInteger('mode', mode, 0, 7) !== 0) await client.checkAccess(absolute, mode);
         else if ((await client.getFileInfo(absolute)) === undefined) throw missing();
       }),
@@ -112,7 +112,7 @@ export function attributeCalls(session: Session): AttributeCalls {
   };
 }
 
-/** The new name of an owner or a group; undefined if it stays. */
+/** Validates a new owner or group name. Returns undefined if it is to remain unchanged. */
 function checkName(argument: string, name: string | number | undefined): string | undefined {
   if (name === undefined || typeof name === 'string') return name;
   if (name === -1 || name === OWNER_ID) return undefined;

@@ -5,7 +5,10 @@ import { HdfsError } from '../api/index.js';
 const WITH_CALLBACK =
   `access appendFile chmod chown copyFile cp link lstat mkdir mkdtemp opendir readdir readFile readlink
   realpath rename rm rmdir stat statfs symlink truncate unlink utimes writeFile`.split(/\s+/);
-/** Glob libraries take the methods that an `fs` lacks from `node:fs`. Without these, they would search the local disk. */
+/**
+ * Glob libraries fall back to `node:fs` for methods that an `fs` lacks. Without these, they would search the local
+ * disk.
+ */
 const SYNCHRONOUS = ['lstat', 'readdir', 'readlink', 'realpath', 'stat'];
 
 type Method = (...args: unknown[]) => Promise<unknown>;

@@ -33,12 +33,12 @@ export async function copyTree(
   );
 }
 
-/** One call of `cp`. It copies one entry at a time, so nothing goes on after it has failed. */
+/** One call of `cp`. It copies one entry at a time, so no work continues after a failure. */
 class TreeCopy {
   private readonly session: Session;
   private readonly client: DfsClient;
   private readonly options: CopyOptions;
-  /** The inode ids of the target directories. A source among them would be copied into itself without end. */
+  /** The inode ids of the target directories. A source among them would be copied into itself endlessly. */
   private readonly targets = new Set<number>();
 
   constructor(session: Session, client: DfsClient, options: CopyOptions) {
@@ -47,7 +47,7 @@ class TreeCopy {
     this.options = options;
   }
 
-  /** @param src like `dest`, in the form that the caller has used, which `filter` gets */
+  /** @param src the source path as the caller wrote it, which is passed to `filter`. The same applies to `dest` */
   async copy(src: string, dest: string, listed?: FileStatus): Promise<void> {
     const { session, client } = this;
     const { filter, dereference, force = true, errorOnExist, mode = 0, preserveTimestamps } = this.options;

@@ -18,7 +18,7 @@ import { copyTree } from './copy.js';
 import { iterablePromise } from './iterable-promise.js';
 import { entriesOf, HdfsDirent, openDirectory } from './listing.js';
 
-/** So many that `mkdtemp` need not ask whether the name is free. */
+/** Enough random bytes that `mkdtemp` need not check whether the name is in use. */
 const RANDOM_NAME_BYTES = 8;
 
 /** The implementation of DirectoryCalls. */
@@ -42,7 +42,7 @@ export function directoryCalls(session: Session): DirectoryCalls {
       const mode = checkMode(options.mode ?? 0o777);
       return session.call('mkdir', path, { signal: options.signal }, async (absolute, client) => {
         const { recursive = false } = options;
-        // For HDFS an existing directory is no error.
+        // HDFS does not report an error for an existing directory.
         if (!recursive && (await client.getFileLinkInfo(absolute))) throw new Refusal('EEXIST', 'file already exists');
         const first = recursive ? await firstMissing(client, absolute) : undefined;
         await mkdirs(client, absolute, mode, recursive);

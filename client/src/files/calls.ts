@@ -92,7 +92,10 @@ export async function copyFile(
   await writeWhole(session, client, dest, { flag, exactMode: source.mode }, input.stream());
 }
 
-/** True when replacing `to` would delete the source. A file has further paths below /.reserved, and a snapshot keeps its blocks. */
+/**
+ * True if replacing `to` would delete the source. A file has additional paths below /.reserved. A source in a snapshot
+ * is safe, because the snapshot retains its blocks.
+ */
 async function isSameFile(client: DfsClient, source: FileStatus, to: string): Promise<boolean> {
   if (source.path.includes('/.snapshot/')) return false;
   return (await client.getFileLinkInfo(to))?.fileId === source.fileId;
@@ -111,7 +114,7 @@ function writeWhole(
       await writer.writeAll(pieces);
       await writer.close();
     } catch (error) {
-      // The file keeps what was written. The first error is the cause of any further one.
+      // The file keeps the data written so far. Only the first error is reported, because it causes any later one.
       await Promise.allSettled([writer.close()]);
       throw error;
     }

@@ -25,8 +25,8 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
     return input;
   };
   /**
-   * Reads at the handle's position. That moves at once, so that reads at the same time get consecutive bytes. A failure moves it
-   * back, so that no bytes are skipped.
+   * Reads at the handle's position. The position advances immediately, so that concurrent reads get consecutive bytes.
+   * A failure restores it, so that no bytes are skipped.
    */
   async function readNext<T>(length: number, readAt: (position: number) => Promise<T>): Promise<T> {
     const from = current;

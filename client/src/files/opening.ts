@@ -44,7 +44,7 @@ export async function openOutput(client: DfsClient, path: string, options: Openi
   if (flag === 'r') throw new Refusal('EBADF', 'the flag r does not allow writing');
   const { settings } = client;
   const { flush: syncBlocks = false, createParent = true, newBlock = false, exactMode } = options;
-  // The mode of a `stat` may be given, which has the type of the file.
+  // The mode may come from `stat` and include the file type bits.
   const unmaskedMode = checkMode(options.mode ?? 0o666) & 0o1777;
   const creation = {
     mode: unmaskedMode & ~settings.umask,
@@ -83,8 +83,9 @@ export async function openOutput(client: DfsClient, path: string, options: Openi
 }
 
 /**
- * HDFS overwrites a file by creating a new one. This gives the new one, while it is still empty, its mode and the ACL of the old one,
- * and its group and owner as far as this user may set them. Returns false if it had them already.
+ * Applies permissions to a file that was just created and is still empty. HDFS overwrites a file by creating a new one,
+ * so this sets the mode, the old file's ACL and, if this user may, its group and owner. Returns false if nothing had to
+ * change.
  */
 async function applyRights(
   client: DfsClient,

@@ -3,7 +3,7 @@ import type { DfsInputStream } from '@rfs/client/dfs';
 const MIN_WINDOW_BYTES = 64 * 1024;
 const MAX_WINDOW_BYTES = 4 * 1024 * 1024;
 
-/** A range of the file that is in memory, or on its way there. */
+/** A range of the file that is in memory or being fetched. */
 interface Window {
   readonly from: number;
   readonly to: number;
@@ -18,7 +18,7 @@ interface Window {
 export class ReadAhead {
   private readonly input: Pick<DfsInputStream, 'read' | 'lengthBytes'>;
   private window: Window | undefined;
-  /** Where the previous read has ended. */
+  /** The end position of the previous read. */
   private nextPosition = 0;
 
   constructor(input: Pick<DfsInputStream, 'read' | 'lengthBytes'>) {
@@ -55,7 +55,7 @@ export class ReadAhead {
     );
     const to = Math.min(input.lengthBytes, from + Math.min(MAX_WINDOW_BYTES, wantedBytes));
     const memory = Buffer.allocUnsafe(to - from);
-    // The fault may lie behind the requested bytes. So each read tries again by itself, and reports its own error.
+    // The error may lie beyond the requested bytes, so each read retries on its own and reports its own error.
     const bytes = input.read(from, memory).then(
       () => memory,
       () => undefined,

@@ -45,7 +45,7 @@ export function readStream(
   async function* chunks(): AsyncGenerator<Buffer, void> {
     const input = await session.run({ syscall: 'open', path }, signal, () => open(session.clientFor(signal)));
     const pieces = input.stream(start, end - start + 1);
-    // A stream that nobody reads to its end still has a connection to a datanode.
+    // A stream that is not read to its end still holds a datanode connection, which must be closed with the session.
     const forget = onAbort(session.closed, () => void pieces.return());
     try {
       // A piece is valid only until the next one, and a stream's consumer may keep its chunks.

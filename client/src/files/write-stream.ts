@@ -31,7 +31,7 @@ export function writeStream(
   const stream: Writable = new Writable({
     defaultEncoding,
     highWaterMark,
-    // An aborted stream has its error already.
+    // An aborted stream has already reported its error.
     construct: (done) =>
       void opened.then(
         () => done(),
@@ -54,7 +54,7 @@ export function writeStream(
   };
   if (signal !== undefined) addAbortSignal(signal, stream);
   const forget = session.addWriter(async () => {
-    // The user of a destroyed stream has its error already.
+    // A destroyed stream has already reported its error.
     if (stream.destroyed) return void (await Promise.allSettled([finished(stream)]));
     // A pipe drops the rest of its source without an error when the destination finishes.
     isCutOff = session.closed.aborted && !stream.writableEnded && sources.size > 0;

@@ -3,7 +3,7 @@ import type { FileData } from '../api/index.js';
 import { bytesOf, invalidArgument, onAbort, Refusal, type Session, throwIfAborted } from '../session/index.js';
 import { type Opening, openOutput } from './opening.js';
 
-/** A write looks at its signal after this many bytes, as in `node:fs`. */
+/** A write checks its abort signal after this many bytes, as in `node:fs`. */
 const SLICE_BYTES = 512 * 1024;
 
 /** Bytes to write: all at once, or piece by piece. */
@@ -13,7 +13,7 @@ export type Pieces = Uint8Array | AsyncIterable<Uint8Array>;
 export class Writer {
   /** The path as the user gave it. */
   readonly path: string;
-  /** The bytes of all writes, also of those that still wait. */
+  /** The total bytes of all writes, including queued ones. */
   writtenBytes = 0;
   private readonly session: Session;
   private readonly output: OpenedOutput;
@@ -29,8 +29,8 @@ export class Writer {
   }
 
   /**
-   * Opens a file, and returns what `use` makes of it. Until then, the signal of the client aborts the writer.
-   * @param client that of the running `session.run`
+   * Opens a file and returns the result of `use`. Until then, the client's signal aborts the writer.
+   * @param client the client of the running `session.run`
    */
   static async open<T>(
     session: Session,
@@ -68,7 +68,9 @@ export class Writer {
     return this.closing !== undefined;
   }
 
-  /** Has the file completed when the file system is closed or the process ends, unless that has happened before. */
+  /**
+   * Registers the file to be completed when the file system is closed or the process exits, if it is still open then.
+   */
   completeAtEnd(): void {
     if (!this.aborted.signal.aborted) this.forget = this.session.addWriter(() => this.close());
   }

@@ -1,4 +1,4 @@
-/** What waits for each signal. Node.js warns of a signal with more than ten listeners, and many calls may share one. */
+/** The abort callbacks of each signal. Node.js warns above ten listeners per signal, and many calls may share one. */
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
 /** Calls `action` when the signal aborts. Returns the function that undoes this. */

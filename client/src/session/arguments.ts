@@ -8,7 +8,7 @@ interface OptionRule {
 
 const BOOLEAN: OptionRule = { expected: 'a boolean', accepts: (value) => typeof value === 'boolean' };
 
-/** The options with which a call would already have changed something when a wrong value is noticed, if it ever is. */
+/** Validation rules for options whose invalid values would otherwise be noticed only after a side effect, or never. */
 const OPTION_RULES: Readonly<Record<string, OptionRule>> = {
   createParent: BOOLEAN,
   dereference: BOOLEAN,
@@ -25,8 +25,8 @@ const OPTION_RULES: Readonly<Record<string, OptionRule>> = {
 };
 
 /**
- * The options of `node:fs` that some calls of this client do not implement, each with the only value that these calls accept: the one
- * that asks for what they do anyway.
+ * The options of `node:fs` that some calls of this client do not implement. Each maps to the only accepted value, which
+ * is the one that matches the calls' actual behavior.
  */
 const FIXED_OPTIONS: ReadonlyMap<string, unknown> = new Map(
   Object.entries({

@@ -22,7 +22,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The errors that no local file system has. The mount gives EIO for them. */
+/** The codes of errors that a local file system does not have. The mount reports EIO for them. */
 const REMOTE: Partial<Record<ExceptionCode, Errno>> = {
   ConnectException: 'EHOSTUNREACH',
   EOFException: 'ECONNRESET',

@@ -7,7 +7,7 @@ import { onAbort, throwIfAborted, untilAborted } from './abort.js';
 import { checkOptions, invalidArgument } from './arguments.js';
 import { type Call, errorOf, missing, Refusal } from './errors.js';
 
-/** How long `close` and the end of the process wait for the namenode to release the lease of a failed writer. */
+/** How long `close` and process exit wait for the namenode to release the lease of a failed writer. */
 const RELEASE_WAIT_MS = 5000;
 
 /**
@@ -82,8 +82,8 @@ export class Session {
   }
 
   /**
-   * Runs `work`, and turns its refusal into an HdfsError. The process and `close` wait for it, but only until `signal` aborts:
-   * the cluster may be hanging.
+   * Runs `work`, and converts its failure into an HdfsError. Process exit and `close` wait for it, but only until
+   * `signal` aborts, because the cluster may be unresponsive.
    */
   async track<T>(call: Call, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     throwIfAborted(signal);
@@ -104,15 +104,15 @@ export class Session {
   }
 
   /**
-   * Has the process and `close` wait until a lease is released, but not for long: the cluster may be hanging. If that fails,
-   * the lease expires.
+   * Makes process exit and `close` wait for a lease to be released, with a timeout because the cluster may be
+   * unresponsive. If the release fails, the lease expires.
    */
   waitForRelease(path: string, released: Promise<unknown>): void {
     const waiting = this.track({ syscall: 'close', path }, AbortSignal.timeout(RELEASE_WAIT_MS), () => released);
     void Promise.allSettled([waiting]);
   }
 
-  /** The values of `source`. Each step is a call of its own, so a loop that is never finished holds up nothing. */
+  /** Iterates over `source`. Each step is a separate call, so an abandoned loop does not block `close`. */
   async *iterate<T>(
     call: Call,
     signal: AbortSignal | undefined,
@@ -130,7 +130,9 @@ export class Session {
     }
   }
 
-  /** Has `complete` called at `close`, or before the process ends. Returns the function that undoes this. */
+  /**
+   * Registers `complete` to be called at `close` or before the process exits. Returns a function that unregisters it.
+   */
   addWriter(complete: () => Promise<void>): () => void {
     const { writing } = Session;
     if (writing.size === 0) process.on('beforeExit', Session.completeAll);
@@ -150,7 +152,7 @@ export class Session {
     return this.closing;
   }
 
-  /** A failure is an unhandled rejection, so the process does not end with the code 0. */
+  /** Completes all open files before exit. A failure is an unhandled rejection, so the exit code is not 0. */
   private static completeAll(): void {
     for (const session of Session.writing) void session.completeWriters();
   }

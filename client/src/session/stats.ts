@@ -8,7 +8,7 @@ const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as con
 const TYPE_MASK = 0o170000;
 /** The `uid` and `gid` of every entry, as in Node.js on Windows. HDFS has only names. */
 export const OWNER_ID = 0;
-/** Programs choose their buffers by `blksize`, so it is not the block size of HDFS. */
+/** Programs size their buffers by `blksize`, so it is not the HDFS block size. */
 const IO_BYTES = 64 * 1024;
 /** The unit of `blocks` in stat(2). */
 const SECTOR_BYTES = 512;

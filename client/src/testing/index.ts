@@ -13,7 +13,7 @@ interface Description {
   readonly tls?: { readonly directory: string };
 }
 
-/** The variables that could lead the daemons to the settings or the data of a real cluster. */
+/** The environment variables that could point the daemons at the configuration or data of a real cluster. */
 const CLUSTER_VARIABLE = /^(HADOOP|RFS)_/;
 
 /**
@@ -52,7 +52,7 @@ export interface ClusterOptions {
   readonly datanodes?: number | undefined;
   /** The number of namenodes. By default 1. */
   readonly namenodes?: 1 | 3 | undefined;
-  /** The cluster refuses strangers and encrypts all connections. */
+  /** The cluster requires authentication and encrypts all connections. */
   readonly secure?: boolean | undefined;
   /** Hadoop's settings for the daemons and their clients. */
   readonly config?: ConnectOptions['config'];

@@ -200,7 +200,7 @@ export function contentTests({ fs, env, bob }: Target): void {
     for (const name of names) await assert.rejects(fs.readFile(`/contents/${name}`), { code: 'ENOENT' });
   });
 
-  test('a reader skips nothing after an aborted read, and keeps its length when it locates further blocks', async () => {
+  test('a reader skips nothing after an aborted read, and keeps its length when it locates additional blocks', async () => {
     const path = '/contents/growing';
     await fs.writeFile(path, ['first', Buffer.alloc(2 * MIB)], { blockSize: MIB });
     await using other = await connect(undefined, { env, config: { 'dfs.client.read.prefetch.size': MIB } });

@@ -93,7 +93,7 @@ export function hdfsTests({ fs, env, bob }: Target): void {
     await assert.rejects(fs.createSnapshot(directory), { code: 'EPERM' });
   });
 
-  test('watch reports the changes of a directory in order, and goes on at a cursor', async () => {
+  test('watch reports the changes of a directory in order, and continues at a cursor', async () => {
     const directory = '/hdfs/events/watched';
     const untilUnlink = async (events: AsyncIterable<WatchEvent>): Promise<WatchEvent[]> => {
       const seen: WatchEvent[] = [];

@@ -13,17 +13,22 @@
  *
  * wakeAfter(socket, bytes): the socket counts as readable only when this many bytes have arrived.
  *
- * writeTwo(file, pieces, position, nextFile, nextPieces, nextPosition, done): writes to one file and then to another, in
- * one turn of a thread of Node.js's pool. The second write begins only when the first is complete. `done` gets the
- * number of complete writes. The caller must keep the pieces until then.
+ * runSteps(steps, done): makes several system calls in one job of Node.js's thread pool, in order, until one fails. A step is
+ * [OPEN, path, flags], [CLOSE, file], [RENAME, from, to], [WRITE, file, pieces, position] or [SYNC_DIRECTORY, path]. `done`
+ * gets the number of completed steps, the error number of the next one, and the descriptor and the size of each file that
+ * was opened. The caller must keep the pieces until then. Only CLOSE may close such a descriptor. Those that are still open
+ * when a worker thread exits are closed, as Node.js does with its own.
  */
 #define _GNU_SOURCE
 #define _FILE_OFFSET_BITS 64
 #include <errno.h>
 #include <fcntl.h>
 #include <node_api.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -114,15 +119,6 @@ static napi_value wake_after(napi_env env, napi_callback_info info) {
   return number(env, result < 0 ? -errno : 0);
 }
 
-struct two_writes {
-  napi_async_work work;
-  napi_ref done;
-  int complete;
-  struct { int file; uint32_t count; off_t position; } writes[2];
-  /* Those of the first write, then those of the second. */
-  struct iovec pieces[];
-};
-
 /*
  * A system call writes at most up to the next multiple of this. Linux then keeps the data in one large page, which costs
  * half as much as many small ones. Still larger pages would cost more: a virtual machine often has to get them back from
@@ -166,63 +162,188 @@ static int write_all(int file, struct iovec *pieces, uint32_t count, off_t posit
   return 1;
 }
 
-static void do_writes(napi_env env, void *data) {
-  struct two_writes *all = data;
-  struct iovec *pieces = all->pieces;
-  for (int i = 0; i < 2; pieces += all->writes[i++].count) {
-    if (!write_all(all->writes[i].file, pieces, all->writes[i].count, all->writes[i].position, i == 0)) return;
-    all->complete++;
+enum kind { OPEN, CLOSE, RENAME, WRITE, SYNC_DIRECTORY };
+
+struct step {
+  enum kind kind;
+  int file, flags;
+  char *path, *to;
+  struct iovec *pieces;
+  uint32_t piece_count;
+  off_t position, size;
+};
+
+struct job {
+  napi_async_work work;
+  napi_ref done;
+  uint32_t count, completed;
+  int error;
+  struct step steps[];
+};
+
+/* For each descriptor: whether OPEN has returned it to this thread, and no CLOSE has been submitted for it. */
+struct owned { char *is_open; size_t length; };
+
+static void set_owned(napi_env env, int file, int is_open) {
+  struct owned *owned;
+  if (file < 0 || napi_get_instance_data(env, (void **)&owned) != napi_ok || owned == NULL) return;
+  if ((size_t)file >= owned->length) {
+    size_t length = 2 * (size_t)file + 1;
+    char *larger = realloc(owned->is_open, length);
+    if (larger == NULL) return;
+    memset(larger + owned->length, 0, length - owned->length);
+    *owned = (struct owned){larger, length};
+  }
+  owned->is_open[file] = is_open;
+}
+
+/* Node.js calls this when a thread exits, after its jobs have completed. */
+static void close_owned(napi_env env, void *data, void *hint) {
+  struct owned *owned = data;
+  for (size_t file = 0; file < owned->length; file++) {
+    if (owned->is_open[file]) close(file);
+  }
+  free(owned->is_open);
+  free(owned);
+}
+
+static int open_file(struct step *step) {
+  struct stat found;
+  do step->file = open(step->path, step->flags | O_CLOEXEC, 0644);
+  while (step->file < 0 && errno == EINTR);
+  if (step->file < 0) return errno;
+  if (step->flags & O_TRUNC) return 0;
+  int error = fstat(step->file, &found) == 0 ? 0 : errno;
+  if (error == 0) step->size = found.st_size;
+  else close(step->file);
+  return error;
+}
+
+static int sync_directory(const char *path) {
+  int directory = open(path, O_RDONLY | O_CLOEXEC);
+  if (directory < 0) return errno;
+  int error = fsync(directory) == 0 ? 0 : errno;
+  close(directory);
+  return error;
+}
+
+/* Returns an error number, or 0. Of several writes, the first one is that of a replica's data. */
+static int run_step(struct step *step, int is_first) {
+  switch (step->kind) {
+  case OPEN: return open_file(step);
+  case CLOSE: return close(step->file) == 0 || errno == EINTR ? 0 : errno;
+  case RENAME: return rename(step->path, step->to) == 0 ? 0 : errno;
+  case WRITE: return write_all(step->file, step->pieces, step->piece_count, step->position, is_first) ? 0 : EIO;
+  case SYNC_DIRECTORY: return sync_directory(step->path);
+  }
+  return EINVAL;
+}
+
+static void run_job(napi_env env, void *data) {
+  struct job *job = data;
+  for (; job->completed < job->count; job->completed++) {
+    job->error = run_step(&job->steps[job->completed], job->completed == 0);
+    if (job->error != 0) return;
   }
 }
 
-static void end_writes(napi_env env, napi_status status, void *data) {
-  struct two_writes *all = data;
-  napi_value done, nobody, complete = number(env, all->complete);
-  napi_get_reference_value(env, all->done, &done);
-  napi_delete_reference(env, all->done);
-  napi_delete_async_work(env, all->work);
-  free(all);
+static void free_job(struct job *job) {
+  for (struct step *step = job->steps; step < job->steps + job->count; step++) {
+    free(step->path);
+    free(step->to);
+    free(step->pieces);
+  }
+  free(job);
+}
+
+static void end_job(napi_env env, napi_status status, void *data) {
+  struct job *job = data;
+  napi_value done, nobody, results[2 + 2 * job->completed];
+  size_t count = 0;
+  results[count++] = number(env, job->completed);
+  results[count++] = number(env, -job->error);
+  for (uint32_t at = 0; at < job->count; at++) {
+    struct step *step = &job->steps[at];
+    if (step->kind == CLOSE && at > job->completed) set_owned(env, step->file, 1);
+    if (step->kind != OPEN || at >= job->completed) continue;
+    set_owned(env, step->file, 1);
+    results[count++] = number(env, step->file);
+    results[count++] = number(env, step->size);
+  }
+  napi_get_reference_value(env, job->done, &done);
+  napi_delete_reference(env, job->done);
+  napi_delete_async_work(env, job->work);
+  free_job(job);
   napi_get_undefined(env, &nobody);
-  napi_call_function(env, nobody, done, 1, &complete, NULL);
+  napi_call_function(env, nobody, done, count, results, NULL);
 }
 
-/* Reads the first six arguments. Returns NULL when there is no memory, or while the thread is being ended. */
-static struct two_writes *writes_of(napi_env env, const napi_value *arguments) {
-  uint32_t counts[2] = {0, 0};
-  for (int i = 0; i < 2; i++) {
-    if (napi_get_array_length(env, arguments[3 * i + 1], &counts[i]) != napi_ok) return NULL;
-  }
-  struct two_writes *all = calloc(1, sizeof *all + ((size_t)counts[0] + counts[1]) * sizeof(struct iovec));
-  if (all == NULL) return NULL;
-  struct iovec *next = all->pieces;
-  for (int i = 0; i < 2; i++) {
-    all->writes[i].file = integer_of(env, arguments[3 * i]);
-    all->writes[i].count = counts[i];
-    all->writes[i].position = integer_of(env, arguments[3 * i + 2]);
-    for (uint32_t at = 0; at < counts[i]; at++) {
-      napi_value piece;
-      if (napi_get_element(env, arguments[3 * i + 1], at, &piece) != napi_ok) {
-        free(all);
-        return NULL;
-      }
-      *next++ = bytes_of(env, piece);
-    }
-  }
-  return all;
+/* This and the next three functions fail when there is no memory, or while the thread is being terminated. */
+static napi_value element(napi_env env, napi_value array, uint32_t index) {
+  napi_value value;
+  return napi_get_element(env, array, index, &value) == napi_ok ? value : NULL;
 }
 
-static napi_value write_two(napi_env env, napi_callback_info info) {
-  size_t count = 7;
-  napi_value arguments[7], name;
+static char *text_of(napi_env env, napi_value value) {
+  size_t length;
+  if (napi_get_value_string_utf8(env, value, NULL, 0, &length) != napi_ok) return NULL;
+  char *text = malloc(length + 1);
+  if (text != NULL) napi_get_value_string_utf8(env, value, text, length + 1, NULL);
+  return text;
+}
+
+static int read_pieces(napi_env env, napi_value pieces, struct step *step) {
+  if (napi_get_array_length(env, pieces, &step->piece_count) != napi_ok) return 0;
+  step->pieces = calloc(step->piece_count + 1, sizeof *step->pieces);
+  for (uint32_t at = 0; step->pieces != NULL && at < step->piece_count; at++) {
+    napi_value piece = element(env, pieces, at);
+    if (piece == NULL) return 0;
+    step->pieces[at] = bytes_of(env, piece);
+  }
+  return step->pieces != NULL;
+}
+
+static int read_step(napi_env env, napi_value from, struct step *step) {
+  step->kind = integer_of(env, element(env, from, 0));
+  napi_value subject = element(env, from, 1);
+  switch (step->kind) {
+  case OPEN:
+    step->flags = integer_of(env, element(env, from, 2));
+    return (step->path = text_of(env, subject)) != NULL && step->flags >= 0;
+  case CLOSE: return (step->file = integer_of(env, subject)) >= 0;
+  case RENAME: return (step->path = text_of(env, subject)) != NULL && (step->to = text_of(env, element(env, from, 2))) != NULL;
+  case WRITE:
+    step->file = integer_of(env, subject);
+    step->position = integer_of(env, element(env, from, 3));
+    return step->position >= 0 && read_pieces(env, element(env, from, 2), step);
+  case SYNC_DIRECTORY: return (step->path = text_of(env, subject)) != NULL;
+  }
+  return 0;
+}
+
+static napi_value run_steps(napi_env env, napi_callback_info info) {
+  size_t count = 2;
+  uint32_t step_count;
+  napi_value arguments[2], name;
   napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  struct two_writes *all = writes_of(env, arguments);
-  napi_create_string_latin1(env, "writeTwo", NAPI_AUTO_LENGTH, &name);
-  if (all == NULL || napi_create_async_work(env, NULL, name, do_writes, end_writes, all, &all->work) != napi_ok) {
-    free(all);
-    return number(env, -ECANCELED);
+  if (napi_get_array_length(env, arguments[0], &step_count) != napi_ok) return number(env, -ECANCELED);
+  struct job *job = calloc(1, sizeof *job + step_count * sizeof(struct step));
+  if (job == NULL) return number(env, -ENOMEM);
+  job->count = step_count;
+  int is_valid = napi_create_string_latin1(env, "runSteps", NAPI_AUTO_LENGTH, &name) == napi_ok;
+  for (uint32_t at = 0; is_valid && at < step_count; at++) {
+    is_valid = read_step(env, element(env, arguments[0], at), &job->steps[at]);
   }
-  napi_create_reference(env, arguments[6], 1, &all->done);
-  napi_queue_async_work(env, all->work);
+  if (!is_valid || napi_create_async_work(env, NULL, name, run_job, end_job, job, &job->work) != napi_ok) {
+    free_job(job);
+    return number(env, -ENOMEM);
+  }
+  /* As soon as the job has closed a descriptor, another job may get the same number. */
+  for (uint32_t at = 0; at < step_count; at++) {
+    if (job->steps[at].kind == CLOSE) set_owned(env, job->steps[at].file, 0);
+  }
+  napi_create_reference(env, arguments[1], 1, &job->done);
+  napi_queue_async_work(env, job->work);
   return number(env, 0);
 }
 
@@ -235,7 +356,10 @@ static void add(napi_env env, napi_value exports, const char *name, napi_callbac
 NAPI_MODULE_INIT() {
   add(env, exports, "readCached", read_cached);
   add(env, exports, "wakeAfter", wake_after);
-  add(env, exports, "writeTwo", write_two);
+  struct owned *owned = calloc(1, sizeof *owned);
+  if (owned != NULL && napi_set_instance_data(env, owned, close_owned, NULL) == napi_ok) {
+    add(env, exports, "runSteps", run_steps);
+  }
 #ifdef __linux__
   add(env, exports, "send", send_bytes);
   add(env, exports, "sendFile", send_file);

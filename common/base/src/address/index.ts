@@ -31,8 +31,8 @@ export function parseAuthority(text: string): Authority | undefined {
 }
 
 /**
- * The one spelling of an IPv6 address, which sockets use too (RFC 5952), so that addresses can be compared as texts. An
- * IPv4-mapped address becomes the IPv4 address. Names and IPv4 addresses stay as they are.
+ * The canonical form of an IPv6 address, which sockets use too (RFC 5952), so that addresses can be compared as
+ * strings. An IPv4-mapped address becomes the IPv4 address. Names and IPv4 addresses stay as they are.
  */
 export function canonicalHost(host: string): string {
   if (!host.includes(':')) return host;

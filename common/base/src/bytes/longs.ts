@@ -1,6 +1,6 @@
 /**
- * How a number stands for a Java long. Up to 2^53 it is exact. Above, it is the nearest number, with two exceptions that
- * HDFS needs: MAX_LONG stands for Long.MAX_VALUE only, and the number before it for Long.MAX_VALUE - 1.
+ * How a number represents a Java long. Up to 2^53 it is exact. Above, it is the nearest number, with two exceptions
+ * that HDFS needs: MAX_LONG stands for Long.MAX_VALUE only, and the number before it for Long.MAX_VALUE - 1.
  */
 
 /** Long.MAX_VALUE. In HDFS it means "no limit" or "unchanged". */

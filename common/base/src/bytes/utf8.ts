@@ -1,4 +1,4 @@
-/** Compares texts by their bytes in UTF-8. The order of `<` is that of UTF-16, which differs above U+D7FF. */
+/** Compares strings by their bytes in UTF-8. The order of `<` is that of UTF-16, which differs above U+D7FF. */
 export function compareUtf8(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
   for (let at = 0; at < length; at++) {

@@ -12,12 +12,12 @@ import { jksTrustStore } from '../tls/index.js';
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
 const CA_DAYS = 3653;
-/** The longest life that Apple's systems accept for the certificate of a server. */
+/** The longest validity that Apple's systems accept for the certificate of a server. */
 const MEMBER_DAYS = 825;
 
 /** The CA of one cluster. Its directory has ca.key, ca.crt, and truststore.jks for Java. */
 export class CertificateAuthority {
-  /** True when `open` has just made it. */
+  /** True if `open` has just created the CA. */
   readonly isNew: boolean;
   private readonly certificate: x509.X509Certificate;
   private readonly key: webcrypto.CryptoKey;
@@ -43,7 +43,8 @@ export class CertificateAuthority {
     }
     if (!existsSync(keyFile)) {
       throw new StartRefused(
-        `${keyFile} is missing, so this CA cannot sign. Use the directory where it was made. If the key is lost, make a new CA in an empty directory, and new certificates for all members`,
+        `${keyFile} is missing, so this CA cannot sign. Use the directory where it was created. If the key is lost, ` +
+          'create a new CA in an empty directory, and new certificates for all members',
       );
     }
     const der = createPrivateKey(readFileSync(keyFile)).export({ type: 'pkcs8', format: 'der' });

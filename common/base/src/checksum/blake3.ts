@@ -22,14 +22,14 @@ export class Blake3 {
   update(bytes: Uint8Array): this {
     for (let at = 0; at < bytes.length; ) {
       const missing = SUBTREE_BYTES - ((this.hashedBytes + this.collectedBytes) % SUBTREE_BYTES);
-      const part = view(bytes, at, Math.min(missing, bytes.length - at));
-      at += part.length;
-      if (part.length === SUBTREE_BYTES || this.hashedBytes < SUBTREE_BYTES) this.hash(part);
+      const chunk = view(bytes, at, Math.min(missing, bytes.length - at));
+      at += chunk.length;
+      if (chunk.length === SUBTREE_BYTES || this.hashedBytes < SUBTREE_BYTES) this.hash(chunk);
       else {
         this.collected ??= Buffer.allocUnsafeSlow(SUBTREE_BYTES);
-        this.collected.set(part, this.collectedBytes);
-        this.collectedBytes += part.length;
-        if (part.length === missing) this.hashCollected();
+        this.collected.set(chunk, this.collectedBytes);
+        this.collectedBytes += chunk.length;
+        if (chunk.length === missing) this.hashCollected();
       }
     }
     return this;

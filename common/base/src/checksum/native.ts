@@ -4,7 +4,7 @@ import { tableCrc } from './table-crc.js';
 type Crc32 = typeof import('@node-rs/crc32');
 type Blake = typeof import('@napi-rs/blake-hash');
 
-/** The package's own types ask for a Buffer, but it takes any Uint8Array. */
+/** The package's own types require a Buffer, but it takes any Uint8Array. */
 interface BlakeHasher {
   update(bytes: Uint8Array): this;
   digestBuffer(): Buffer;

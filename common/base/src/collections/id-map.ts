@@ -62,7 +62,7 @@ class Segment {
     this.count++;
   }
 
-  /** Frees the slot that starts at `at` and closes the gap, so that probing needs no markers for deleted entries. */
+  /** Frees the slot that starts at `at` and closes the gap, so that probing needs no tombstones. */
   free(at: number): void {
     const words = this.words;
     const mask = this.capacity - 1;
@@ -237,7 +237,7 @@ function move(from: Segment, target: (hash: number) => Segment): void {
 }
 
 /**
- * Fibonacci hashing of the part of the id that its neighbours share. Consecutive ids are spread in groups of eight at
+ * Fibonacci hashing of the bits of the id that its neighbours share. Consecutive ids are spread in groups of eight at
  * even distances.
  */
 function hashOf(low: number, high: number): number {

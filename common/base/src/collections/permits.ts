@@ -1,11 +1,11 @@
 export interface PermitsOptions {
-  /** What has a place, in the plural. It is a part of the refusals. */
+  /** What the permits are for, in the plural. Used in refusal messages. */
   readonly what: string;
   readonly max: number;
   readonly maxPerUser: number;
 }
 
-/** Counts the places that users take. There is a limit for all together and one for each user. */
+/** Counts the permits that users hold. There is a total limit and a limit per user. */
 export class Permits {
   private readonly options: PermitsOptions;
   private readonly taken = new Map<string, number>();
@@ -15,7 +15,9 @@ export class Permits {
     this.options = options;
   }
 
-  /** Takes a place, which must be given back with `release`. Returns the reason if there is none for this user. */
+  /**
+   * Acquires a permit, which must be returned with `release`. Returns the reason if none is available for this user.
+   */
   acquire(user: string): string | undefined {
     const { what, max: most, maxPerUser } = this.options;
     const own = this.taken.get(user) ?? 0;

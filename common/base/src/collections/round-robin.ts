@@ -1,9 +1,9 @@
 import { RingBuffer } from './ring.js';
 
-/** One first-in first-out queue for each key. The keys that have values take turns. */
+/** One FIFO queue per key. The keys that have values are served round-robin. */
 export class RoundRobinQueue<T> {
   private readonly queues = new Map<string, RingBuffer<T>>();
-  private readonly turns = new RingBuffer<string>();
+  private readonly rotation = new RingBuffer<string>();
   private count = 0;
 
   get length(): number {
@@ -19,20 +19,20 @@ export class RoundRobinQueue<T> {
     if (queue === undefined) {
       queue = new RingBuffer();
       this.queues.set(key, queue);
-      this.turns.push(key);
+      this.rotation.push(key);
     }
     queue.push(value);
     this.count++;
   }
 
-  /** Removes and returns the oldest value of the key whose turn it is; undefined when there is none. */
+  /** Removes and returns the oldest value of the next key; undefined when there is none. */
   shift(): T | undefined {
-    const key = this.turns.shift();
+    const key = this.rotation.shift();
     if (key === undefined) return undefined;
     const queue = this.queues.get(key) as RingBuffer<T>;
     const value = queue.shift();
     this.count--;
-    if (queue.length > 0) this.turns.push(key);
+    if (queue.length > 0) this.rotation.push(key);
     else this.queues.delete(key);
     return value;
   }

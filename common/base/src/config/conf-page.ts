@@ -1,20 +1,20 @@
 import { escapeXml } from './hadoop-xml.js';
 import type { SettingFacts } from './settings.js';
 
-/** The answer to a request for /conf. */
-export interface ConfAnswer {
+/** The response to a request for /conf. */
+export interface ConfResponse {
   readonly status: 200 | 404;
   readonly type: string;
   readonly body: string;
 }
 
 /**
- * The settings of a daemon as XML or JSON (ConfServlet). HDFS shows the defaults of all its settings. Here are those
- * that rfs uses, and all that are set.
- * @param accept the request's header Accept, which decides about the format
+ * The settings of a daemon as XML or JSON (ConfServlet). HDFS shows the defaults of all its settings. This page shows
+ * the settings that rfs uses and all that are set.
+ * @param accept the request's header Accept, which selects the format
  * @param name of one setting; undefined or empty for all
  */
-export function confPage(settings: readonly SettingFacts[], accept = '', name = ''): ConfAnswer {
+export function confPage(settings: readonly SettingFacts[], accept = '', name = ''): ConfResponse {
   const json = accept.includes('application/json');
   const type = json ? 'application/json;charset=utf-8' : 'text/xml;charset=utf-8';
   const found = settings.filter((setting) => setting.value !== null && (name === '' || setting.name === name));

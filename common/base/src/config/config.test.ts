@@ -154,7 +154,7 @@ describe('substitution', () => {
   test('a circular reference is an error that names the key', () => {
     assert.match(
       problemsOf(() => value(`${ref('a')}`, { a: `${ref('b')}`, b: `${ref('a')}` })),
-      /x\.name.*leads back to itself/,
+      /x\.name.*refers to itself/,
     );
   });
 });
@@ -169,8 +169,8 @@ describe('errors', () => {
           { xml: files, flags: { o: '10' } },
         ),
       ),
-      'x.count = "many" (file0.xml): a whole number from 1 to 9 is expected\n' +
-        'x.other = "10" (flag --o): a whole number from 1 to 9 is expected',
+      'x.count = "many" (file0.xml): an integer from 1 to 9 is expected\n' +
+        'x.other = "10" (flag --o): an integer from 1 to 9 is expected',
     );
   });
 
@@ -305,13 +305,13 @@ describe('files', () => {
   test('a directory that is missing or a file is an error, because the defaults would mean another cluster', () => {
     assert.equal(
       problemsOf(() => readConfigDirectory(join(directory, 'absent'))),
-      `${join(directory, 'absent')}: there is no such configuration directory`,
+      `${join(directory, 'absent')}: the configuration directory does not exist`,
     );
     const path = join(directory, 'single.xml');
     writeFileSync(path, file({}));
     assert.match(
       problemsOf(() => readConfigDirectory(path)),
-      /single\.xml: the directory of this file is expected/,
+      /single\.xml: expected the directory that contains this file/,
     );
   });
 
@@ -339,7 +339,7 @@ describe('files', () => {
     writeFileSync(self, '<configuration><xi:include href="self.xml"/></configuration>');
     assert.match(
       problemsOf(() => readConfigFile(self)),
-      /without end/,
+      /in a cycle/,
     );
   });
 });
@@ -371,7 +371,7 @@ test('the page lists every option by key, with its flag and environment variable
     [...page.matchAll(/^\| `(x\.\w+)`/gm)].map((match) => match[1]),
     ['x.count', 'x.directory', 'x.name'],
   );
-  assert.match(page, /\| `x\.count` \| `3` \| a whole number from 1 to 9 \| A count\. \(flag `--count`\) \|/);
+  assert.match(page, /\| `x\.count` \| `3` \| an integer from 1 to 9 \| A count\. \(flag `--count`\) \|/);
   assert.match(page, /flag `--name`, environment `X_NAME`, per node as/);
 });
 

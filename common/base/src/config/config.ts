@@ -49,8 +49,8 @@ export class Config {
   }
 
   /**
-   * The settings that `read` makes, as an object whose fields follow each reconfiguration. Its users must read a field
-   * when they need it, and keep no copy.
+   * Returns the settings that `read` derives, as an object whose fields are updated on each reconfiguration. Callers
+   * must read a field when they need it, and must not copy it.
    */
   live<T extends object>(read: (config: Config) => T): T {
     const settings = read(this);
@@ -122,7 +122,7 @@ export class Config {
       .map((name) => ({ name, oldValue: this.shown(name) ?? '', newValue: newer.shown(name) ?? '' }));
   }
 
-  /** The texts of all keys that begin with `prefix`, by the rest of the key. */
+  /** The values of all keys that begin with `prefix`, by the rest of the key. */
   withPrefix(prefix: string): ReadonlyMap<string, string> {
     const found = new Map<string, string>();
     for (const key of this.properties.keys()) {
@@ -194,7 +194,7 @@ function collect(table: OptionTable, sources: ConfigSources): Properties {
   properties.addXml(sources.xml ?? []);
   const options = Object.values(table);
   const overrides = Object.entries(sources.properties ?? {});
-  // The -D values are applied twice: here because they may set a value for the node, and later to win over such values.
+  // The -D values are applied twice: here because they may set a value for the node, and later to override such values.
   for (const [key, value] of overrides) properties.override(key, value, `-D ${key}`);
   if (sources.scope !== undefined) applyScope(options, properties, sources.scope);
   for (const { key, variable } of options) {

@@ -14,9 +14,9 @@ const DEEPEST_INCLUDE = 8;
  */
 export function readConfigDirectory(directory: string, isDaemon = false): readonly XmlProperty[] {
   const found = statSync(directory, { throwIfNoEntry: false });
-  if (found === undefined) throw ConfigError.ofSource(directory, 'there is no such configuration directory');
+  if (found === undefined) throw ConfigError.ofSource(directory, 'the configuration directory does not exist');
   if (!found.isDirectory())
-    throw ConfigError.ofSource(directory, 'the directory of this file is expected, not the file');
+    throw ConfigError.ofSource(directory, 'expected the directory that contains this file, not the file itself');
   return [
     'hadoop-policy.xml',
     ...(isDaemon ? ['ssl-server.xml', 'ranger-hdfs-security.xml', 'ranger-hdfs-audit.xml'] : []),
@@ -38,7 +38,7 @@ export function readConfigFile(path: string): readonly XmlProperty[] {
 }
 
 function readNested(path: string, depth: number): readonly XmlProperty[] {
-  if (depth > DEEPEST_INCLUDE) throw ConfigError.ofSource(path, 'files include each other without end');
+  if (depth > DEEPEST_INCLUDE) throw ConfigError.ofSource(path, 'the files include each other in a cycle');
   let text: string;
   try {
     text = readFileSync(path, 'utf8');

@@ -40,7 +40,7 @@ export function parseHadoopXml(
   include: (href: string) => readonly XmlProperty[],
 ): readonly XmlProperty[] {
   const broken = (wrong: string): ConfigError => ConfigError.ofSource(source, wrong);
-  if (text.trim() === '') throw broken('the file is empty; <configuration></configuration> is the least that it needs');
+  if (text.trim() === '') throw broken('the file is empty; it must contain at least <configuration></configuration>');
   const valid = XMLValidator.validate(text);
   if (valid !== true) throw broken(`this is not valid XML. ${faultOf(valid.err)}`);
   const root = (parser.parse(text) as readonly XmlNode[]).find((node) => node.configuration !== undefined);

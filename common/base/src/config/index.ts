@@ -1,10 +1,11 @@
 export type { Address } from '../address/index.js';
-export { type ConfAnswer, confPage } from './conf-page.js';
+export { type ConfResponse, confPage } from './conf-page.js';
 export { Config, type ConfigRule, type ConfigSources, loadConfig, restoreConfig } from './config.js';
 export { ConfigError } from './errors.js';
 export { readConfigDirectory, readConfigFile } from './files.js';
 export { hadoopDefault } from './hadoop/hadoop-default.js';
 export { otherSettingsPage } from './hadoop/other-settings.js';
+export { editDistance } from './hadoop/similar.js';
 export { surveySettings } from './hadoop/survey.js';
 export { parseHadoopXml, writeHadoopXml, type XmlProperty } from './hadoop-xml.js';
 export { type Option, type OptionTable, option, optional } from './option.js';

@@ -26,7 +26,7 @@ function row(option: Option<unknown>): string {
     ...(option.variable === undefined ? [] : [`environment \`${option.variable}\``]),
     ...(option.scoped ? ['per node as `key.<nameservice>.<node>`'] : []),
     ...(option.reconfigurable
-      ? ['changes [without a restart](../guides/operations/start-and-stop.md#change-a-setting)']
+      ? ['changes [without a restart](../guides/operations/start-and-stop.md#change-a-setting-without-a-restart)']
       : []),
   ];
   const meaning = also.length === 0 ? option.help : `${option.help} (${also.join(', ')})`;

@@ -25,8 +25,8 @@ export interface ConfigSnapshot {
 const DEEPEST_SUBSTITUTION = 20;
 
 /**
- * The keys and texts from all sources. A later value replaces an earlier one, unless the earlier one was final. An old
- * key name counts as the new one.
+ * The keys and raw values from all sources. A later value replaces an earlier one, unless the earlier one was final. An
+ * old key name counts as the new one.
  *
  * `${name}` is replaced by the value of another property or a system fact. `${env.NAME}`, `${env.NAME-word}` and
  * `${env.NAME:-word}` are replaced by an environment variable. An unknown name is left as it is, as in Hadoop.
@@ -84,7 +84,7 @@ export class Properties {
 
   private substitute(text: string, key: string, source: string, depth: number): string {
     if (depth > DEEPEST_SUBSTITUTION) {
-      throw new ConfigError([{ key, value: text, source, expected: 'its reference leads back to itself' }]);
+      throw new ConfigError([{ key, value: text, source, expected: 'the value refers to itself' }]);
     }
     return text.replace(/\$\{([^{}$\s]+)\}/g, (whole, name: string) => {
       const value = this.lookUp(name);

@@ -27,7 +27,7 @@ function matches(pattern: string, name: string): boolean {
   try {
     return new RegExp(pattern, 'i').test(name);
   } catch {
-    // Only Java understands this pattern. It is better to hide too much.
+    // Only Java understands this pattern, so the value is hidden to be safe.
     return true;
   }
 }

@@ -36,7 +36,7 @@ export function parseStoreUrl(text: string): StoreLocation | undefined {
 function parsePostgres(url: string): PostgresLocation | undefined {
   if (!URL.canParse(url)) return undefined;
   const { searchParams, pathname, hash } = new URL(url);
-  // A password with an unescaped / or # would be taken for other parts, which error messages show.
+  // A password with an unescaped / or # would be parsed as other URL components, which error messages show.
   if (pathname.includes('@') || hash !== '') return undefined;
   const table = searchParams.get('table') ?? 'rfs_namespace';
   return NAME.test(table) ? { engine: 'postgres', url, table } : undefined;

@@ -67,7 +67,7 @@ export function boolean(): OptionType<boolean> {
 /** A whole number, decimal or 0x hexadecimal (Configuration.getLong). */
 export function integer(minimum = Number.MIN_SAFE_INTEGER, maximum = Number.MAX_SAFE_INTEGER): OptionType<number> {
   return {
-    expects: `a whole number${bounds(minimum, maximum)}`,
+    expects: `an integer${bounds(minimum, maximum)}`,
     parse: (value) => (/^([+-]?\d+|0x[0-9a-f]+)$/i.test(value) ? within(Number(value), minimum, maximum) : undefined),
   };
 }
@@ -88,7 +88,7 @@ export function decimal(minimum = Number.NEGATIVE_INFINITY, maximum = Number.POS
 /** A duration in ms. A number without a unit is in `defaultUnit` (Configuration.getTimeDuration). */
 export function duration(defaultUnit: DurationUnit, minimumMs = 0): OptionType<number> {
   return {
-    expects: `a duration (a whole number with ns, us, ms, s, m, h or d; without unit: ${defaultUnit})${bounds(minimumMs, Number.POSITIVE_INFINITY, 'ms')}`,
+    expects: `a duration (an integer with ns, us, ms, s, m, h or d; without unit: ${defaultUnit})${bounds(minimumMs, Number.POSITIVE_INFINITY, 'ms')}`,
     parse: (value) => {
       const match = /^([+-]?\d+)\s*(ns|us|ms|s|m|h|d)?$/i.exec(value);
       if (match === null) return undefined;
@@ -113,7 +113,7 @@ export function timeout(defaultUnit: DurationUnit): OptionType<number> {
 /** A size in bytes. The letters k, m, g, t, p and e stand for powers of 1024 (Configuration.getLongBytes). */
 export function size(minimum = 0, maximum = Number.MAX_SAFE_INTEGER): OptionType<number> {
   return {
-    expects: `a size in bytes (a whole number with k, m, g, t, p or e, or none)${bounds(minimum, maximum)}`,
+    expects: `a size in bytes (an integer with k, m, g, t, p or e, or none)${bounds(minimum, maximum)}`,
     parse: (value) => {
       const match = /^([+-]?\d+)\s*([kmgtpe])?$/i.exec(value);
       if (match === null) return undefined;
@@ -137,7 +137,7 @@ export function ports(): OptionType<readonly number[]> {
 /** Whole numbers above 0, separated by commas. */
 export function positiveIntegers(): OptionType<readonly number[]> {
   const { parse } = integer(1);
-  return { expects: 'whole numbers above 0, separated by commas', parse: (value) => all(words(value).map(parse)) };
+  return { expects: 'positive integers, separated by commas', parse: (value) => all(words(value).map(parse)) };
 }
 
 /** Levels of SASL protection, separated by commas (SaslRpcServer.QualityOfProtection). */

@@ -4,7 +4,9 @@ import { ConnectionLimit } from './limit.js';
 
 const MAX_ANONYMOUS = 4096;
 const MAX_OF_USERS = 100_000;
-/** The parts of a process's descriptors that callers may have. The rest is for its files and its own connections. */
+/**
+ * The fractions of a process's descriptors that callers may use. The rest is for its files and outgoing connections.
+ */
 const ANONYMOUS_SHARE = 1 / 4;
 const USERS_SHARE = 1 / 2;
 
@@ -22,10 +24,10 @@ export class AcceptedConnections {
   readonly anonymous = new ConnectionLimit(MAX_ANONYMOUS, 'oldest');
   readonly ofUsers = new ConnectionLimit(MAX_OF_USERS, 'newest');
   private readonly findLimit: () => Promise<number | undefined>;
-  private hasAsked = false;
+  private hasSentRequest = false;
   private other: ConnectionCounter | undefined;
 
-  /** @param findLimit tells how many descriptors the process may have. It is asked at the first connection */
+  /** @param findLimit returns the descriptor limit of the process. It is called at the first connection */
   constructor(findLimit: () => Promise<number | undefined>) {
     this.findLimit = findLimit;
   }
@@ -41,19 +43,20 @@ export class AcceptedConnections {
       this.other.add(connection, address, close);
       return;
     }
-    if (!this.hasAsked) void this.adoptLimit();
+    if (!this.hasSentRequest) void this.adoptLimit();
     this.anonymous.add(connection, address, close);
   }
 
-  /** The same for a socket, which also stops counting when it closes. */
+  /** Like `add`, for a socket, which is removed automatically when it closes. */
   addSocket(socket: Socket): void {
     socket.once('close', () => this.remove(socket));
     this.add(socket, plainAddress(socket.remoteAddress), () => socket.destroy());
   }
 
   /**
-   * The caller has logged in. May close this connection or another. Does nothing unless the connection is anonymous.
-   * @param user for a proxy user their own name, because they choose the other one
+   * Attributes a connection to a user after login. May close this connection or another. Does nothing unless the
+   * connection is anonymous.
+   * @param user for a proxy user, the real user, because the impersonated name is freely chosen
    */
   logIn(connection: object, user: string): void {
     this.other?.logIn(connection, user);
@@ -69,10 +72,10 @@ export class AcceptedConnections {
   }
 
   private async adoptLimit(): Promise<void> {
-    this.hasAsked = true;
+    this.hasSentRequest = true;
     // Reading the limit needs a descriptor itself. If that fails, the next connection tries again.
     const descriptors = await this.findLimit().catch(() => {
-      this.hasAsked = false;
+      this.hasSentRequest = false;
     });
     if (descriptors === undefined) return;
     this.anonymous.max = Math.min(MAX_ANONYMOUS, Math.ceil(descriptors * ANONYMOUS_SHARE));

@@ -1,6 +1,6 @@
 /**
- * A limit on connections that their owners share fairly. Above it, the owner who has the most loses one. So one owner may
- * use all of them while nobody else needs any, but cannot keep another out.
+ * A connection limit that owners share fairly. When it is exceeded, the owner with the most connections loses one. So
+ * one owner may use all connections while there is no competition, but cannot lock another owner out.
  */
 export class ConnectionLimit {
   max: number;
@@ -45,7 +45,7 @@ export class ConnectionLimit {
     return close;
   }
 
-  /** Of owners with equally many, a new connection replaces an old one only if the oldest are the victims. */
+  /** On a tie between owners, a new connection evicts an existing one only if `victim` is `oldest`. */
   private evict(ofNew: Map<object, () => void>): void {
     let most = this.victim === 'newest' ? ofNew : new Map<object, () => void>();
     for (const own of this.byOwner.values()) if (own.size > most.size) most = own;

@@ -5,7 +5,7 @@ import { StartRefused } from '../failure/index.js';
 import { loadKoffi } from '../system/index.js';
 import { hasCode, unlessAbsent } from './absent.js';
 
-/** A lock on a directory. It is held until it is released or its process ends. Releasing it twice is harmless. */
+/** A lock on a directory. It is held until it is released or its process exits. Releasing it twice is harmless. */
 export interface DirectoryLock {
   release(): Promise<void>;
 }

@@ -107,17 +107,17 @@ function diskSuite(name: string, disk: Disk, directory: string): void {
 
     test('a sync completes after the writes requested before it, and closing waits for both', async () => {
       const file = disk.open(join(directory, 'order'));
-      const answers: string[] = [];
+      const responses: string[] = [];
       await new Promise<void>((resolve) => {
-        file.write([Buffer.alloc(1 << 20)], 0, () => answers.push('write'));
-        file.write([Buffer.alloc(1 << 20)], 1 << 20, () => answers.push('write'));
+        file.write([Buffer.alloc(1 << 20)], 0, () => responses.push('write'));
+        file.write([Buffer.alloc(1 << 20)], 1 << 20, () => responses.push('write'));
         file.sync(() => {
-          answers.push('sync');
+          responses.push('sync');
           resolve();
         });
         file.close();
       });
-      assert.deepEqual(answers, ['write', 'write', 'sync']);
+      assert.deepEqual(responses, ['write', 'write', 'sync']);
     });
   });
 }

@@ -7,8 +7,8 @@ const OWNER_ONLY = 0o600;
 const OTHERS = 0o007;
 
 /**
- * Reads a text that only its owner may know; undefined when the file does not exist. If others can read the file, their
- * access is removed first. Throws when that fails.
+ * Reads a file that only its owner may read; undefined if it does not exist. If other users can read the file, their
+ * access is removed first. Throws if that fails.
  */
 export function readPrivateText(path: string): string | undefined {
   try {
@@ -28,7 +28,7 @@ export function writePrivateFile(path: string, content: string | Uint8Array): vo
 /** Creates or replaces a file atomically, and syncs it. The umask applies to the mode. */
 export function writeDurableFile(path: string, content: string | Uint8Array, mode = 0o666): void {
   const fresh = `${path}.new`;
-  // A file that is there already may belong to somebody else, or be a link.
+  // An existing file may belong to another user or be a link.
   rmSync(fresh, { force: true });
   const file = openSync(fresh, 'wx', mode);
   try {

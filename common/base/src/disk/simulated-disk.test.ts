@@ -195,8 +195,8 @@ describe('faults', () => {
     const disk = diskWithFile();
     const file = disk.open('/d/f');
     disk.setFaults(({ kind }) => (kind === 'write' ? 'ENOSPC' : undefined));
-    const answers: (string | undefined)[] = [];
-    const note = (error: Error | null) => answers.push((error as NodeJS.ErrnoException | null)?.code);
+    const responses: (string | undefined)[] = [];
+    const note = (error: Error | null) => responses.push((error as NodeJS.ErrnoException | null)?.code);
     file.write([Buffer.from('abcd'), Buffer.from('efgh')], 0, note);
     disk.runAll();
     assert.equal(contentOf(disk, '/d/f').toString(), 'abcd');
@@ -206,7 +206,7 @@ describe('faults', () => {
     disk.setFaults(undefined);
     file.sync(note);
     disk.runAll();
-    assert.deepEqual(answers, ['ENOSPC', 'EIO', undefined]);
+    assert.deepEqual(responses, ['ENOSPC', 'EIO', undefined]);
     assert.equal(contentOf(disk, '/d/f').toString(), 'abcd');
     assert.deepEqual([...outcomes(disk, (found) => contentOf(found, '/d/f').toString())], ['']);
   });

@@ -67,7 +67,7 @@ export class SimulatedDisk implements Disk {
   }
 
   /**
-   * The disk as it is found if the power fails now: everything that was synced, and a random part of the rest. This
+   * The disk as it is found if the power fails now: everything that was synced, and a random subset of the rest. This
    * disk does not change, so a test can try many crashes at the same moment.
    */
   crash(random: Random, options: SimulatedDiskOptions = {}): SimulatedDisk {
@@ -217,13 +217,13 @@ export class SimulatedDisk implements Disk {
     changes: number,
   ): void {
     if (!(node instanceof SimulatedDirectory)) throw diskError('ENOENT', 'syncDirectory', directory);
-    // A sync that is cut off by a power loss may be done in part. `crash` selects a random part anyway.
+    // A sync that is cut off by a power loss may complete partially. `crash` selects a random subset anyway.
     const fault = this.begin('syncDirectory', directory);
     if (fault !== undefined) throw this.errorFor(fault, 'syncDirectory', directory);
     node.sync(changes);
   }
 
-  /** Runs `action` when it is its turn. If the power is off by then, `action` is dropped and `done` is not called. */
+  /** Queues `action`. If the power is off when it is due, `action` is dropped and `done` is not called. */
   private later(done: (error: Error | null) => void, action: () => void): void {
     const completeFirst = (): void => {
       if (this.off) return;

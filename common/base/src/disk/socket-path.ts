@@ -2,15 +2,15 @@ import type { Stats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { dirname, isAbsolute } from 'node:path';
 
-/** `sun_path` without its final zero. Node.js would cut a longer path without a word. */
+/** The length of `sun_path` without its final zero. Node.js would silently truncate a longer path. */
 const MAX_PATH_BYTES = 107;
 const STICKY = 0o1000;
 const GROUP_WRITE = 0o020;
 const OTHERS_WRITE = 0o002;
 
 /**
- * Why a server must not listen on a UNIX domain socket at `path`, with the next step; undefined when it may. Clients
- * trust whoever listens there, so only root and the server's user may be able to change a directory on the way to it
+ * Why a server must not listen on a UNIX domain socket at `path`, with advice; undefined when it may. Clients trust
+ * whoever listens there, so only root and the server's user may be able to change a directory on the way to it
  * (Hadoop's SocketPathSecurity). Unlike in Hadoop, a sticky directory such as /tmp may be above the socket's own.
  * @param userId of the server; undefined when unknown, and then any user may own a directory
  */
@@ -38,7 +38,7 @@ function directoryProblem(
   mayBeSticky: boolean,
 ): string | undefined {
   if (userId !== undefined && uid !== 0 && uid !== userId) {
-    return `${directory} belongs to user ${uid}, who could replace the socket. Give it to root or to user ${userId}`;
+    return `${directory} is owned by user ${uid}, who could replace the socket. Change its owner to root or to user ${userId}`;
   }
   if (mayBeSticky && (mode & STICKY) !== 0) return undefined;
   if ((mode & OTHERS_WRITE) === 0 && ((mode & GROUP_WRITE) === 0 || gid === 0)) return undefined;

@@ -8,8 +8,8 @@ const [RATE, BUSY_UNTIL_MS] = [0, 1];
 /** Limits the bandwidth for all its users together, in bytes per second (DataTransferThrottler). */
 export class Throttle {
   /**
-   * Shared memory. A throttle that another thread makes from it has the same limit. There is no lock: if two threads take
-   * bytes in the same nanoseconds, one packet is not counted.
+   * The state in shared memory. A throttle that another thread creates from it shares the same limit. There is no lock,
+   * so if two threads take bytes simultaneously, one packet may go uncounted.
    */
   readonly state: Float64Array;
   private readonly clock: Clock;

@@ -6,8 +6,8 @@ const NO_MEMORY = /allocation failed/i;
 
 /**
  * True for a bug of this program that a request triggers and that should have been an ordinary refusal. It happens each
- * time in the same way, and on every replica. So only that request is refused, and all others are served. Any other
- * error is a problem of this node, such as a store that cannot be read or a lack of memory.
+ * time in the same way, and on every member of a Raft group. So only that request is refused, and all others are
+ * served. Any other error is a problem of this node, such as a store that cannot be read or a lack of memory.
  */
 export function isDefect(error: unknown): error is Error {
   return (

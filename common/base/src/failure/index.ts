@@ -6,9 +6,9 @@ export { isDefect } from './defect.js';
  */
 export class Failure<Code extends string = string> {
   readonly code: Code;
-  /** For people. Programs decide by `code` and `subcode`. */
+  /** The human-readable message. Programs must use `code` and `subcode`. */
   readonly message: string;
-  /** Tells refusals with the same code apart (`hasSubcode` of `@rfs/protocol/exceptions`). */
+  /** Distinguishes refusals with the same code (`hasSubcode` of `@rfs/protocol/exceptions`). */
   readonly subcode?: string | undefined;
 
   constructor(code: Code, message: string, subcode?: string) {
@@ -40,7 +40,7 @@ export function orThrow<T>(result: T | Failure): T {
   return result;
 }
 
-/** A daemon must not start like this. The message tells the operator the reason and the next step. */
+/** A daemon refuses to start. The message gives the operator the reason and the remedy. */
 export class StartRefused extends Error {
   override readonly name = 'StartRefused';
 }
@@ -54,8 +54,8 @@ export class NewerRelease extends Error {
 
   constructor(what: string, known: number) {
     super(
-      `${what}, and the release of rfs that is installed here knows only version ${known}. Nothing was changed. Install ` +
-        'the newer release that wrote this',
+      `${what}, but the installed release of rfs supports only version ${known}. Nothing was changed. Install the ` +
+        'newer release that wrote this data',
     );
   }
 }

@@ -14,7 +14,7 @@ async function serve(t: TestContext, policy: SitePolicy, listener: RequestListen
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-test('a port on loopback answers only to its own names, and any other port to all unless they are listed', () => {
+test('a port on loopback responds only to its own names, and any other port to all unless they are listed', () => {
   const accepted = (policy: SitePolicy, isOnLoopback: boolean, hosts: string[]) =>
     hosts.filter((host) => checkHost(policy, isOnLoopback, { headers: { host } }) === undefined);
   const own = ['localhost:1', '127.0.0.2', '[::1]:1', '10.0.0.1:1', 'namenode1:1', 'a.localhost', 'NN.example.:1'];
@@ -40,28 +40,28 @@ test('a page is accepted if it is our own, is listed, or was sent by a namenode'
   }
 });
 
-test('a refused request reaches no listener, and only an accepted page may read the answer', async (t) => {
+test('a refused request reaches no listener, and only an accepted page may read the response', async (t) => {
   let calls = 0;
   const { port } = await serve(t, { allowedOrigins: () => ['http://friend'] }, (_, response) =>
     response.end(`${++calls}`),
   );
-  const ask = async (method: string, headers: Record<string, string>) => {
+  const send = async (method: string, headers: Record<string, string>) => {
     const sent = request({ host: '127.0.0.1', port, method, headers }).end();
-    const [answer] = (await once(sent, 'response')) as [IncomingMessage];
-    assert.equal(answer.resume().headers['cross-origin-resource-policy'], 'same-origin');
-    return [answer.statusCode, answer.headers['access-control-allow-origin']];
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    assert.equal(response.resume().headers['cross-origin-resource-policy'], 'same-origin');
+    return [response.statusCode, response.headers['access-control-allow-origin']];
   };
   const preflight = { 'access-control-request-method': 'PUT' };
-  assert.deepEqual(await ask('GET', { host: 'evil.test' }), [403, undefined]);
-  assert.deepEqual(await ask('POST', { origin: 'http://evil.test' }), [403, undefined]);
-  assert.deepEqual(await ask('OPTIONS', { origin: 'http://evil.test', ...preflight }), [403, undefined]);
-  assert.deepEqual(await ask('OPTIONS', { origin: 'http://friend', ...preflight }), [204, 'http://friend']);
+  assert.deepEqual(await send('GET', { host: 'evil.test' }), [403, undefined]);
+  assert.deepEqual(await send('POST', { origin: 'http://evil.test' }), [403, undefined]);
+  assert.deepEqual(await send('OPTIONS', { origin: 'http://evil.test', ...preflight }), [403, undefined]);
+  assert.deepEqual(await send('OPTIONS', { origin: 'http://friend', ...preflight }), [204, 'http://friend']);
   assert.equal(calls, 0);
-  assert.deepEqual(await ask('PUT', { origin: 'http://friend' }), [200, 'http://friend']);
-  assert.deepEqual(await ask('GET', {}), [200, undefined]);
+  assert.deepEqual(await send('PUT', { origin: 'http://friend' }), [200, 'http://friend']);
+  assert.deepEqual(await send('GET', {}), [200, undefined]);
 });
 
-test('pipelined requests are answered in order, and none starts behind an answer that never ends', async (t) => {
+test('pipelined requests are served in order, and none starts behind a response that never ends', async (t) => {
   const started: unknown[] = [];
   const { server, port } = await serve(t, {}, ({ url }, response) => {
     started.push(url);

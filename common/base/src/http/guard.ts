@@ -24,12 +24,12 @@ export function guardServer(server: Server, policy: SitePolicy, front?: TcpServe
     });
   }
   const guarded: Listener = (request, response) => {
-    // Without these, any page could embed an answer as a script or an image, which needs no Origin header.
+    // Without these, any page could embed a response as a script or an image, which needs no Origin header.
     response.setHeader('X-Content-Type-Options', 'nosniff');
     response.setHeader('Cross-Origin-Resource-Policy', 'same-origin');
     const refusal = checkHost(policy, isOnLoopback, request) ?? checkOrigin(policy, request);
     if (refusal !== undefined) refuse(response, refusal);
-    else if (!answerCors(policy, request, response))
+    else if (!serveCors(policy, request, response))
       for (const listener of listeners) listener.call(server, request, response);
   };
   server.removeAllListeners('request').on('request', oneAtATime(guarded));
@@ -60,15 +60,15 @@ export function oneAtATime(listener: Listener): Listener {
   };
 }
 
-/** Lets the page that has sent an accepted request read the answer. Returns true when it has answered a preflight. */
-function answerCors(
+/** Sets the CORS headers of an accepted request. Returns true if it has responded to a preflight request. */
+function serveCors(
   policy: SitePolicy,
   { method, headers, url = '' }: IncomingMessage,
   response: ServerResponse,
 ): boolean {
   if (headers.origin === undefined) return false;
   response.setHeader('Access-Control-Allow-Origin', headers.origin);
-  // Only pages that were named may use the login of their reader. A datanode's WebHDFS ignores it.
+  // Only listed origins may send their user's credentials. A datanode's WebHDFS ignores credentials.
   const isData = policy.datanodeUuid !== undefined && url.startsWith('/webhdfs/v1/');
   if (isData || policy.allowedOrigins?.().includes(headers.origin)) {
     response.setHeader('Access-Control-Allow-Credentials', 'true');

@@ -6,7 +6,7 @@ import type { SitePolicy } from './site-policy.js';
 /**
  * The policy that the settings give to a daemon's HTTP port.
  * @param hosts the names under which this daemon announces itself
- * @param origins those of the consoles that it knows
+ * @param origins the origins of the consoles that it knows
  */
 export function sitePolicyOf(
   config: Config,

@@ -4,13 +4,13 @@ import { webOptions } from '../config/index.js';
 
 /**
  * The query parameter with which a namenode vouches for a web page when it redirects it to a datanode. Its value is the
- * datanode's UUID. That works as a CSRF token, because pages of other sites can read no answer of any HTTP port.
+ * datanode's UUID. That works as a CSRF token, because pages of other sites cannot read the responses of any HTTP port.
  */
 export const DATANODE_ID_PARAMETER = 'datanodeuuid';
 
 /**
- * Which names an HTTP port answers to, and which web pages may use it
- * (docs/explanation/decisions/namenodes/other-sites.md).
+ * Which host names an HTTP port accepts, and which web pages may use it
+ * (docs/explanation/decisions/namenodes/authentication.md#cross-origin-requests).
  */
 export interface SitePolicy {
   /** The names of this daemon and its cluster that are in the settings. */
@@ -34,7 +34,7 @@ interface RequestHead {
 /**
  * Checks the Host header, against DNS rebinding. A port on loopback knows all its names. Any other port can be reached
  * under names that it does not know, so it checks only if the operator has listed them.
- * @returns the text of the refusal; undefined when the request may go on
+ * @returns the text of the refusal; undefined when the request is accepted
  */
 export function checkHost(policy: SitePolicy, isOnLoopback: boolean, { headers }: RequestHead): string | undefined {
   const { ownHosts = [], allowedHosts } = policy;
@@ -47,12 +47,12 @@ export function checkHost(policy: SitePolicy, isOnLoopback: boolean, { headers }
       return undefined;
     }
   }
-  return `This server does not answer to the name ${headers.host}. If the name is yours, add it to ${webOptions.allowedHosts.key}`;
+  return `This server does not accept the host name ${headers.host}. If the name is yours, add it to ${webOptions.allowedHosts.key}`;
 }
 
 /**
  * Checks the Origin header, against cross-site requests. Programs other than browsers send none.
- * @returns the text of the refusal; undefined when the request may go on
+ * @returns the text of the refusal; undefined when the request is accepted
  */
 export function checkOrigin(policy: SitePolicy, { url = '', headers }: RequestHead): string | undefined {
   const { origin, host } = headers;

@@ -2,7 +2,7 @@
 export interface JavaPattern {
   /** The expression in Java's syntax. */
   readonly text: string;
-  /** The same expression for JavaScript. It matches from the beginning to the end of a text. */
+  /** The equivalent JavaScript expression, anchored at both ends. */
   readonly whole: RegExp;
 }
 

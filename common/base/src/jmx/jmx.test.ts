@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { javaDouble, javaFloat } from '../java-text/index.js';
-import { answerJmx, type Bean } from './answer.js';
 import { compactJson, type JmxObject, prettyJson } from './json.js';
 import { parseName, parsePattern } from './object-name.js';
+import { type Bean, serveJmx } from './query.js';
 
 test('numbers are printed as Java prints floats and doubles', () => {
   const floats: readonly (readonly [number, string])[] = [
@@ -87,9 +87,9 @@ const beans: readonly Bean<null>[] = ['A', 'B', 'C'].map((name) => {
   return { text, name: parseName(text), modelerType: `Type${name}`, attributes: (): JmxObject => attributes };
 });
 
-test('answers for an attribute, a missing attribute and malformed requests are the same as from Apache', async () => {
-  const ask = async (query: Parameters<typeof answerJmx>[2]) =>
-    JSON.parse(await answerJmx(beans, null, query)) as unknown;
+test('responses for an attribute, a missing attribute and malformed requests are the same as from Apache', async () => {
+  const request = async (query: Parameters<typeof serveJmx>[2]) =>
+    JSON.parse(await serveJmx(beans, null, query)) as unknown;
   const head = (name: string) => ({ name: `Hadoop:service=NameNode,name=${name}`, modelerType: `Type${name}` });
   const missing = (name: string, attribute: string) => ({
     ...head(name),
@@ -97,17 +97,21 @@ test('answers for an attribute, a missing attribute and malformed requests are t
     message: `No attribute with name ${attribute} was found.`,
   });
   const format = { result: 'ERROR', message: 'query format is not as expected.' };
-  assert.deepEqual(await ask({ get: 'Hadoop:service=NameNode,name=A::Zero' }), { beans: [{ ...head('A'), Zero: 0 }] });
-  assert.deepEqual(await ask({ get: 'Hadoop:service=NameNode,name=A::Nope' }), { beans: [missing('A', 'Nope')] });
-  assert.deepEqual(await ask({ get: 'Hadoop:service=NameNode,name=A::Null' }), { beans: [missing('A', 'Null')] });
-  assert.deepEqual(await ask({ get: '*:*::Most' }), { beans: [{ ...head('A'), Most: true }, missing('B', 'Most')] });
+  assert.deepEqual(await request({ get: 'Hadoop:service=NameNode,name=A::Zero' }), {
+    beans: [{ ...head('A'), Zero: 0 }],
+  });
+  assert.deepEqual(await request({ get: 'Hadoop:service=NameNode,name=A::Nope' }), { beans: [missing('A', 'Nope')] });
+  assert.deepEqual(await request({ get: 'Hadoop:service=NameNode,name=A::Null' }), { beans: [missing('A', 'Null')] });
+  assert.deepEqual(await request({ get: '*:*::Most' }), {
+    beans: [{ ...head('A'), Most: true }, missing('B', 'Most')],
+  });
   for (const get of ['bad', 'Hadoop:name=A', 'Hadoop:name=A::', 'a:b=c::x::y'])
-    assert.deepEqual(await ask({ get }), format);
-  assert.deepEqual(await ask({ get: 'bad::Zero' }), {});
-  assert.deepEqual(await ask({ qry: 'bad' }), {});
-  assert.deepEqual(await ask({ qry: 'Hadoop:service=NameNode,name=Z' }), { beans: [] });
-  assert.deepEqual(await ask({ qry: ['*:name=B,*', 'bad'] }), {
+    assert.deepEqual(await request({ get }), format);
+  assert.deepEqual(await request({ get: 'bad::Zero' }), {});
+  assert.deepEqual(await request({ qry: 'bad' }), {});
+  assert.deepEqual(await request({ qry: 'Hadoop:service=NameNode,name=Z' }), { beans: [] });
+  assert.deepEqual(await request({ qry: ['*:name=B,*', 'bad'] }), {
     beans: [{ ...head('B'), Name: 'B', Zero: 0, Null: null }],
   });
-  assert.equal(((await ask({})) as { beans: unknown[] }).beans.length, 3);
+  assert.equal(((await request({})) as { beans: unknown[] }).beans.length, 3);
 });

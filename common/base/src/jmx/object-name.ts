@@ -1,6 +1,6 @@
 /**
  * A bean name or a pattern for names: `domain:key=value,key=value`. In the domain and the values, * stands for any
- * characters and ? for any single one. A property `*` allows any further properties (javax.management.ObjectName).
+ * characters and ? for any single one. A property `*` allows any additional properties (javax.management.ObjectName).
  */
 export interface NamePattern {
   matches(name: BeanName): boolean;

@@ -2,7 +2,7 @@ import { arch, availableParallelism, freemem, loadavg, platform, release, totalm
 import { getHeapStatistics } from 'node:v8';
 import { javaDouble, javaFloat } from '../java-text/index.js';
 import { type Collections, maxFiles, openFiles, type ProcessActivity, threads } from '../metrics/index.js';
-import { type Bean, makeBean } from './answer.js';
+import { type Bean, makeBean } from './query.js';
 
 const MIB = 1024 ** 2;
 const MS_PER_SECOND = 1000;
@@ -105,7 +105,7 @@ function collectorBean(name: string, collections: Collections): Bean<unknown> {
   }));
 }
 
-/** JSON has no NaN. Java answers -1 for numbers that the system does not tell. */
+/** JSON has no NaN. Java returns -1 for values that the system does not report. */
 function known(count: number): number {
   return Number.isNaN(count) ? -1 : count;
 }

@@ -9,7 +9,7 @@ function setUp() {
   const clock = new VirtualClock();
   const events: string[] = [];
   const note = (message: string, facts?: object): void => {
-    events.push(`${message}: ${(facts as { part?: string }).part ?? ''}`);
+    events.push(`${message}: ${(facts as { component?: string }).component ?? ''}`);
   };
   const logger: Logger = { ...silentLogger, error: note };
   return { clock, events, logger, lifecycle: new Lifecycle(clock, logger, 1000) };
@@ -18,7 +18,7 @@ function setUp() {
 test('parts are closed once, in reverse order of opening', async () => {
   const { events, lifecycle } = setUp();
   for (const name of ['store', 'journal', 'server']) {
-    const part = await lifecycle.open(
+    const component = await lifecycle.open(
       name,
       async () => name,
       async (opened) => {
@@ -26,7 +26,7 @@ test('parts are closed once, in reverse order of opening', async () => {
         events.push(opened);
       },
     );
-    assert.equal(part, name);
+    assert.equal(component, name);
   }
   lifecycle.add('pid file', () => {
     events.push('pid file');
@@ -124,5 +124,5 @@ test('an uncaught error ends the process without closing the parts', () => {
   lifecycle.add('part', () => assert.fail('closed'));
   host.emit('uncaughtException', new Error('broken invariant'));
   assert.deepEqual(exits, [1]);
-  assert.deepEqual(events, ['fatal error, the process ends: ', 'flushed']);
+  assert.deepEqual(events, ['fatal error, exiting: ', 'flushed']);
 });

@@ -7,8 +7,9 @@ interface Opened {
 }
 
 /**
- * Closes the parts that a composition root opened, in reverse order, so that each part can still use those before it.
- * When a part fails to close, or does not close in the remaining time, this is logged and the others are still closed.
+ * Closes the components that a composition root opened, in reverse order, so that each can still use those opened
+ * before it. If a component fails to close or exceeds the remaining time, this is logged and the others are still
+ * closed.
  */
 export class Lifecycle {
   private readonly clock: Clock;
@@ -17,7 +18,7 @@ export class Lifecycle {
   private readonly opened: Opened[] = [];
   private closing: Promise<boolean> | undefined;
 
-  /** @param closeTimeoutMs the time for closing all parts together */
+  /** @param closeTimeoutMs the time for closing all components together */
   constructor(clock: Clock, logger: Logger, closeTimeoutMs: number) {
     this.clock = clock;
     this.logger = logger;
@@ -25,24 +26,25 @@ export class Lifecycle {
   }
 
   /**
-   * Opens a part and remembers how to close it. If opening fails, closes all parts opened before and throws the error.
+   * Opens a component and remembers how to close it. If opening fails, closes all components opened before and throws
+   * the error.
    */
-  async open<T>(name: string, open: () => T | Promise<T>, close: (part: T) => void | Promise<void>): Promise<T> {
+  async open<T>(name: string, open: () => T | Promise<T>, close: (component: T) => void | Promise<void>): Promise<T> {
     if (this.closing !== undefined) throw new Error(`${name} is not opened: the process is shutting down`);
-    let part: T;
+    let component: T;
     try {
-      part = await open();
+      component = await open();
     } catch (error) {
       await this.close();
       throw error;
     }
-    this.opened.push({ name, close: () => close(part) });
+    this.opened.push({ name, close: () => close(component) });
     if (this.closing !== undefined) {
-      // The shutdown began while this part was being opened.
+      // The shutdown began while this component was being opened.
       await this.closeAll();
       throw new Error(`${name} was closed again: the process is shutting down`);
     }
-    return part;
+    return component;
   }
 
   /** Adds something that was opened elsewhere and must be closed at the end. */
@@ -50,7 +52,7 @@ export class Lifecycle {
     this.opened.push({ name, close });
   }
 
-  /** Closes all parts, once. Returns true when every part closed in time and without an error. */
+  /** Closes all components, once. Returns true when every component closed in time and without an error. */
   close(): Promise<boolean> {
     this.closing ??= this.closeAll();
     return this.closing;
@@ -59,25 +61,25 @@ export class Lifecycle {
   private async closeAll(): Promise<boolean> {
     const deadlineMs = this.clock.monotonicMs() + this.closeTimeoutMs;
     let well = true;
-    for (let part = this.opened.pop(); part !== undefined; part = this.opened.pop()) {
-      well = (await this.closeOne(part, deadlineMs - this.clock.monotonicMs())) && well;
+    for (let component = this.opened.pop(); component !== undefined; component = this.opened.pop()) {
+      well = (await this.closeOne(component, deadlineMs - this.clock.monotonicMs())) && well;
     }
     return well;
   }
 
-  private closeOne(part: Opened, leftMs: number): Promise<boolean> {
+  private closeOne(component: Opened, leftMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = this.clock.setTimer(Math.max(0, leftMs), () => {
-        this.logger.error('a component did not close in time', { part: part.name });
+        this.logger.error('a component did not close in time', { component: component.name });
         resolve(false);
       });
       const finish = (error?: unknown): void => {
         timer.cancel();
-        if (error !== undefined) this.logger.error('a component failed to close', { part: part.name, error });
+        if (error !== undefined) this.logger.error('a component failed to close', { component: component.name, error });
         resolve(error === undefined);
       };
       Promise.resolve()
-        .then(part.close)
+        .then(component.close)
         .then(
           () => finish(),
           (error: unknown) => finish(error ?? new Error('no reason given')),

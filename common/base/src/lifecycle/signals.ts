@@ -1,7 +1,7 @@
 import type { Logger } from '../log/index.js';
 import type { Lifecycle } from './lifecycle.js';
 
-/** The part of Node's `process` that is used here. */
+/** The subset of Node's `process` that is used here. */
 export interface HostProcess {
   on(event: 'SIGINT' | 'SIGTERM', listener: () => void): unknown;
   on(event: 'uncaughtException' | 'unhandledRejection', listener: (error: unknown) => void): unknown;
@@ -9,9 +9,10 @@ export interface HostProcess {
 }
 
 /**
- * Ends the process. The first SIGINT or SIGTERM closes all parts in order; the exit code is 0, or 1 when a part did not
- * close well. The second signal ends the process at once with code 130. An uncaught error, such as a broken invariant,
- * is logged and ends the process with code 1. Nothing is closed then, because running on could do harm.
+ * Installs the handlers that exit the process. The first SIGINT or SIGTERM closes all components in order; the exit
+ * code is 0, or 1 if a component did not close cleanly. A second signal exits immediately with code 130. An uncaught
+ * error, such as a broken invariant, is logged and exits with code 1. Nothing is closed in that case, because
+ * continuing could do harm.
  * @param beforeExit runs as the very last step, for example to flush the log
  */
 export function shutDownOnSignal(
@@ -31,14 +32,14 @@ export function shutDownOnSignal(
       return;
     }
     signalled = true;
-    logger.info('the process stops because of a signal', { signal });
+    logger.info('received a signal, shutting down', { signal });
     lifecycle.close().then(
       (well) => exit(well ? 0 : 1),
       (error: unknown) => onFatal(error),
     );
   };
   const onFatal = (error: unknown): void => {
-    logger.error('fatal error, the process ends', { error });
+    logger.error('fatal error, exiting', { error });
     exit(1);
   };
   host.on('SIGINT', onSignal('SIGINT'));

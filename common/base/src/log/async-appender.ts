@@ -32,7 +32,7 @@ export class AsyncAppender {
     return this.underWay > 0 && this.clock.monotonicMs() - this.sinceMs > TIMEOUT_MS;
   }
 
-  /** Adds a line. All lines of one turn of the event loop are written together after it. */
+  /** Adds a line. All lines of one event-loop iteration are written together after it. */
   write(line: string): void {
     if (this.kept.length < MAX_KEPT) this.kept.push(Buffer.from(line));
     else this.lost++;
@@ -45,7 +45,7 @@ export class AsyncAppender {
   }
 
   /**
-   * Writes all kept lines before the process ends. If a write is still running they are written after it, and the
+   * Writes all kept lines before the process exits. If a write is still running they are written after it, and the
    * process waits for that when it exits.
    */
   flush(): void {

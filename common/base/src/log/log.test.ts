@@ -52,7 +52,7 @@ test('after a flush the file has all lines', (t) => {
   assert.equal(readFileSync(file, 'utf8').trimEnd().split('\n').length, 100);
 });
 
-test('a log on a hanging disk blocks nobody, and gets all its lines when the disk answers again', async (t) => {
+test('a log on a hanging disk blocks no caller, and gets all its lines when the disk responds again', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-log-'));
   t.after(() => rmSync(directory, { recursive: true }));
   // Writing to a full pipe waits just like writing to a hanging disk.

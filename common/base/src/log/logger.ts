@@ -41,7 +41,7 @@ export interface LogOptions {
 /** The log of a process. Its composition root owns it. */
 export interface ProcessLog {
   readonly logger: Logger;
-  /** Writes the lines that are still in memory. This must be the last step before the process ends. */
+  /** Writes the lines that are still in memory. This must be the last step before the process exits. */
   flush(): void;
   /**
    * True when the log's disk, or the reader of its pipe, has blocked a write for a long time. An exit would then wait
@@ -87,8 +87,8 @@ class PinoLogger implements Logger {
 }
 
 /**
- * Opens the log. Lines are written after the turn of the event loop in which they were logged. Call `flush` before the
- * process ends.
+ * Opens the log. Lines are written after the event-loop iteration in which they were logged. Call `flush` before the
+ * process exits.
  */
 export function openLog(options: LogOptions): ProcessLog {
   const { sink, clock } = options;
@@ -117,7 +117,7 @@ export function openLog(options: LogOptions): ProcessLog {
 }
 
 /**
- * The file descriptor for the log. It is opened before the first line, so that `flush` works even if the process ends
+ * The file descriptor for the log. It is opened before the first line, so that `flush` works even if the process exits
  * early.
  */
 function openTarget(file: string | undefined): number {

@@ -40,7 +40,7 @@ describe('a rolling file', () => {
     );
   });
 
-  test('goes on in the same file when it cannot be renamed, and says so once', async () => {
+  test('continues in the same file when it cannot be renamed, and says so once', async () => {
     const errors: string[] = [];
     const logger: Logger = { ...silentLogger, error: (message) => void errors.push(message) };
     mkdirSync(join(directory, 'log.1'));
@@ -51,7 +51,7 @@ describe('a rolling file', () => {
     }
     await file.close();
     assert.deepEqual([read('log'), file.lost], ['a\nb\nc\n', 0]);
-    assert.deepEqual(errors, ['a file of lines cannot be written']);
+    assert.deepEqual(errors, ['a log file cannot be written']);
   });
 
   test('counts lines that it cannot write, and never fails', async () => {

@@ -16,8 +16,8 @@ export interface RollingFileAppenderOptions {
 }
 
 /**
- * An asynchronous log appender with rotation: `write` never waits and never fails. A disk that hangs or
- * is full costs memory up to a limit, and then lines, which are counted.
+ * An asynchronous log appender with rotation: `write` never waits and never fails. While the disk is hung or full,
+ * lines are buffered up to a limit, and then dropped and counted.
  */
 export class RollingFileAppender {
   /** The number of lines that could not be written. */
@@ -44,7 +44,7 @@ export class RollingFileAppender {
     return new RollingFileAppender(options, file, (await file.stat()).size);
   }
 
-  /** Adds a line, which must end in a line feed. The lines of one turn of the event loop are written together. */
+  /** Adds a line, which must end in a line feed. The lines of one event-loop iteration are written together. */
   write(line: string): void {
     if (this.kept + line.length > MAX_KEPT) {
       this.lost++;
@@ -62,7 +62,7 @@ export class RollingFileAppender {
   }
 
   private async writeAll(): Promise<void> {
-    // Lets the rest of this turn add its lines.
+    // Lets the remaining synchronous code add its lines.
     await null;
     while (this.lines.length > 0) {
       const { lines } = this;
@@ -78,7 +78,7 @@ export class RollingFileAppender {
         this.failed = false;
       } catch (error) {
         if (!written) this.lost += lines.length;
-        this.complain(error);
+        this.reportError(error);
       }
       this.kept -= text.length;
     }
@@ -102,10 +102,9 @@ export class RollingFileAppender {
     await last.close();
   }
 
-  /** Reports the first of several errors in a row. */
-  private complain(error: unknown): void {
-    if (!this.failed)
-      this.options.logger.error('a file of lines cannot be written', { file: this.options.path, error });
+  /** Logs only the first of consecutive errors. */
+  private reportError(error: unknown): void {
+    if (!this.failed) this.options.logger.error('a log file cannot be written', { file: this.options.path, error });
     this.failed = true;
   }
 }

@@ -1,4 +1,4 @@
-// What a recovery procedure loses: one shape for restore, `federation recover`, the mirror and the export.
+// The loss report that all recovery procedures share: restore, `federation recover`, mirroring and `namenode --export`.
 
 export {
   formatLossReport,

@@ -14,11 +14,11 @@ const INFO_PAUSE_MS = 1000;
 const WARN_PAUSE_MS = 10_000;
 
 /**
- * Measures how late the event loop runs its timers. A pause can show too short by the time between two samples, because
- * it may begin between them. Measuring starts with the constructor and ends with `close`.
+ * Measures how late the event loop runs its timers. A pause may be underestimated by the time between two samples,
+ * because it may begin between them. Measuring starts with the constructor and ends with `close`.
  *
  * PERF: `monitorEventLoopDelay` of Node.js measures the same, but always wakes up at the same rate. With a sample every
- * 20 ms, an idle daemon needed 0.3 % of a processor core for it. So samples are rare here while there is no work.
+ * 20 ms, an idle daemon needed 0.3 % of a CPU core for it. So samples are rare here while there is no work.
  */
 export class EventLoopDelay {
   /** The delays above one second, those above ten seconds among them, and their sum. */

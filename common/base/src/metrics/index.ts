@@ -4,6 +4,6 @@ export { type Instruments, LATENCY_BUCKETS, Metrics, type MetricTable } from './
 export { maxFiles, openFiles, openProcessMetrics, threads } from './process.js';
 export { type Collections, ProcessActivity } from './process-activity.js';
 export { RecentAverage } from './recent-average.js';
-export { CounterSeries, type HistogramPart, HistogramSeries, SeriesFamily } from './series.js';
+export { CounterSeries, HistogramSeries, type HistogramShard, SeriesFamily } from './series.js';
 export { sumOfTotals } from './sum.js';
 export { RFS_VERSION } from './version.js';

@@ -16,7 +16,7 @@ const BUSY_COLUMNS = [1, 2, 3, 6, 7, 8];
 const IO_TICKS = 9;
 const BYTES_PER_MEGABIT = 125_000;
 
-/** What Linux tells about the load of this machine. What it does not tell is left out, on other systems everything. */
+/** The load of this machine as Linux reports it. Unavailable values are omitted; on other systems, all are. */
 export class MachineLoad {
   private readonly directories: () => readonly string[];
   /** The place in /sys of each directory's disk. It is looked up once and never awaited, because a disk may hang. */

@@ -104,7 +104,7 @@ export class Metrics {
     });
   }
 
-  /** The same with labels. `read` returns the labels and the value of each series. */
+  /** Like `measureTotal`, with labels. `read` returns the labels and the value of each series. */
   measureTotals<Label extends string>(
     name: string,
     help: string,

@@ -12,10 +12,10 @@ import { RFS_VERSION } from './version.js';
 const MICROSECONDS = 1e6;
 
 /**
- * Adds what every daemon tells about its process, until `lifecycle` closes: the delays of its event loop, garbage
- * collections, and CPU time, memory and file descriptors under the names that all Prometheus clients use.
- * PERF: `collectDefaultMetrics` of prom-client has these too, but wakes the process 100 times a second.
- * @param directories those in which the daemon stores data. The load of their disks is shown
+ * Adds the process metrics of every daemon, until `lifecycle` closes: the delays of its event loop, garbage
+ * collections, and CPU time, memory and file descriptors under the names that all Prometheus clients use. PERF:
+ * `collectDefaultMetrics` of prom-client has these too, but wakes the process 100 times a second.
+ * @param directories the directories in which the daemon stores data. The load of their disks is shown
  */
 export async function openProcessMetrics(
   metrics: Metrics,
@@ -67,17 +67,17 @@ export async function openProcessMetrics(
   metrics.measure('process_max_fds', 'Limit for open file descriptors; not known on every system', maxFiles);
   metrics.measure(
     'rfs_anonymous_connections',
-    'Connections on all ports whose callers have not logged in',
+    'Unauthenticated connections on all ports',
     () => acceptedConnections.anonymous.size,
   );
   metrics.measureTotal(
     'rfs_anonymous_connections_closed_total',
-    'Connections without a login that were closed because there were too many',
+    'Unauthenticated connections that were closed because there were too many',
     () => acceptedConnections.anonymous.evicted,
   );
   metrics.measureTotal(
     'rfs_user_connections_closed_total',
-    'Connections that were closed because users had too many of the file descriptors',
+    'Connections that were closed because users held too many file descriptors',
     () => acceptedConnections.ofUsers.evicted,
   );
   return activity;

@@ -2,8 +2,8 @@
 const WINDOW_MS = 10_000;
 
 /**
- * The average over the last observations, as Hadoop's metrics show it: it stays the same for ten seconds, and then
- * covers what has come since.
+ * The average of recent observations, as Hadoop's metrics show it. It stays constant for ten seconds, and is then
+ * recomputed from the observations since the last update.
  */
 export class RecentAverage {
   /** The number of observations that the average covers. */

@@ -1,8 +1,8 @@
 /** The first cells of a histogram. One for each bucket follows. */
 const [COUNT, SUM, BUCKETS] = [0, 1, 2];
 
-/** What another thread makes its part of a histogram from. */
-export interface HistogramPart {
+/** The shared memory from which another thread creates its own series of a histogram. */
+export interface HistogramShard {
   readonly bounds: Float64Array;
   readonly cells: Float64Array;
 }
@@ -12,7 +12,7 @@ export class HistogramSeries {
   private readonly bounds: Float64Array;
   private readonly cells: Float64Array;
   /** The cells of other threads. */
-  private readonly parts: Float64Array[] = [];
+  private readonly shards: Float64Array[] = [];
 
   constructor(bounds: Float64Array, cells: Float64Array = new Float64Array(BUCKETS + bounds.length)) {
     this.bounds = bounds;
@@ -40,15 +40,17 @@ export class HistogramSeries {
     }
   }
 
-  /** Shared memory for the observations of one more thread. They count here at once. */
-  newPart(): HistogramPart {
+  /**
+   * Allocates shared memory for the observations of one more thread. They are included in this histogram immediately.
+   */
+  newShard(): HistogramShard {
     const cells = new Float64Array(new SharedArrayBuffer(this.cells.byteLength));
-    this.parts.push(cells);
+    this.shards.push(cells);
     return { bounds: this.bounds, cells };
   }
 
   private total(cell: number): number {
-    return this.parts.reduce((sum, cells) => sum + cells[cell]!, this.cells[cell]!);
+    return this.shards.reduce((sum, cells) => sum + cells[cell]!, this.cells[cell]!);
   }
 
   /** Adds the text lines of this series. Each line begins with `name` and has `label`, unless that is empty. */
@@ -75,7 +77,7 @@ export class CounterSeries {
 
 /**
  * A metric with one label, or with none: then the label is empty and its only value is empty too. Callers get a series
- * once and then update it without a look-up.
+ * once and then update it without a lookup.
  *
  * PERF: prom-client creates and hashes an object of labels for every observation, even with prepared labels. That takes
  * about a microsecond, which is a fifth of the cost of a namenode call.

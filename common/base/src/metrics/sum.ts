@@ -30,12 +30,12 @@ function textOf({ comments, values }: Family): string {
   return `${[...comments.values(), ...samples].join('\n')}\n`;
 }
 
-/** Adds up the equal series of several texts in Prometheus's format. */
+/** Adds up the equal series of several documents in Prometheus's format. */
 export function sumOfMetrics(texts: readonly string[]): string {
   return familiesOf(texts).map(textOf).join('\n');
 }
 
-/** The same without gauges: what still counts of threads that have ended. */
+/** Like `sumOfMetrics`, without gauges. This is what still counts from threads that have exited. */
 export function sumOfTotals(texts: readonly string[]): string {
   const totals = familiesOf(texts).filter(({ comments }) => !comments.get('TYPE')?.endsWith(' gauge'));
   return totals.map(textOf).join('\n');

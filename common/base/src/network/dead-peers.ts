@@ -24,7 +24,6 @@ let isCheckScheduled = false;
  * Where {@link systemTcp} is not available, only keep-alive applies.
  */
 export function watchPeer<S extends Socket>(socket: S): S {
-  socket.setKeepAlive(true, KEEP_ALIVE_IDLE_MS);
   watched.add(socket);
   socket.once('close', () => watched.delete(socket));
   scheduleCheck();
@@ -47,6 +46,9 @@ function scheduleCheck(): void {
 }
 
 function check(socket: Socket): void {
+  // PERF: short connections never get here, and short commands never load the native module.
+  const isNew = !tuned.has(socket);
+  if (isNew) tuned.add(socket.setKeepAlive(true, KEEP_ALIVE_IDLE_MS));
   const tcp = systemTcp();
   const descriptor = (socket as { readonly _handle?: { readonly fd?: number } })._handle?.fd ?? -1;
   const state = tcp?.stateOf(descriptor);
@@ -55,9 +57,7 @@ function check(socket: Socket): void {
   } else if (isDead(state)) {
     const error = new Error(`the peer has not responded for ${Math.round(state.silentMs / 1000)} s`);
     socket.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));
-  } else if (!tuned.has(socket)) {
-    // PERF: short connections never get here, and short commands never load the native module.
-    tuned.add(socket);
+  } else if (isNew) {
     tcp.tune(descriptor, KEEP_ALIVE_PROBES, MAX_BACKOFF_MS);
   }
 }

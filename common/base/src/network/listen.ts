@@ -4,11 +4,24 @@ import type { Address } from '../address/index.js';
 import { resolveUncached } from './resolver.js';
 
 export interface ListenOptions extends Address {
-  /** The most connections that may wait to be accepted. */
+  /** The maximum number of connections that may wait to be accepted. */
   readonly backlog?: number | undefined;
+  /**
+   * Gets the descriptor of each accepted connection, with TCP_NODELAY set, instead of the server's `connection` listeners. The
+   * descriptor is closed when this returns. PERF: a `net.Socket` costs more than accepting the connection.
+   */
+  readonly onDescriptor?: (descriptor: number) => void;
 }
 
-/** `host` is the first numeric address on which the port is open, or the wildcard that was asked for. */
+/** The libuv handle of a server or a connection. Node.js does not declare it, but `node:cluster` uses it in the same way. */
+interface TcpHandle {
+  readonly fd: number;
+  onconnection(errno: number, accepted: TcpHandle): void;
+  setNoDelay(enable: boolean): void;
+  close(): void;
+}
+
+/** `host` is the first numeric address on which the port is open, or the wildcard that was requested. */
 export interface OpenPort extends Address {
   /** Stops accepting connections on all addresses. Open connections stay open. */
   close(): void;
@@ -23,7 +36,10 @@ const NOT_LOCAL = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
  * `watchPeer`.
  * @throws the errors of name resolution and of `listen`, such as EADDRINUSE
  */
-export async function listenOn(server: Server, { host, port, backlog }: ListenOptions): Promise<OpenPort> {
+export async function listenOn(
+  server: Server,
+  { host, port, backlog, onDescriptor }: ListenOptions,
+): Promise<OpenPort> {
   // Without a host, Node.js listens on :: for both families, or on 0.0.0.0 if the machine has no IPv6.
   const addresses = host === '0.0.0.0' ? [undefined] : await resolveUncached(host);
   const listening: Server[] = [];
@@ -37,6 +53,7 @@ export async function listenOn(server: Server, { host, port, backlog }: ListenOp
     try {
       await once(next.listen({ host: address, port: first?.port ?? port, backlog }), 'listening');
       listening.push(next);
+      if (onDescriptor !== undefined) acceptDescriptors(next, onDescriptor);
       first ??= next.address() as AddressInfo;
     } catch (error) {
       notLocal ??= error;
@@ -49,6 +66,18 @@ export async function listenOn(server: Server, { host, port, backlog }: ListenOp
   // Accepting fails when no file descriptors are left. Waiting connections are accepted later.
   for (const each of listening) each.on('error', () => undefined);
   return { host: host === '0.0.0.0' ? host : first.address, port: first.port, close };
+}
+
+function acceptDescriptors(server: Server, onDescriptor: (descriptor: number) => void): void {
+  const handle = (server as unknown as { readonly _handle: TcpHandle })._handle;
+  const reportError = handle.onconnection;
+  // Accepted sockets inherit the option.
+  handle.setNoDelay(true);
+  handle.onconnection = (errno, accepted) => {
+    if (errno !== 0) return reportError.call(handle, errno, accepted);
+    onDescriptor(accepted.fd);
+    accepted.close();
+  };
 }
 
 /** A server that accepts connections as `server` does, and passes them to it. */

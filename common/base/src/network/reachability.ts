@@ -7,7 +7,10 @@ export class ReachabilityLog {
   private readonly log: Logger;
   private readonly peer: string;
   private readonly facts: LogFacts;
-  /** Those of the current outage. Attempts to reach a vanished host alternate between a timeout and EHOSTUNREACH. */
+  /**
+   * The causes logged in the current outage. Attempts to reach a vanished host alternate between a timeout and
+   * EHOSTUNREACH.
+   */
   private readonly causes = new Set<string>();
 
   /** @param peer the subject of the messages, such as "the leader" */

@@ -9,18 +9,18 @@ const EXPIRED_MS = 60_000;
 /** A cache whose queries the test answers. */
 function setUp() {
   const clock = new VirtualClock();
-  const queries: { answer(addresses: string[]): void; fail(error: Error): void }[] = [];
-  const cache = new NameCache(() => new Promise((answer, fail) => queries.push({ answer, fail })), clock);
-  const answer = async (...addresses: string[]): Promise<void> => {
-    queries.at(-1)!.answer(addresses);
+  const queries: { respond(addresses: string[]): void; fail(error: Error): void }[] = [];
+  const cache = new NameCache(() => new Promise((respond, fail) => queries.push({ respond, fail })), clock);
+  const respond = async (...addresses: string[]): Promise<void> => {
+    queries.at(-1)!.respond(addresses);
     await settle();
   };
   const resolveTo = async (...addresses: string[]) =>
-    (await Promise.all([cache.resolve('a'), answer(...addresses)]))[0];
-  return { clock, queries, cache, answer, resolveTo };
+    (await Promise.all([cache.resolve('a'), respond(...addresses)]))[0];
+  return { clock, queries, cache, respond, resolveTo };
 }
 
-test('callers share one query, and its answer is used until it expires', async () => {
+test('callers share one query, and its response is used until it expires', async () => {
   const { clock, queries, cache, resolveTo } = setUp();
   const first = cache.resolve('a');
   await resolveTo('10.0.0.1');
@@ -29,8 +29,8 @@ test('callers share one query, and its answer is used until it expires', async (
   assert.deepEqual(await resolveTo('10.0.0.2'), ['10.0.0.2']);
 });
 
-test('the last good answer is used when a query fails or is slow, and a late answer replaces it', async () => {
-  const { clock, queries, cache, answer, resolveTo } = setUp();
+test('the last successful result is used when a query fails or is slow, and a late response replaces it', async () => {
+  const { clock, queries, cache, respond, resolveTo } = setUp();
   await resolveTo('10.0.0.1');
   clock.advance(EXPIRED_MS);
   const failed = cache.resolve('a');
@@ -39,16 +39,16 @@ test('the last good answer is used when a query fails or is slow, and a late ans
   const slow = cache.resolve('a');
   clock.advance(500);
   assert.deepEqual([await slow, await cache.resolve('a')], [['10.0.0.1'], ['10.0.0.1']]);
-  await answer('10.0.0.2');
+  await respond('10.0.0.2');
   assert.deepEqual(await cache.resolve('a'), ['10.0.0.2']);
 });
 
-test('a first query that times out names the host, and its late answer is kept', async () => {
-  const { clock, cache, answer } = setUp();
+test('a first query that times out names the host, and its late response is kept', async () => {
+  const { clock, cache, respond } = setUp();
   const first = cache.resolve('a');
   clock.advance(RESOLVE_TIMEOUT_MS);
   await assert.rejects(first, { code: 'ETIMEOUT', message: /could not resolve a / });
-  await answer('10.0.0.1');
+  await respond('10.0.0.1');
   assert.deepEqual(await cache.resolve('a'), ['10.0.0.1']);
 });
 

@@ -7,21 +7,21 @@ import { unrefClock } from '../system/index.js';
 export const RESOLVE_TIMEOUT_MS = 20_000;
 /** The system's resolver does not report the TTL of a record. This one is short, because a restarted pod has a new address. */
 const CACHE_TTL_MS = 5000;
-/** An expired answer is used once its refresh has taken this long (the client response timer of RFC 8767). */
+/** An expired DNS result is used once its refresh has taken this long (the client response timer of RFC 8767). */
 const REFRESH_WAIT_MS = 500;
 const MAX_CACHED_NAMES = 10_000;
 
 type Addresses = readonly string[];
 
 interface Entry {
-  /** The last good answer. */
+  /** The last successful result. */
   addresses?: Addresses;
   expiresMs: number;
-  /** Set while a query runs. It settles with the answer that callers get meanwhile. */
+  /** Set while a query runs. It settles with the response that callers get meanwhile. */
   pending?: Promise<Addresses> | undefined;
 }
 
-/** A cache of resolved names. It runs one query for a name at a time, and falls back to the last good answer. */
+/** A cache of resolved names. It runs one query for a name at a time, and falls back to the last successful result. */
 export class NameCache {
   private readonly query: (host: string) => Promise<Addresses>;
   private readonly clock: Clock;
@@ -55,8 +55,8 @@ export class NameCache {
 
   private refresh(host: string, entry: Entry): Promise<Addresses> {
     const last = entry.addresses;
-    // An answer that arrives after the callers have stopped waiting is still stored.
-    const answer = this.query(host)
+    // A response that arrives after the callers have stopped waiting is still stored.
+    const response = this.query(host)
       .then((addresses) => {
         entry.addresses = withFirst(addresses, entry.addresses?.[0]);
         entry.expiresMs = this.clock.monotonicMs() + CACHE_TTL_MS;
@@ -65,8 +65,8 @@ export class NameCache {
       .finally(() => {
         entry.pending = undefined;
       });
-    if (last === undefined) return within(this.clock, RESOLVE_TIMEOUT_MS, host, answer);
-    return within(this.clock, REFRESH_WAIT_MS, host, answer).catch(() => last);
+    if (last === undefined) return within(this.clock, RESOLVE_TIMEOUT_MS, host, response);
+    return within(this.clock, REFRESH_WAIT_MS, host, response).catch(() => last);
   }
 }
 
@@ -74,7 +74,8 @@ export class NameCache {
 export const names = new NameCache(querySystem, unrefClock);
 
 /**
- * Asks the system's resolver (/etc/hosts, DNS) for all addresses of a host, IPv4 first. An IP address resolves to itself.
+ * Queries the system's resolver (/etc/hosts, DNS) for all addresses of a host, IPv4 first. An IP address resolves to
+ * itself.
  * @throws an error with the `code` of getaddrinfo (ENOTFOUND, EAI_AGAIN), or ETIMEOUT after {@link RESOLVE_TIMEOUT_MS}
  */
 export function resolveUncached(host: string): Promise<Addresses> {
@@ -102,12 +103,12 @@ function withFirst(addresses: Addresses, first: string | undefined): Addresses {
   return [first, ...addresses.filter((address) => address !== first)];
 }
 
-function within<T>(clock: Clock, timeoutMs: number, host: string, answer: Promise<T>): Promise<T> {
+function within<T>(clock: Clock, timeoutMs: number, host: string, response: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = clock.setTimer(timeoutMs, () => {
       const error = new Error(`could not resolve ${host} within ${timeoutMs} ms; check the name servers`);
       reject(Object.assign(error, { code: 'ETIMEOUT' }));
     });
-    void answer.then(resolve, reject).finally(() => timer.cancel());
+    void response.then(resolve, reject).finally(() => timer.cancel());
   });
 }

@@ -1,15 +1,17 @@
 /**
  * What a read does when its row is in a remote store and not in memory. A local store never has such a miss.
  * - `WAIT`: the thread waits for the row, as for a page of a file. This is right for all code, so it is the default.
- * - `WAIT_BRIEFLY`: the same while the store answers quickly. Otherwise the read throws a {@link RowMiss}.
+ * - `WAIT_BRIEFLY`: like `WAIT` while the store responds quickly. Otherwise the read throws a {@link RowMiss}.
  * - `THROW`: the read throws at once.
  */
 export type MissPolicy = 'WAIT' | 'WAIT_BRIEFLY' | 'THROW';
 
-/** A row is not in memory. It is neither a defect nor an answer: the same read may succeed later. */
+/** A row is not in memory. This is neither a defect nor a result: the same read may succeed later. */
 export class RowMiss extends Error {
   override readonly name = 'RowMiss';
-  /** Calls `done(true)` when it is worth reading again, or `done(false)`, maybe at once, if the store does not answer. */
+  /**
+   * Calls `done(true)` when it is worth reading again, or `done(false)`, maybe at once, if the store does not respond.
+   */
   readonly whenFetched: (done: (isFetched: boolean) => void) => void;
 
   constructor(whenFetched: RowMiss['whenFetched'] = (done) => done(false)) {
@@ -18,13 +20,13 @@ export class RowMiss extends Error {
   }
 }
 
-/** The first attempt of some work waits for so many rows. Each further attempt waits for a tenth more. */
+/** The first attempt of some work waits for this many rows. Each later attempt waits for 10% more. */
 const FIRST_WAITS = 128;
 const MAX_MISSES_TOGETHER = 1024;
 
 /**
- * The policy for the misses of one replica's store. The store reads it, and the code that reads from the store sets it for
- * the duration of some synchronous work.
+ * The policy for the misses of one member's store. The store reads it, and the code that reads from the store sets it
+ * for the duration of some synchronous work.
  */
 export class MissScope {
   private current: MissPolicy = 'WAIT';
@@ -60,7 +62,10 @@ export class MissScope {
     }
   }
 
-  /** Runs reads that do not depend on each other. Where a miss throws, it goes on first, so that many rows are fetched together. */
+  /**
+   * Runs independent reads. If misses throw, the remaining reads are still attempted first, so that many rows are
+   * fetched together.
+   */
   readEach<T>(items: readonly T[], read: (item: T) => void): void {
     const misses: RowMiss[] = [];
     for (const item of items) {

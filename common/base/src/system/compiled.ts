@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 
-/** The way to the project's directory from here. From the bundle of `rfs` it is the same. */
+/** The relative path to the project's root directory. It is the same from the bundle of `rfs`. */
 const PROJECT = '../../../../';
 
 /**

@@ -116,7 +116,7 @@ export function peerUserId(socket: number): number {
 
 /** Memory that another process can map too. */
 export interface SharedMemory {
-  /** Neither may be used after `unmap`. */
+  /** `bytes` and `descriptor` must not be used after `unmap`. */
   readonly bytes: Uint8Array;
   readonly descriptor: number;
   unmap(): void;

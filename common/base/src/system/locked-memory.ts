@@ -12,7 +12,7 @@ export interface MemoryLocker {
   readonly pageBytes: number;
   /** How much this process may lock: `ulimit -l`, or Infinity. */
   readonly limitBytes: number;
-  /** How many files may be locked. Each takes a mapping, and the process ends when its heap cannot get one. */
+  /** How many files may be locked. Each takes a mapping, and the process crashes when its heap cannot get one. */
   readonly maxFiles: number;
   /**
    * Locks the first bytes of an open file, in another thread. They stay locked when the file is closed. Rejects when the
@@ -21,7 +21,9 @@ export interface MemoryLocker {
   lock(descriptor: number, lengthBytes: number): Promise<() => Promise<void>>;
 }
 
-/** mmap and mlock. The memory is never touched, so a file that shrinks cannot end this process (SIGBUS). Linux only. */
+/**
+ * mmap and mlock. The memory is never touched, so a file that shrinks cannot crash this process (SIGBUS). Linux only.
+ */
 export function systemMemoryLocker(): MemoryLocker {
   const koffi = loadKoffi();
   const libc = koffi.load(null);

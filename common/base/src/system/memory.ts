@@ -1,15 +1,19 @@
 import { totalmem } from 'node:os';
 import { MessageChannel } from 'node:worker_threads';
 
+/** A message for a closed port is dropped, together with the memory that it transfers. */
+let closedPort: InstanceType<typeof MessageChannel>['port1'] | undefined;
+
 /**
- * Gives `memory` back to the system now. All views of it are empty afterwards. The garbage collector may need a minute
- * until it looks at memory that has lived long.
+ * Frees `memory` immediately. All views of it are empty afterwards. The garbage collector may take a minute to collect
+ * long-lived memory.
  */
 export function freeMemory(memory: ArrayBuffer): void {
-  // A message for a closed port is dropped, with everything that it has taken along.
-  const { port1 } = new MessageChannel();
-  port1.close();
-  port1.postMessage(null, [memory]);
+  if (closedPort === undefined) {
+    closedPort = new MessageChannel().port1;
+    closedPort.close();
+  }
+  closedPort.postMessage(null, [memory]);
 }
 
 /** The memory of the machine, or the lower limit of this process's container or systemd unit, in bytes. */

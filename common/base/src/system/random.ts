@@ -106,8 +106,8 @@ export function seededRandom(seed: number | string): Random {
 }
 
 /**
- * Ids of clients are made of `bytes`, and who knows one can forge answers in the retry cache. So they must not follow
- * from the numbers that callers see.
+ * Client ids are made from `bytes`, and anyone who knows one can forge responses in the retry cache. So they must not
+ * be predictable from the numbers that callers see.
  */
 class SystemRandom extends Sfc32 {
   override bytes(length: number): Uint8Array {

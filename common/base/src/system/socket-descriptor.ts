@@ -45,9 +45,9 @@ export class SocketDescriptor {
     this.inode = inodeOf(number);
   }
 
-  /** A second descriptor for an open `net.Socket`. Undefined when the process has none left. */
-  static duplicate(socket: object): SocketDescriptor | undefined {
-    const number = system().duplicate((socket as { readonly _handle: { readonly fd: number } })._handle.fd);
+  /** A second descriptor for an open socket. Undefined when the process has none left. */
+  static duplicate(socket: number): SocketDescriptor | undefined {
+    const number = system().duplicate(socket);
     return number < 0 ? undefined : new SocketDescriptor(number);
   }
 
@@ -61,7 +61,7 @@ export class SocketDescriptor {
     closeSync(own);
   }
 
-  /** The other thread must have ended. */
+  /** Closes the descriptor if it still refers to the socket. The other thread must have exited. */
   closeIfOpen(): void {
     if (this.isAt(this.number)) closeSync(this.number);
   }

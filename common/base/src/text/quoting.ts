@@ -1,8 +1,8 @@
 import { hasControls } from './printable.js';
 
 /**
- * A text as one word of a shell command. Control characters would not survive the way over a screen, so a text with them
- * is written as $'...' (POSIX.1-2024, section 2.2.4).
+ * Quotes a string as one word of a shell command. Control characters would not survive being displayed and copied, so a
+ * string with them is written as $'...' (POSIX.1-2024, section 2.2.4).
  */
 export function shellWord(text: string): string {
   if (/^[\w@%+=:,./-]+$/.test(text)) return text;

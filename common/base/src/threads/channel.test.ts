@@ -49,7 +49,8 @@ test('closing rejects waiting calls and later ones', async () => {
   await assert.rejects(channel.call('same', 1), ChannelClosed);
 });
 
-test('a deferred notification keeps its place before a later call, and arrives also without one', async () => {
+test('a deferred notification keeps its place before a later call, and arrives also without one', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   const seen: number[] = [];
   const [near, far] = channelPair<{ add(value: number): number }, object>();
   far.serve({ add: (value: number) => seen.push(value) });
@@ -57,6 +58,10 @@ test('a deferred notification keeps its place before a later call, and arrives a
   await near.call('add', 2);
   near.notifyLater('add', 3);
   assert.deepEqual(seen, [1, 2]);
+  t.mock.timers.tick(20);
   await new Promise(setImmediate);
   assert.deepEqual(seen, [1, 2, 3]);
+  for (let count = 0; count < 64; count++) near.notifyLater('add', 4);
+  await new Promise(setImmediate);
+  assert.equal(seen.length, 67, 'a full batch does not wait for the timer');
 });

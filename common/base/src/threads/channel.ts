@@ -9,13 +9,18 @@ interface Port {
 type ArgumentsOf<F> = F extends (...args: infer A) => unknown ? A : never;
 type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
 
-/** A notification has the id 0. */
-type Request = { readonly id: number; readonly method: string; readonly args: readonly unknown[] };
-type Reply = { readonly id: number; readonly isError: boolean; readonly value: unknown };
+/** A notification has the id 0. PERF: arrays are cloned much faster than objects, whose keys are cloned too. */
+type Request = readonly [id: number, method: string, ...args: unknown[]];
+type Reply = readonly [id: number, isError: boolean, value: unknown];
 /** Messages that are posted together, so that the other thread wakes up once. */
 type Batch = readonly (Request | Reply)[];
 
-/** The other thread has ended, so it is unknown whether it has run the call. */
+/** A deferred notification waits at most this long. */
+const MAX_DEFERRED_MS = 20;
+/** The maximum number of deferred notifications that one channel holds back. */
+export const MAX_DEFERRED = 64;
+
+/** The other thread has exited, so it is unknown whether it has run the call. */
 export class ChannelClosed extends Error {
   override readonly name = 'ChannelClosed';
 }
@@ -43,6 +48,7 @@ export class Channel<Remote> {
   private readonly early: Request[] = [];
   /** The notifications that `notifyLater` has not posted yet. */
   private readonly deferred: Request[] = [];
+  private deferredTimer: NodeJS.Timeout | undefined;
   private handlers: readonly object[] | undefined;
   private lastId = 0;
   private closedBy: ChannelClosed | undefined;
@@ -55,7 +61,7 @@ export class Channel<Remote> {
     });
   }
 
-  /** Answers the other side with the methods of these objects. Its requests wait until then. */
+  /** Serves the other side's requests with the methods of these objects. Earlier requests wait until this is called. */
   serve(...handlers: readonly object[]): void {
     this.handlers = handlers;
     for (const request of this.early.splice(0)) this.receive(request);
@@ -71,23 +77,31 @@ export class Channel<Remote> {
     });
   }
 
-  /** A call without an answer. What the method throws is an uncaught error of its thread. Does nothing after `close`. */
+  /**
+   * A call without a response. What the method throws is an uncaught error of its thread. Does nothing after `close`.
+   */
   notify<K extends keyof Remote & string>(method: K, ...args: ArgumentsOf<Remote[K]>): void {
     this.request(0, method, args);
   }
 
   /**
-   * Like `notify`, for bookkeeping that nobody waits for. It is posted with the next message, and at the latest when this
-   * iteration of the event loop ends, so the order stays. The arguments must be primitive values.
+   * Like `notify`, for bookkeeping that nobody waits for. It is posted with the next message, so the order is preserved, or
+   * else after 20 ms. The arguments must not be errors, and must not change afterwards.
    */
   notifyLater<K extends keyof Remote & string>(method: K, ...args: ArgumentsOf<Remote[K]>): void {
-    if (this.deferred.push({ id: 0, method, args }) === 1) setImmediate(this.postDeferred);
+    if (this.deferred.push([0, method, ...args]) >= MAX_DEFERRED) this.flush();
+    else
+      this.deferredTimer ??= setTimeout(() => {
+        this.deferredTimer = undefined;
+        this.flush();
+      }, MAX_DEFERRED_MS);
   }
 
-  private readonly postDeferred = (): void => {
+  /** Posts the deferred notifications now. */
+  flush(): void {
     const batch = this.deferred.splice(0);
     if (batch.length > 0 && this.closedBy === undefined) this.port.postMessage(batch);
-  };
+  }
 
   /** Rejects the calls that wait. Nothing is sent or received any more. */
   close(reason: string): void {
@@ -97,46 +111,48 @@ export class Channel<Remote> {
   }
 
   private request(id: number, method: string, args: readonly unknown[]): void {
-    this.post({ id, method, args: args.map(this.errors.encode) }, args);
+    this.post([id, method, ...args.map(this.errors.encode)], args);
   }
 
   private post(message: Request | Reply, values: readonly unknown[]): void {
     if (this.closedBy !== undefined) return;
     const buffers = values.flatMap((value) => transfers.get(value as object) ?? []);
-    this.port.postMessage([...this.deferred, message], buffers);
+    this.port.postMessage([...this.deferred, message], buffers.length === 0 ? undefined : buffers);
     this.deferred.length = 0;
   }
 
   private receive(message: Request | Reply): void {
     if (this.closedBy !== undefined) return;
-    if (!('method' in message)) {
-      const call = this.pending.get(message.id);
-      this.pending.delete(message.id);
-      call?.[message.isError ? 'reject' : 'resolve'](this.errors.decode(message.value) as never);
-    } else if (this.handlers === undefined) this.early.push(message);
-    else if (message.id === 0) this.run(message);
-    else void this.answer(message);
+    if (typeof message[1] === 'boolean') {
+      const [id, isError, value] = message;
+      const call = this.pending.get(id);
+      this.pending.delete(id);
+      call?.[isError ? 'reject' : 'resolve'](this.errors.decode(value) as never);
+    } else if (this.handlers === undefined) this.early.push(message as Request);
+    else if (message[0] === 0) this.run(message as Request);
+    else void this.respond(message as Request);
   }
 
-  private run({ method, args }: Request): unknown {
+  private run(request: Request): unknown {
+    const method = request[1];
     const handler = this.handlers?.find((each) => method in each);
     if (handler === undefined) throw new TypeError(`the thread has no method ${method}`);
-    return Reflect.apply(Reflect.get(handler, method), handler, args.map(this.errors.decode));
+    return Reflect.apply(Reflect.get(handler, method), handler, request.slice(2).map(this.errors.decode));
   }
 
-  private async answer(request: Request): Promise<void> {
-    const { id } = request;
+  private async respond(request: Request): Promise<void> {
+    const id = request[0];
     try {
       const result = this.run(request);
       // A result that is ready is sent at once, so that no later notification overtakes it.
       const value = result instanceof Promise ? await result : result;
-      this.post({ id, isError: false, value: this.errors.encode(value) }, [value]);
+      this.post([id, false, this.errors.encode(value)], [value]);
     } catch (error) {
       try {
-        this.post({ id, isError: true, value: this.errors.encode(error) }, []);
+        this.post([id, true, this.errors.encode(error)], []);
       } catch {
         // The error has a field that cannot be cloned.
-        this.post({ id, isError: true, value: this.errors.encode(new Error(String(error))) }, []);
+        this.post([id, true, this.errors.encode(new Error(String(error)))], []);
       }
     }
   }

@@ -18,7 +18,7 @@ interface Closable {
   'child.close'(): void;
 }
 
-/** Starts a thread. `handlers` answers its calls. */
+/** Starts a thread. `handlers` serves its calls. */
 export function startThread<Remote>(program: URL, handlers: object = {}, options: WorkerOptions = {}): Child<Remote> {
   const worker = new Worker(program, options);
   const exited = new Promise<string>((resolve) => {
@@ -28,7 +28,9 @@ export function startThread<Remote>(program: URL, handlers: object = {}, options
   return childOf(new Channel<Remote>(worker), handlers, exited, () => void worker.terminate());
 }
 
-/** Starts a child process that shares the standard output of this one, and exits with it. `handlers` answers its calls. */
+/**
+ * Starts a child process that shares the standard output of this one, and exits with it. `handlers` serves its calls.
+ */
 export function startProcess<Remote>(
   program: URL,
   handlers: object,
@@ -65,7 +67,9 @@ function childOf<Remote>(
   };
 }
 
-/** Answers the thread or the process that has started this program. Returns the channel for calls in the other direction. */
+/**
+ * Serves the thread or the process that has started this program. Returns the channel for calls in the other direction.
+ */
 export function serveParent<Parent>(handlers: object): Channel<Parent> {
   if (parentPort === null) {
     // Ctrl-C in a terminal reaches this process too, but the parent decides when it exits.

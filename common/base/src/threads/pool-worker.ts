@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { acceptedConnections } from '../connections/index.js';
 import type { Logger } from '../log/index.js';
@@ -8,18 +7,21 @@ import type { ErrorClasses } from './errors.js';
 import { HEARTBEATS, type PoolToWorker, TAKEN, THREAD_ID, type WorkerStart, type WorkerToPool } from './protocol.js';
 import { waitedForCoreMs } from './scheduling.js';
 
-/** A worker that has not yet taken this many connections gets no more. They do not count for any limit until then. */
-const MAX_UNTAKEN = 1024;
+/**
+ * A worker with this many connections not yet taken over gets no more. Until they are taken over, they count toward no
+ * limit.
+ */
+const MAX_PENDING_HANDOVERS = 1024;
 
 /** One thread of a pool, as the pool's owner sees it. A replacement is another object with the same index. */
 export interface PoolWorker<WorkerCalls> {
   readonly index: number;
-  /** Is closed when the worker is lost. */
+  /** Closed when the worker is lost. */
   readonly channel: Channel<WorkerCalls>;
   readonly connectionCount: number;
   /**
-   * Resolves when the thread has ended, its calls to disks have returned, and its files are closed. A lost worker may
-   * write until then. That is never, if a disk does not answer.
+   * Resolves when the thread has exited, its disk calls have returned and its files are closed. A lost worker may write
+   * until then. Never resolves if a disk hangs.
    */
   readonly exited: Promise<void>;
 }
@@ -35,20 +37,20 @@ interface ThreadOptions {
 export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   readonly index: number;
   readonly channel: Channel<WorkerCalls>;
-  /** The same channel, for the pool's own calls. */
+  /** `channel`, typed for the pool's own calls. */
   readonly control: Channel<PoolToWorker>;
   readonly exited: Promise<void>;
   /** Resolves when the worker serves. Rejects if it is lost before. */
   readonly started: Promise<void>;
   isReady = false;
-  /** The worker's metrics when it last answered. */
+  /** The worker's metrics from its last response. */
   metricsText = '';
   private readonly thread: Worker;
   private readonly counters = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   private readonly log: Logger;
   private readonly onLost: (cause: unknown) => void;
   private readonly handed = new Map<number, SocketDescriptor>();
-  /** What stands for the worker's connections in `acceptedConnections`. */
+  /** The objects that represent the worker's connections in `acceptedConnections`. */
   private readonly counted = new Map<number, object>();
   private settleStart!: { resolve(): void; reject(cause: unknown): void };
   private handedCount = 0;
@@ -74,7 +76,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     this.thread.on('error', (error) => this.lose(error));
     this.exited = new Promise((resolve) => {
       this.thread.once('exit', (code) => {
-        this.lose(new Error(`the thread has ended with code ${code}`));
+        this.lose(new Error(`the thread exited with code ${code}`));
         // The thread has closed the connections that it had taken. The others are still open.
         for (const descriptor of this.handed.values()) descriptor.closeIfOpen();
         this.handed.clear();
@@ -87,7 +89,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     return this.handed.size;
   }
 
-  /** Answers the worker with the methods of `calls`. */
+  /** Serves the worker's requests with the methods of `calls`. */
   serve(calls: object): void {
     const { control, counted } = this;
     const own: WorkerToPool = {
@@ -116,8 +118,8 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   }
 
   /** Gives the worker a duplicate of the socket's descriptor, unless it is too far behind or there is none left. */
-  handOver(socket: Socket, kind: string): void {
-    if (((this.handedCount - Atomics.load(this.counters, TAKEN)) | 0) >= MAX_UNTAKEN) return;
+  handOver(socket: number, kind: string): void {
+    if (((this.handedCount - Atomics.load(this.counters, TAKEN)) | 0) >= MAX_PENDING_HANDOVERS) return;
     const descriptor = SocketDescriptor.duplicate(socket);
     if (descriptor === undefined) return;
     this.handed.set(++this.handedCount, descriptor);
@@ -137,19 +139,19 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     return this.silentMs;
   }
 
-  /** Stops the worker, and tells the pool. */
+  /** Stops the worker, and notifies the pool. */
   lose(cause: unknown): void {
     if (this.isStopped) return;
     this.stop(cause);
     this.onLost(cause);
   }
 
-  /** Ends the thread. Its peers see their connections end at once, even if it hangs in a system call. */
+  /** Terminates the thread. Its connections are shut down immediately, even if it hangs in a system call. */
   stop(cause: unknown): void {
     if (this.isStopped) return;
     this.isStopped = true;
     this.settleStart.reject(cause);
-    this.control.close(`worker ${this.index} has ended`);
+    this.control.close(`worker ${this.index} has exited`);
     void this.thread.terminate();
     for (const descriptor of this.handed.values()) descriptor.shutDownIfOpen();
     for (const connection of this.counted.values()) acceptedConnections.remove(connection);

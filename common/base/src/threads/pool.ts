@@ -19,16 +19,19 @@ export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: Metrics;
-  /** The `data` of a worker's context. It is asked for at each start of a worker. */
+  /** Returns the `data` of a worker's context. Called each time a worker starts. */
   readonly data?: (index: number) => unknown;
   /** What this worker may call. */
   readonly calls: (worker: PoolWorker<WorkerCalls>) => MainCalls;
-  /** The worker has died or hangs. No call of it arrives any more, and the pool replaces it. Not called by `close`. */
+  /**
+   * Called when a worker has died or hangs. Its calls are no longer received, and the pool replaces it. Not called by
+   * `close`.
+   */
   readonly onLost?: (worker: PoolWorker<WorkerCalls>) => void;
   /** Classes of errors that cross the channel, besides those of this package. */
   readonly errors?: ErrorClasses;
   readonly resourceLimits?: ResourceLimits;
-  /** A worker hangs when its event loop has not turned for this long. */
+  /** A worker counts as hung when its event loop has been blocked for this long. */
   readonly hangTimeoutMs?: number;
   /** How long a worker may take to close its lifecycle. */
   readonly closeTimeoutMs?: number;
@@ -41,8 +44,8 @@ const TIMEOUTS_PER_START = 10;
 const CLOSE_TIMEOUT_MS = 5000;
 /** The pause before another try, when a replacement could not start. */
 const RESTART_DELAY_MS = 1000;
-/** After this long, a worker's previous metrics are shown, and a thread that does not end is left behind. */
-const ANSWER_TIMEOUT_MS = 1000;
+/** After this long, a worker's previous metrics are shown, and a thread that does not exit is abandoned. */
+const RESPONSE_TIMEOUT_MS = 1000;
 const BACKLOG = 1024;
 
 /** Threads that all run one program, and serve the connections that the main thread accepts. */
@@ -50,7 +53,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   private readonly options: WorkerPoolOptions<MainCalls, WorkerCalls>;
   private readonly heartbeatMs: number;
   private readonly closeTimeoutMs: number;
-  /** The one that was chosen longest ago comes first. */
+  /** The workers, least recently chosen first. */
   private readonly threads = new Set<WorkerThread<WorkerCalls>>();
   private readonly timers = new Set<Timer>();
   /** The counters and histograms of lost workers. */
@@ -64,7 +67,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     this.options = options;
     this.heartbeatMs = (options.hangTimeoutMs ?? HANG_TIMEOUT_MS) / HEARTBEATS_PER_TIMEOUT;
     this.closeTimeoutMs = options.closeTimeoutMs ?? CLOSE_TIMEOUT_MS;
-    metrics.measure('rfs_workers', 'Worker threads that serve', () => this.ready().length);
+    metrics.measure('rfs_workers', 'Running worker threads', () => this.ready().length);
     metrics.measure(
       'rfs_usable_cores',
       'Cores that the process may use, within the CPU limit of its cgroup',
@@ -85,7 +88,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     try {
       pool.watch();
       await Promise.all(Array.from({ length: options.count }, (_, index) => pool.spawn(index).started));
-      if (pool.threads.size < options.count) throw new Error('a worker has ended during the start; see the log');
+      if (pool.threads.size < options.count) throw new Error('a worker exited during startup; see the log');
     } catch (error) {
       await pool.close();
       if ((error as NodeJS.ErrnoException).code !== 'ERR_WORKER_INIT_FAILED') throw error;
@@ -103,13 +106,14 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     return [...this.threads];
   }
 
-  /** True while a stopped thread has not ended. The process cannot exit normally then. */
+  /** True while a stopped thread has not exited. The process cannot exit normally then. */
   get hangs(): boolean {
     return this.runningThreads > this.threads.size;
   }
 
   /**
-   * The worker with the least load; equal ones take turns. Undefined when the pool is closed, or no worker can start.
+   * The worker with the least load; ties are broken round-robin. Undefined when the pool is closed, or no worker can
+   * start.
    * @param loadOf by default the number of connections
    */
   choose(loadOf = (worker: PoolWorker<WorkerCalls>) => worker.connectionCount): PoolWorker<WorkerCalls> | undefined {
@@ -128,21 +132,25 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
    * `pauseOnConnect`, and is destroyed.
    */
   handOver(socket: Socket, kind: string, worker = this.choose()): void {
-    const thread = worker as WorkerThread<WorkerCalls>;
-    if (this.threads.has(thread)) thread.handOver(socket, kind);
+    this.handOverDescriptor(
+      (socket as unknown as { readonly _handle: { readonly fd: number } })._handle.fd,
+      kind,
+      worker,
+    );
     socket.destroy();
   }
 
   /** Opens a TCP port, and hands its connections over as `kind`. Throws the errors of `listen`, such as EADDRINUSE. */
   async listen({ host, port }: Address, kind: string): Promise<OpenPort> {
-    const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => this.handOver(socket, kind));
-    const opened = await listenOn(server, { host, port, backlog: BACKLOG });
+    const server = createServer();
+    const onDescriptor = (descriptor: number) => this.handOverDescriptor(descriptor, kind, this.choose());
+    const opened = await listenOn(server, { host, port, backlog: BACKLOG, onDescriptor });
     // Accepting fails when no descriptors are left. Connections that wait are accepted later.
     server.on('error', (error) => this.options.log.warn('a connection could not be accepted', { kind, error }));
     return opened;
   }
 
-  /** Lets each worker close its lifecycle, and ends the threads. */
+  /** Lets each worker close its lifecycle, and terminates the threads. */
   async close(): Promise<void> {
     this.state = 'closed';
     for (const timer of this.timers) timer.cancel();
@@ -150,9 +158,14 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
       if (thread.isReady) await this.within(this.closeTimeoutMs, thread.control.call('pool.close'));
       this.threads.delete(thread);
       thread.stop(new Error('the workers are closed'));
-      await this.within(ANSWER_TIMEOUT_MS, thread.exited);
+      await this.within(RESPONSE_TIMEOUT_MS, thread.exited);
     });
     await Promise.all(closing);
+  }
+
+  private handOverDescriptor(descriptor: number, kind: string, worker: PoolWorker<WorkerCalls> | undefined): void {
+    const thread = worker as WorkerThread<WorkerCalls>;
+    if (this.threads.has(thread)) thread.handOver(descriptor, kind);
   }
 
   private ready(): WorkerThread<WorkerCalls>[] {
@@ -209,7 +222,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
       for (const thread of clock.monotonicMs() > lateMs ? [] : [...this.threads]) {
         const allowedMs = timeoutMs * (thread.isReady ? 1 : TIMEOUTS_PER_START);
         if (thread.checkHeartbeat(this.heartbeatMs) < allowedMs) continue;
-        thread.lose(new Error(`its event loop has not turned for ${allowedMs} ms`));
+        thread.lose(new Error(`its event loop has been blocked for ${allowedMs} ms`));
       }
       this.watch();
     });
@@ -219,7 +232,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     const refresh = async (thread: WorkerThread<WorkerCalls>): Promise<void> => {
       thread.metricsText = await thread.control.call('pool.metrics');
     };
-    await this.within(ANSWER_TIMEOUT_MS, Promise.allSettled(this.ready().map(refresh)));
+    await this.within(RESPONSE_TIMEOUT_MS, Promise.allSettled(this.ready().map(refresh)));
     return [...[...this.threads].map(({ metricsText }) => metricsText), this.lostTotals];
   }
 

@@ -36,7 +36,7 @@ export interface WorkerToPool {
   'pool.log'(level: 'debug' | 'info' | 'warn' | 'error', message: string, facts: LogFacts): void;
   /** A connection of `pool.accept` is closed. */
   'pool.closed'(id: number): void;
-  /** These three are the methods of `acceptedConnections`. Their ids are the worker's own. */
+  /** `pool.count`, `pool.logIn` and `pool.uncount` forward to `acceptedConnections`. The ids are the worker's own. */
   'pool.count'(id: number, address: string): void;
   'pool.logIn'(id: number, user: string): void;
   'pool.uncount'(id: number): void;

@@ -25,7 +25,7 @@ export interface WorkerContext<MainCalls, Data> {
   readonly log: Logger;
   /** The main thread shows the sum over all threads, also for gauges. */
   readonly metrics: Metrics;
-  /** Is closed when the pool closes. The thread is ended after that. */
+  /** Closed when the pool closes. The thread is terminated afterwards. */
   readonly lifecycle: Lifecycle;
   /** Adds what `read` returns to each line of the log, such as the id of the current trace. */
   addLogFacts(read: () => LogFacts): void;
@@ -50,8 +50,8 @@ export interface WorkerService<WorkerCalls> {
 }
 
 /**
- * The program of a pool's thread. What the main thread sends waits until `start` has returned. An uncaught error ends
- * the thread, and the pool replaces it.
+ * The entry point of a pool's thread. What the main thread sends waits until `start` has returned. An uncaught error
+ * terminates the thread, and the pool replaces it.
  * @param known the settings that the worker reads, and the classes of errors as in the pool's options
  * @param start what it throws is thrown by `WorkerPool.start`
  */

@@ -20,7 +20,7 @@ export class CertificateWatcher {
   readonly files: TlsFiles;
   /** The newest contents that were usable, for `tls.createServer` and `setSecureContext`. */
   options: SecureContextOptions = {};
-  /** The same for `tls.connect`. */
+  /** The context made from `options`, for `tls.connect`. */
   context: SecureContext;
   private readonly passphrase: string | undefined;
   private readonly keyPassphrase: string;
@@ -44,13 +44,13 @@ export class CertificateWatcher {
     }
   }
 
-  /** Calls `listener` after each renewal. Returns the function that ends this. */
+  /** Calls `listener` after each renewal. Returns the function that unregisters it. */
   onChange(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  /** Looks at the files every two seconds until `close`. While they are not usable, the old certificate stays. */
+  /** Polls the files every two seconds until `close`. While they are not usable, the old certificate stays. */
   start(clock: Clock, log: Pick<Logger, 'info' | 'warn'>): void {
     this.timer = clock.setTimer(POLL_MS, async () => {
       await this.reload(log);
@@ -75,7 +75,7 @@ export class CertificateWatcher {
       return;
     }
     this.lastError = '';
-    log.info('uses a new certificate', { files: this.names });
+    log.info('loaded a new certificate', { files: this.names });
     for (const listener of this.listeners) listener();
   }
 
@@ -103,14 +103,15 @@ export function clusterCertificate(directory: string): CertificateWatcher {
 }
 
 /**
- * The same, for a process that is about to show it. A server closes the connection of a bad certificate without a reason,
- * so only its owner can tell. Throws StartRefused when it has expired at `nowMs`, or is not from the CA in ca.crt.
+ * Like `clusterCertificate`, for a process that is about to present the certificate. A server rejects a bad certificate
+ * without giving a reason, so only its owner can diagnose it. Throws StartRefused if it has expired at `nowMs` or was
+ * not issued by the CA in ca.crt.
  */
 export function validClusterCertificate(directory: string, nowMs: number): CertificateWatcher {
   const certificate = clusterCertificate(directory);
   const fault = faultOf(String(certificate.options.cert), String(certificate.options.ca), nowMs);
   if (fault !== undefined) {
-    const next = 'Run "rfs cert" again where the CA is, and copy all three files here';
+    const next = 'Run "rfs cert" again on the machine that has the CA, and copy all three files here';
     throw new StartRefused(`${certificate.files.cert} ${fault}. ${next}`);
   }
   return certificate;

@@ -26,7 +26,7 @@ export function isIssuedBy(peer: Partial<DetailedPeerCertificate>, authorities: 
 /** Why members would refuse this chain at `nowMs`; undefined when it seems good. Both texts are PEM. */
 export function faultOf(chain: string, authorities: string, nowMs: number): string | undefined {
   const { validTo } = new X509Certificate(chain);
-  if (Date.parse(validTo) <= nowMs) return `has expired on ${validTo}`;
+  if (Date.parse(validTo) <= nowMs) return `expired on ${validTo}`;
   const keys = certificatesInPem(authorities).map((pem) => new X509Certificate(pem).publicKey);
   const isSigned = certificatesInPem(chain).some((pem) => keys.some((key) => new X509Certificate(pem).verify(key)));
   return isSigned ? undefined : 'is not from the CA in the ca.crt beside it';

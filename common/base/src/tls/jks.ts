@@ -9,7 +9,7 @@ const PRIVATE_KEY = 1;
 const TRUSTED_CERTIFICATE = 2;
 const DATE_BYTES = 8;
 const SHA1_BYTES = 20;
-/** Java's usual one. A trust store has nothing secret, and can be read without it. */
+/** Java's default password. A trust store contains nothing secret and can be read without it. */
 const TRUST_STORE_PASSWORD = 'changeit';
 
 /** A trusted certificate, or an encrypted key with its chain. Certificates are PEM. */

@@ -8,7 +8,7 @@ export type Resource = Readonly<Record<string, string>>;
 
 /**
  * The body of a request to `/v1/traces`: ExportTraceServiceRequest in the JSON form of OTLP 1. Ids are hexadecimal
- * there, and 64-bit numbers are texts.
+ * there, and 64-bit numbers are strings.
  * @param epochMs the wall clock at monotonic time 0
  */
 export function exportRequest(resource: Resource, spans: readonly Span[], epochMs: number): string {

@@ -10,7 +10,7 @@ export class Sampler {
   private readonly followsParent: boolean;
   private readonly share: number;
 
-  /** @param share the part of the traces that the samplers with `traceidratio` keep, from 0 to 1 */
+  /** @param share the fraction of the traces that the samplers with `traceidratio` keep, from 0 to 1 */
   constructor(name: SamplerName, share: number) {
     this.followsParent = name.startsWith('parentbased_');
     this.share = name.endsWith('always_on') ? 1 : name.endsWith('always_off') ? 0 : share;

@@ -109,7 +109,7 @@ test('after a refusal, the next spans are gathered again', async (t) => {
   assert.deepEqual(bodies.map(count), [1, 2]);
 });
 
-test('an answer that does not end counts as none', async (t) => {
+test('a response that does not end counts as none', async (t) => {
   const endless = createServer((_request, response) => void response.writeHead(200).write('{'));
   await once(endless.listen(0, '127.0.0.1'), 'listening');
   t.after(() => endless.closeAllConnections());
@@ -121,14 +121,14 @@ test('an answer that does not end counts as none', async (t) => {
   clock.advance(10_000);
   while (reports.length === 0) await new Promise(setImmediate);
   assert.deepEqual(reports, ['traces cannot be sent']);
-  const asked = once(endless, 'request');
+  const requested = once(endless, 'request');
   const closed = tracer.close();
-  await asked;
+  await requested;
   clock.advance(1000);
   await closed;
 });
 
-test('only some spans are kept for a collector that is away', async (t) => {
+test('only some spans are kept for a collector that is unavailable', async (t) => {
   const { bodies, url } = await collector(t, 503);
   const { tracer, reports } = await open(url);
   for (let i = 0; i < 20_000; i++) tracer.start('call').end();
@@ -149,16 +149,16 @@ test('without a collector, the process can end at once', async () => {
   assert.deepEqual(reports, ['traces cannot be sent']);
 });
 
-test('a collector that never answers holds up the end of the process only for a moment', async (t) => {
+test('a collector that never responds delays the exit of the process only for a moment', async (t) => {
   const silent = createServer(() => undefined);
   await once(silent.listen(0, '127.0.0.1'), 'listening');
   t.after(() => silent.closeAllConnections());
   t.after(() => silent.close());
   const { tracer, clock } = await open(`http://127.0.0.1:${(silent.address() as AddressInfo).port}`);
   tracer.start('call').end();
-  const asked = once(silent, 'request');
+  const requested = once(silent, 'request');
   const closed = tracer.close();
-  await asked;
+  await requested;
   clock.advance(1000);
   await closed;
 });

@@ -10,25 +10,25 @@ export interface SenderOptions {
   readonly url: URL;
   readonly resource: Resource;
   readonly clock: Clock;
-  /** Told when the collector stops taking spans, and when it takes them again. */
+  /** Called when the collector stops taking spans, and when it takes them again. */
   readonly report: (message: string, facts: Readonly<Record<string, unknown>>) => void;
 }
 
 /** Finished spans wait this long for others, so that they are sent together. */
 const GATHER_MS = 1000;
 const BATCH_SPANS = 512;
-/** So many spans are kept while the collector takes none. The others are lost. */
+/** The maximum number of spans buffered while the collector accepts none. Additional spans are dropped. */
 const MAX_SPANS = 8192;
 const RETRY_MS = 5000;
-const ANSWER_MS = 10_000;
-/** Before the process ends, it waits so long for the collector. */
+const RESPONSE_TIMEOUT_MS = 10_000;
+/** How long the process waits for the collector before it exits. */
 const LAST_MS = 1000;
 /** The wall clock has whole ms. When it differs by more than this from the expected time, somebody has set it. */
 const CLOCK_STEP_MS = 2;
 
 /**
  * Sends spans in batches to an OpenTelemetry collector, with OTLP over HTTP. No call waits for it. While the collector
- * is slow or away, spans wait in limited memory.
+ * is slow or unavailable, spans wait in limited memory.
  */
 export class SpanSender implements SpanReceiver {
   private readonly options: SenderOptions;
@@ -71,10 +71,10 @@ export class SpanSender implements SpanReceiver {
     await this.pause(GATHER_MS);
     while (this.spans.length > 0) {
       const batch = this.spans.splice(0, BATCH_SPANS);
-      const answer = await this.post(exportRequest(this.options.resource, batch, this.epochMs));
-      const taken = typeof answer === 'number' && answer < 300;
-      this.report(taken, answer);
-      if (!taken && isRetriable(answer)) {
+      const response = await this.post(exportRequest(this.options.resource, batch, this.epochMs));
+      const taken = typeof response === 'number' && response < 300;
+      this.report(taken, response);
+      if (!taken && isRetriable(response)) {
         const room = Math.min(batch.length, MAX_SPANS - this.spans.length);
         this.spans = [...batch.slice(0, room), ...this.spans];
         this.lost += batch.length - room;
@@ -88,7 +88,7 @@ export class SpanSender implements SpanReceiver {
     this.work = undefined;
   }
 
-  /** Resolves to the status of the answer, or to the reason why there is none. */
+  /** Resolves to the status of the response, or to the reason why there is none. */
   private post(body: string): Promise<number | Error> {
     const { url, clock } = this.options;
     return new Promise((resolve) => {
@@ -98,11 +98,11 @@ export class SpanSender implements SpanReceiver {
         response.on('error', finish);
         response.on('end', () => finish(response.statusCode ?? 0));
       });
-      // This is for the whole answer: a collector could send one byte after another without an end.
-      const limit = clock.setTimer(ANSWER_MS, () => request.destroy(new Error('no answer in time')));
-      const finish = (answer: number | Error): void => {
+      // The timeout covers the whole response, because a collector could trickle bytes indefinitely.
+      const limit = clock.setTimer(RESPONSE_TIMEOUT_MS, () => request.destroy(new Error('the request timed out')));
+      const finish = (response: number | Error): void => {
         limit.cancel();
-        resolve(answer);
+        resolve(response);
       };
       request.on('error', finish);
       request.end(body);
@@ -110,13 +110,17 @@ export class SpanSender implements SpanReceiver {
     });
   }
 
-  /** Reports only changes, so that a collector that is away does not fill the log. */
-  private report(taken: boolean, answer: number | Error): void {
+  /** Reports only changes, so that a collector that is unavailable does not fill the log. */
+  private report(taken: boolean, response: number | Error): void {
     if (taken !== this.failing) return;
     this.failing = !taken;
     const { report, url } = this.options;
     if (taken) report('traces are sent again', { lost: this.lost });
-    else report('traces cannot be sent', { url: url.href, reason: answer instanceof Error ? answer.message : answer });
+    else
+      report('traces cannot be sent', {
+        url: url.href,
+        reason: response instanceof Error ? response.message : response,
+      });
     this.lost = 0;
   }
 
@@ -142,6 +146,6 @@ export class SpanSender implements SpanReceiver {
 }
 
 /** False when the collector would refuse the same spans again. */
-function isRetriable(answer: number | Error): boolean {
-  return typeof answer !== 'number' || answer >= 500 || answer === 408 || answer === 429;
+function isRetriable(response: number | Error): boolean {
+  return typeof response !== 'number' || response >= 500 || response === 408 || response === 429;
 }

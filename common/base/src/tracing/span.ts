@@ -7,7 +7,7 @@ export const SpanKind = {
   INTERNAL: 1,
   /** Work for a request that came over the network. */
   SERVER: 2,
-  /** A request to another process, with the time until its answer. */
+  /** A request to another process, with the time until its response. */
   CLIENT: 3,
 } as const;
 export type SpanKind = (typeof SpanKind)[keyof typeof SpanKind];
@@ -22,7 +22,7 @@ export interface SpanContextOwner {
   keep(span: Span): void;
 }
 
-/** A part of the work for one traced call: what was done, when, and for which other span. */
+/** A unit of work in a traced call: what was done, when, and for which parent span. */
 export class Span implements TraceParent {
   readonly traceId: string;
   readonly spanId: string;
@@ -58,12 +58,12 @@ export class Span implements TraceParent {
     this.startMs = startMs;
   }
 
-  /** The text that hands this span on to another process, so that its spans belong to this one. */
+  /** The `traceparent` value that propagates this span to another process, whose spans become its children. */
   get traceParent(): string {
     return traceParentText(this);
   }
 
-  /** The same as the field `spanContext` of Hadoop's headers. */
+  /** `traceParent` as the `spanContext` field of Hadoop's headers. */
   get spanContext(): Uint8Array {
     return Buffer.from(this.traceParent, 'latin1');
   }
@@ -85,7 +85,7 @@ export class Span implements TraceParent {
     }
   }
 
-  /** Begins a span for a part of this work. */
+  /** Begins a child span. */
   child(name: string, kind: SpanKind = SpanKind.INTERNAL, startMs?: number): Span {
     return new Span(this.home, this, name, kind, startMs);
   }

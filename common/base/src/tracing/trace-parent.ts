@@ -18,7 +18,8 @@ const FORM = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
  * valid. Later versions may add more fields at the end, which do not matter here.
  */
 export function parseTraceParent(text: string): TraceParent | undefined {
-  // A part of a text keeps the whole text in memory. Spans can wait long, and a header can have many KB. So this copies.
+  // Copy the substring, because a slice keeps the whole string in memory, spans may wait long, and a header can have
+  // many KB.
   const start = Buffer.from(text.slice(0, TRACE_PARENT_BYTES)).toString();
   const [, version, traceId, spanId, flags] = FORM.exec(start) ?? [];
   if (version === undefined || traceId === undefined || spanId === undefined || flags === undefined) return undefined;

@@ -53,15 +53,15 @@ test('a span that covers an action ends with it, and has the error that ended it
 });
 
 test('the caller decides whether a request is traced, unless the sampler does not ask it', () => {
-  const answers = (name: SamplerName): boolean[] => {
+  const isResponsive = (name: SamplerName): boolean[] => {
     const { tracer } = make(name);
     const callers = [undefined, { ...CALLER, sampled: true }, { ...CALLER, sampled: false }];
     return callers.map((caller) => tracer.serve('call', caller) !== undefined);
   };
-  assert.deepEqual(answers('parentbased_always_on'), [true, true, false]);
-  assert.deepEqual(answers('parentbased_always_off'), [false, true, false]);
-  assert.deepEqual(answers('always_on'), [true, true, true]);
-  assert.deepEqual(answers('always_off'), [false, false, false]);
+  assert.deepEqual(isResponsive('parentbased_always_on'), [true, true, false]);
+  assert.deepEqual(isResponsive('parentbased_always_off'), [false, true, false]);
+  assert.deepEqual(isResponsive('always_on'), [true, true, true]);
+  assert.deepEqual(isResponsive('always_off'), [false, false, false]);
 });
 
 test('a ratio chooses its share of the traces, and tells the others that theirs was not chosen', () => {

@@ -13,7 +13,7 @@ import {
 import type { DatanodeDialer } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { md5OfChecksums } from './md5.js';
-import { askChecksum, blockChecksumRequest, groupChecksumRequest } from './requests.js';
+import { blockChecksumRequest, groupChecksumRequest, requestChecksum } from './requests.js';
 
 /** A file checksum in HDFS's format. */
 export interface FileChecksum {
@@ -42,10 +42,10 @@ const TYPE_NAMES: Record<number, string> = {
 
 /**
  * The checksum of a file, computed from the checksums of its blocks (FileChecksumHelper). Each block's checksum comes
- * from a datanode that has the block. There are two modes. In the first, the result is the MD5 of the MD5s of the
+ * from a datanode that stores the block. There are two modes. In the first, the result is the MD5 of the MD5s of the
  * blocks' CRCs; it is equal for files with the same bytes, block lengths and checksum type. In the second, it is the
- * CRC of the whole file, which depends only on the bytes.
- * The blocks must be those that contain the first `options.lengthBytes` bytes.
+ * CRC of the whole file, which depends only on the bytes. The blocks must be those that contain the first
+ * `options.lengthBytes` bytes.
  */
 export async function fileChecksum(
   path: string,
@@ -65,11 +65,11 @@ export async function fileChecksum(
       ecPolicy === undefined
         ? blockChecksumRequest(block, countedBytes, how)
         : groupChecksumRequest(block, ecPolicy, countedBytes, how);
-    const answer = await askAny(path, block, request, settings, dialer);
-    first ??= answer;
-    checkAlike(first, answer, mode);
-    if (mode === 'MD5MD5CRC') checksums.push(answer.blockChecksum);
-    else crc = combineCrcs(crc, readCrc(answer.blockChecksum), countedBytes, polynomialOf(first));
+    const response = await requestAny(path, block, request, settings, dialer);
+    first ??= response;
+    checkCompatible(first, response, mode);
+    if (mode === 'MD5MD5CRC') checksums.push(response.blockChecksum);
+    else crc = combineCrcs(crc, readCrc(response.blockChecksum), countedBytes, polynomialOf(first));
   }
   // A file without blocks always gets HDFS's oldest checksum type, whatever mode is requested.
   if (mode === 'MD5MD5CRC' || first === undefined) return md5OfMd5s(checksums, first);
@@ -78,7 +78,7 @@ export async function fileChecksum(
   return { algorithm: `COMPOSITE-${typeName(first)}`, bytes: writer.copy() };
 }
 
-function checkAlike(
+function checkCompatible(
   first: OpBlockChecksumResponseProto,
   next: OpBlockChecksumResponseProto,
   mode: ClientSettings['checksumCombineMode'],
@@ -103,8 +103,8 @@ function md5OfMd5s(checksums: readonly Uint8Array[], first: OpBlockChecksumRespo
   return { algorithm: `MD5-of-${perBlock}MD5-of-${perCrc}${typeName(first)}`, bytes: writer.copy() };
 }
 
-function typeName(answer: OpBlockChecksumResponseProto | undefined): string {
-  return TYPE_NAMES[answer?.crcType ?? ChecksumTypeProto.CHECKSUM_CRC32] ?? 'CRC32';
+function typeName(response: OpBlockChecksumResponseProto | undefined): string {
+  return TYPE_NAMES[response?.crcType ?? ChecksumTypeProto.CHECKSUM_CRC32] ?? 'CRC32';
 }
 
 function polynomialOf({ crcType }: OpBlockChecksumResponseProto): number {
@@ -115,7 +115,7 @@ function readCrc(bytes: Uint8Array): number {
   return new ByteReader(bytes).uint32();
 }
 
-async function askAny(
+async function requestAny(
   path: string,
   block: LocatedBlockProto,
   request: Uint8Array,
@@ -124,9 +124,9 @@ async function askAny(
 ): Promise<OpBlockChecksumResponseProto> {
   const failures: string[] = [];
   for (const { id } of block.locs) {
-    const answer = await askChecksum(id, block.blockToken, request, settings.socketTimeoutMs, dialer);
-    if (typeof answer !== 'string') return answer;
-    failures.push(`${id.ipAddr}:${id.xferPort}: ${answer}`);
+    const response = await requestChecksum(id, block.blockToken, request, settings.socketTimeoutMs, dialer);
+    if (typeof response !== 'string') return response;
+    failures.push(`${id.ipAddr}:${id.xferPort}: ${response}`);
   }
   const text = `Fail to get block checksum for block ${idToText(block.b.blockId)} of ${path}`;
   throw new FailureError(failure('IOException', `${text} (${failures.join('; ') || 'no replica'})`));

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 const MIN_BUFFER_BYTES = 32;
 
 /**
- * The MD5 of the checksums of several blocks, for HDFS's file checksums. It covers the whole of Java's buffer, with the
- * zeros after them (FileChecksumHelper, BlockChecksumHelper). MD5 must not be used for security.
+ * The MD5 of the checksums of several blocks, for HDFS's file checksums. It covers Java's whole buffer, including the
+ * zero padding after the checksums (FileChecksumHelper, BlockChecksumHelper). MD5 must not be used for security.
  */
 export function md5OfChecksums(checksums: readonly Uint8Array[]): Uint8Array {
   const hash = createHash('md5');

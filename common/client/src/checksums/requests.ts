@@ -14,7 +14,7 @@ import {
 import { Op, TransferReader, writeOp } from '@rfs/protocol/transfer';
 import type { DatanodeDialer } from '../network/index.js';
 
-/** Asks for the checksum of the first `numBytes` bytes of a replica. */
+/** Builds a request for the checksum of the first `numBytes` bytes of a replica. */
 export function blockChecksumRequest(
   { b, blockToken }: LocatedBlockProto,
   numBytes: number,
@@ -26,7 +26,10 @@ export function blockChecksumRequest(
   return writer.written();
 }
 
-/** Asks for the checksum of the first bytes of a block group. The datanode then asks those of the other internal blocks. */
+/**
+ * Builds a request for the checksum of a block group's first bytes. The datanode that receives it queries the datanodes
+ * of the other internal blocks.
+ */
 export function groupChecksumRequest(
   group: LocatedBlockProto,
   ecPolicy: ErasureCodingPolicyProto,
@@ -46,8 +49,8 @@ export function groupChecksumRequest(
   return writer.written();
 }
 
-/** Asks one datanode. Returns its answer, or the reason why there is none. */
-export async function askChecksum(
+/** Sends a checksum request to one datanode. Returns the response, or the reason for the failure. */
+export async function requestChecksum(
   node: DatanodeIDProto,
   token: TokenProto,
   request: Uint8Array,
@@ -63,10 +66,10 @@ export async function askChecksum(
     bytes: (chunk, lent) => {
       try {
         transfer.push(chunk, lent);
-        const answer = transfer.nextMessage(BlockOpResponseProto);
-        if (answer === null) return true;
-        const sum = answer.status === Status.SUCCESS ? answer.checksumResponse : undefined;
-        done(sum ?? answer.message ?? `status ${answer.status}`);
+        const response = transfer.nextMessage(BlockOpResponseProto);
+        if (response === null) return true;
+        const sum = response.status === Status.SUCCESS ? response.checksumResponse : undefined;
+        done(sum ?? response.message ?? `status ${response.status}`);
       } catch (error) {
         if (!(error instanceof MalformedBytes)) throw error;
         done(error.message);

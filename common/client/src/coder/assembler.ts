@@ -1,5 +1,5 @@
 /**
- * The part of WebAssembly's binary format that the coder needs (WebAssembly Core Specification 2.0, chapter 5). An
+ * The subset of WebAssembly's binary format that the coder needs (WebAssembly Core Specification 2.0, chapter 5). An
  * instruction is a function that takes the code of its operands, as in the folded text format.
  */
 export type Code = readonly number[];

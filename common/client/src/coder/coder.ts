@@ -1,6 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import { FailureError } from '@rfs/base/failure';
-import { type ErasureCodingPolicy, MAX_CELL_BYTES, MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { type ErasureCodingPolicy, MAX_CELL_BYTES, MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { identity, inverse, type Matrix, product, reciprocal } from './galois.js';
 import { type Cell, CellMultiplier } from './kernel.js';
@@ -11,9 +11,9 @@ export type Stripe = ReadonlyMap<number, Cell>;
 /** Encodes and decodes the stripes of one policy, with the same bytes as Hadoop's RSRawEncoder and XORRawEncoder. */
 export class ErasureCoder {
   private readonly dataUnits: number;
-  /** Row i gives internal block i from the data units. */
+  /** Row i computes internal block i from the internal data blocks. */
   private readonly generator: Matrix;
-  /** By the indices of sources and targets. */
+  /** Cached multipliers, keyed by the indices of sources and targets. */
   private readonly multipliers = new Map<string, CellMultiplier>();
 
   /** Throws like requireCodec. */
@@ -40,7 +40,7 @@ export class ErasureCoder {
     return multiplier.apply(cells, lengthBytes);
   }
 
-  /** True when the cells `expected` are those that follow from `sources`. */
+  /** True if the cells computed from `sources` equal `expected`. */
   agrees(sources: Stripe, expected: Stripe, lengthBytes: number): boolean {
     const computed = this.compute(sources, [...expected.keys()], lengthBytes);
     return [...expected.values()].every((cell, at) => equalsPadded(computed[at]!, cell));
@@ -56,11 +56,11 @@ function equalsPadded(bytes: Buffer, cell: Cell): boolean {
   return bytes.subarray(at).equals(Buffer.alloc(bytes.length - at));
 }
 
-/** Throws UnsupportedOperationException for a policy that there is no code for. */
+/** Throws UnsupportedOperationException for a policy that is not implemented. */
 export function requireCodec({ name, codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): void {
   const refuse = (reason: string) =>
     new FailureError(failure('UnsupportedOperationException', `The erasure coding policy ${name} ${reason}`));
-  if (dataUnits < 1 || parityUnits < 1 || dataUnits + parityUnits > MAX_UNITS) {
+  if (dataUnits < 1 || parityUnits < 1 || dataUnits + parityUnits > MAX_INTERNAL_BLOCKS) {
     throw refuse(`has ${dataUnits} data units and ${parityUnits} parity units, which is no block group.`);
   }
   if (cellSizeBytes < 1 || cellSizeBytes > MAX_CELL_BYTES) throw refuse(`has cells of ${cellSizeBytes} bytes.`);

@@ -1,20 +1,22 @@
-import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import { compile, doWhile, i32, local, type Memory, newMemory, v128 } from './assembler.js';
 import { type Matrix, multiply } from './galois.js';
 
-/** Bytes of one internal block, in pieces. Where a cell is shorter than the others of its stripe, it counts as zeros. */
+/**
+ * Bytes of one internal block, in pieces. A cell that is shorter than the others of its stripe is padded with zeros.
+ */
 export type Cell = readonly Uint8Array[];
 
 const VECTOR_BYTES = 16;
-/** PERF: cells are copied in and out in slices that stay in the processor's cache. */
+/** PERF: cells are copied in and out in slices that stay in the CPU cache. */
 const SLICE_BYTES = 16 * 1024;
 /** The memory has two tables for each factor of the matrix, and then a slice for each input and output. */
-const TABLES_BYTES = MAX_UNITS * MAX_UNITS * 2 * VECTOR_BYTES;
+const TABLES_BYTES = MAX_INTERNAL_BLOCKS * MAX_INTERNAL_BLOCKS * 2 * VECTOR_BYTES;
 /** PERF: slices whose distance is a power of two would compete for the same lines of the cache. */
 const sliceAt = (slot: number): number => TABLES_BYTES + slot * (SLICE_BYTES + 192);
 
 let memory: Memory | undefined;
-/** By the size of the matrix. */
+/** Compiled kernels, keyed by matrix size. */
 const kernels = new Map<string, (lengthBytes: number) => void>();
 
 /**
@@ -30,9 +32,9 @@ export class CellMultiplier {
   /** PERF: new memory for each stripe would take as long as the multiplication. */
   private results = Buffer.alloc(0);
 
-  /** @param matrix has at most MAX_UNITS rows and columns */
+  /** @param matrix has at most MAX_INTERNAL_BLOCKS rows and columns */
   constructor(matrix: Matrix) {
-    memory ??= newMemory(sliceAt(2 * MAX_UNITS));
+    memory ??= newMemory(sliceAt(2 * MAX_INTERNAL_BLOCKS));
     this.heap = new Uint8Array(memory.buffer);
     this.rows = matrix.length;
     const table = (factor: number, shift: number) => Array.from({ length: 16 }, (_, n) => multiply(factor, n << shift));

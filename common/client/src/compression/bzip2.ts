@@ -11,9 +11,9 @@ const END_MAGIC = 0x177245385090;
 const MAGIC_BITS = 48;
 const CRC_BITS = 32;
 const HEADER_BYTES = 4;
-/** 900,000 bytes that could not be made smaller, the tables, and the next magic. */
+/** An upper bound for one block: 900,000 incompressible bytes, the tables, and the next magic number. */
 const MAX_BLOCK_BYTES = 1_200_000;
-/** Five of those 900,000 bytes can stand for 259. */
+/** An upper bound for one block's output: run-length encoding can expand 5 bytes to 259. */
 const MAX_OUTPUT_BYTES = 47_000_000;
 
 let library: Promise<BZip2> | undefined;

@@ -59,7 +59,7 @@ export function decompressSnappy(compressed: Uint8Array): Promise<Uint8Array> {
   return (unsnappy(compressed, { asBuffer: true }) as Promise<Buffer>).catch(() => notIn('Snappy'));
 }
 
-/** The library wants the size of its output in front of the data. One byte of LZ4 stands for at most 255. */
+/** The library expects the output size before the data. One byte of LZ4 expands to at most 255 bytes. */
 function decompressLz4(compressed: Uint8Array, maxBytes: number): Promise<Uint8Array> {
   const sized = Buffer.alloc(4 + compressed.length);
   sized.writeUInt32LE(Math.min(maxBytes, 255 * compressed.length));
@@ -113,7 +113,7 @@ async function* throughZlib(
   format: string,
 ): AsyncGenerator<Uint8Array, void> {
   async function* copies(): AsyncGenerator<Uint8Array> {
-    // The decompressor stores pieces for later, so it gets copies. The `slice` of a Buffer is no copy.
+    // The decompressor retains its input, so it gets copies. `Buffer.slice` does not copy.
     for await (const piece of compressed) yield new Uint8Array(piece);
   }
   const source = Readable.from(copies(), { objectMode: false });

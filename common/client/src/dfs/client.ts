@@ -56,13 +56,13 @@ export interface DfsClientOptions {
   /** Must be loaded with `clientOptions`. */
   readonly config: Config;
   readonly user: string;
-  /** The user who really makes the calls, when they act for `user`. */
+  /** The real user, if `user` is impersonated (proxy user). */
   readonly realUser?: string | undefined;
-  /** How the client proves who it is. Without them it can use only insecure clusters. */
+  /** The credentials for authentication. Without them, the client can use only insecure clusters. */
   readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
-  /** Its active span gets spans for the calls and transfers of this client. */
+  /** The calls and transfers of this client are recorded as children of the tracer's active span. */
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read and written without a connection. */
   readonly localReplicas?: LocalReplicas | undefined;
@@ -70,11 +70,14 @@ export interface DfsClientOptions {
   readonly callFrom?: string | undefined;
   /** The minimum size of packets, whatever the configuration says: for callers that write much data at once. */
   readonly minPacketBytes?: number;
-  /** Is told once when a call waits for the namenodes longer than a failover takes. */
+  /** Called once when a call has waited for the namenodes for longer than a failover takes. */
   readonly onLongWait?: () => void;
-  /** Each read sees all earlier changes, also those of other clients. A follower then asks the leader for a read index. */
+  /**
+   * Each read sees all earlier changes, including those of other clients. A follower requests a read index from the
+   * leader.
+   */
   readonly linearizableReads?: boolean;
-  /** The connections do not keep the process alive. With `unrefClock`, nothing of this client does. */
+  /** The connections do not keep the process alive. Combined with `unrefClock`, the client never does. */
   readonly unref?: boolean;
 }
 
@@ -115,9 +118,9 @@ export class DfsClient {
   readonly encryption: DfsEncryption;
   readonly s3Keys: DfsS3Keys;
   private readonly group: NamenodeGroup;
-  /** The calls of `group`, with `signal`. */
+  /** The calls of `group`, bound to `signal`. */
   private readonly namenodes: NamenodeCalls;
-  /** Only a result of `withSignal` has one. */
+  /** Set only on a client returned by `withSignal`. */
   readonly signal: AbortSignal | undefined;
   private readonly datanodeCaller: DatanodeCaller;
   private readonly dialer: DatanodeDialer;
@@ -140,7 +143,7 @@ export class DfsClient {
     this.localReplicas = options.localReplicas;
     this.tracer = options.tracer;
     this.group = new NamenodeGroup({
-      addresses: options.namenodes ?? orderOf(authority, config, random),
+      addresses: options.namenodes ?? orderedNamenodesOf(authority, config, random),
       name: authority,
       user,
       realUser,
@@ -203,12 +206,12 @@ export class DfsClient {
     });
   }
 
-  /** The highest state id of all answers; -1 before the first answer. */
+  /** The highest state id of all responses; -1 before the first response. */
   get stateId(): number {
     return this.group.stateId;
   }
 
-  /** From now on, reads return nothing older than this state, because the user has already seen it. */
+  /** Records a state id that the user has seen elsewhere. Later reads return nothing older. */
   saw(stateId: number): void {
     this.group.saw(stateId);
   }
@@ -219,7 +222,7 @@ export class DfsClient {
     return fs === undefined ? undefined : statusFromProto(fs, path);
   }
 
-  /** Like getFileInfo, but also for a symbolic link, which that call refuses. */
+  /** Like getFileInfo, but also accepts a symbolic link, which getFileInfo refuses. */
   async getFileLinkInfo(path: string): Promise<FileStatus | undefined> {
     const { fs } = await this.namenodes.call('getFileLinkInfo', { src: path });
     return fs === undefined ? undefined : statusFromProto(fs, path);
@@ -263,7 +266,7 @@ export class DfsClient {
 
   /** Creates a directory and its parents. Returns true even if it already exists. */
   async mkdirs(path: string, mode?: number, createParent = true, unmaskedMode = mode): Promise<boolean> {
-    // Below a default access control list, the mode without the umask counts.
+    // Under a default ACL, the unmasked mode applies.
     const masked = { perm: mode ?? DIRECTORY_MODE & ~this.settings.umask };
     const request = { src: path, masked, createParent, unmasked: { perm: unmaskedMode ?? DIRECTORY_MODE } };
     return (await this.namenodes.call('mkdirs', request)).result;
@@ -349,7 +352,7 @@ export class DfsClient {
     return (await this.namenodes.call('getDatanodeReport', { type })).di;
   }
 
-  /** Enters or leaves safe mode, or only asks for its state. Returns true when safe mode is on afterwards. */
+  /** Enters or leaves safe mode, or only queries its state. Returns true when safe mode is on afterwards. */
   async safeMode(action: SafeModeActionProto): Promise<boolean> {
     return (await this.namenodes.call('setSafeMode', { action, checked: false })).result;
   }
@@ -387,7 +390,7 @@ export class DfsClient {
     await this.namenodes.call('checkAccess', { path, mode: bits as never });
   }
 
-  /** The blocks of a range of the file, and the datanodes that have them. */
+  /** The blocks of a range of the file, and the datanodes that store them. */
   async blockLocations(path: string, offset: number, lengthBytes: number): Promise<LocatedBlocksProto> {
     const { locations } = await this.namenodes.call('getBlockLocations', { src: path, offset, length: lengthBytes });
     if (locations === undefined) throw missing(path);
@@ -407,11 +410,11 @@ export class DfsClient {
     return fileChecksum(path, { blocks: lengthBytes > 0 ? blocks : [], ecPolicy }, options, this.settings, this.dialer);
   }
 
-  /** Reads all internal blocks of a block group from `blockLocations`, and checks that its parity is that of its data. */
+  /** Reads all internal blocks of a block group from `blockLocations`, and checks that its parity matches its data. */
   async checkParity(group: LocatedBlockProto, policy: ErasureCodingPolicy): Promise<ParityResult> {
     const { clientName, connections, clock, settings } = this;
     const reading = { clientName, verify: true, readAheadBytes: policy.cellSizeBytes, span: undefined, connections };
-    const options = { ...reading, clock, slowMs: settings.slowUnitMs, onFailure: () => {} };
+    const options = { ...reading, clock, slowMs: settings.slowInternalBlockMs, onFailure: () => {} };
     const reader = new StripeReader(group, policy, options);
     return checkParity(reader).finally(() => reader.close());
   }
@@ -446,7 +449,7 @@ export class DfsClient {
 }
 
 /** The namenodes of the authority. Those of a nameservice are in random order if that is configured. */
-function orderOf(authority: string, config: Config, random: Random): ReturnType<typeof namenodesOf> {
+function orderedNamenodesOf(authority: string, config: Config, random: Random): ReturnType<typeof namenodesOf> {
   const addresses = namenodesOf(authority, config);
   if (!isNameservice(authority, config) || !config.get(clientOptions.failoverRandomOrder)) return addresses;
   for (let at = addresses.length - 1; at > 0; at--) {

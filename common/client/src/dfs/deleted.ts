@@ -2,8 +2,8 @@ import type { RfsDeletedProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
 /**
- * What was deleted or replaced, and is retained (docs/guides/data/undelete.md). Apache's namenode does not have these
- * calls.
+ * Deleted or replaced entries that are still retained (docs/guides/data/undelete.md). Apache's namenode does not have
+ * these calls.
  */
 export class DfsDeleted {
   private readonly namenodes: NamenodeCalls;
@@ -24,7 +24,10 @@ export class DfsDeleted {
     }
   }
 
-  /** Puts an entry at `src`: the one with this id, or else the one that was last deleted from there. Throws FailureError. */
+  /**
+   * Restores an entry to `src`: the one with `fileId`, or else the one last deleted from that path. Throws
+   * FailureError.
+   */
   async undelete(src: string, fileId?: number): Promise<void> {
     await this.namenodes.call('rfsUndelete', { src, fileId });
   }

@@ -26,11 +26,13 @@ export class DfsEncryption {
   /** The address of the KMS: the namenode's, or else this client's own (HdfsKMSUtil.getKeyProviderUri). */
   async keyProviderUri(): Promise<string | undefined> {
     const { config } = this.options;
-    const told = config.get(clientOptions.ignoresNamenodeKms) ? '' : (await this.serverDefaults()).keyProviderUri;
-    return told || config.get(clientOptions.keyProviderPath);
+    const fromNamenode = config.get(clientOptions.ignoresNamenodeKms)
+      ? ''
+      : (await this.serverDefaults()).keyProviderUri;
+    return fromNamenode || config.get(clientOptions.keyProviderPath);
   }
 
-  /** The zone that has the path, which does not have to exist. */
+  /** The encryption zone that contains the path. The path need not exist. */
   async zoneOf(path: string): Promise<EncryptionZoneProto | undefined> {
     return (await this.namenodes.call('getEZForPath', { src: path })).zone;
   }
@@ -45,7 +47,9 @@ export class DfsEncryption {
     }
   }
 
-  /** Asks the KMS for the key of a file. Keys are not cached, so a changed ACL of the KMS holds for the next file. */
+  /**
+   * Requests a file's key from the KMS. Keys are not cached, so a change of the KMS's ACLs applies to the next file.
+   */
   async keyOf(path: string, info: FileEncryptionInfoProto): Promise<FileKey> {
     const uri = await this.keyProviderUri();
     if (uri === undefined) {

@@ -13,12 +13,15 @@ import type { NamenodeCalls } from '../namenodes/index.js';
 import { type Publication, publishFile } from '../writing/index.js';
 
 const NO_NAME = new Uint8Array(0);
-/** Apache's namenode logs each unknown method, so its refusal is cached. The refusal expires, because rfs may replace it. */
+/**
+ * Apache's namenode logs each unknown method, so its refusal is cached. The cache entry expires, because the cluster
+ * may be migrated to rfs.
+ */
 const REFUSAL_TTL_MS = 60_000;
 
 /**
- * Entries with their content versions, and changes that depend on a version: what an object store needs. Apache's
- * namenode has no versions, so the reads throw UnsupportedOperationException there if the path exists.
+ * Entries with content versions, and conditional changes based on those versions, as an object store needs them.
+ * Apache's namenode has no versions, so reads of an existing path throw UnsupportedOperationException there.
  */
 export class DfsEntries {
   private readonly namenodes: NamenodeCalls;
@@ -33,9 +36,9 @@ export class DfsEntries {
   }
 
   /**
-   * The entry at `path`, or undefined. Whoever asks for attributes of a file must be allowed to read it.
+   * The entry at `path`, or undefined. Requesting a file's attributes requires read permission.
    * @param xattrNames attributes in the user namespace, without `user.`
-   * @param umask asks for `hasOwnSettings` of an empty directory
+   * @param umask if given, `hasOwnSettings` is returned for an empty directory
    */
   async get(path: string, xattrNames: string[] = [], umask?: number): Promise<RfsEntryProto | undefined> {
     const response = await this.callIfSupported('rfsGetEntry', { src: path, query: { xattrNames, umask } });
@@ -45,7 +48,10 @@ export class DfsEntries {
     return undefined;
   }
 
-  /** True if only a mirror may change this path, so that automatic cleanup must skip it. Always false in Apache HDFS. */
+  /**
+   * True if only cross-site mirroring may change this path, so that automatic cleanup must skip it. Always false in
+   * Apache HDFS.
+   */
   async isInMirrorTarget(path: string): Promise<boolean> {
     const response = await this.callIfSupported('rfsIsInMirrorTarget', { src: path });
     // An inaccessible path is an error with either namenode.
@@ -54,8 +60,8 @@ export class DfsEntries {
   }
 
   /**
-   * Throws what a write to the file would get now: AccessControlException, SafeModeException or the exception of a quota. It
-   * reserves nothing. Apache's namenode checks only the permission.
+   * Throws the exception that a write to the file would get now: AccessControlException, SafeModeException or a quota
+   * exception. Nothing is reserved. Apache's namenode checks only the permission.
    */
   async checkWrite(path: string, rfsWrite: RfsPlannedWriteProto): Promise<void> {
     await this.namenodes.call('checkAccess', { path, mode: AclEntryProto_FsActionProto.WRITE, rfsWrite });

@@ -54,7 +54,7 @@ export class FakeDatanode {
   readonly synced = new Set<number>();
   readonly faults: Faults = {};
   /** The number of bytes that each read request asked for. */
-  readonly asked: number[] = [];
+  readonly requested: number[] = [];
   /** The number of open connections. */
   open = 0;
   /** The number of connections since the start. */
@@ -162,14 +162,14 @@ class Session {
       const bytes = this.node.blocks.get(blockId);
       assert.ok(bytes, 'the replica to copy exists');
       for (const { id } of request.targets) this.others.get(id.hostName)?.blocks.set(blockId, bytes);
-      this.answer({ status: Status.SUCCESS });
+      this.respond({ status: Status.SUCCESS });
     }
     return true;
   }
 
-  private answer(answer: BlockOpResponseProto): void {
+  private respond(response: BlockOpResponseProto): void {
     const writer = new ByteWriter();
-    writeMessage(writer, BlockOpResponseProto, answer);
+    writeMessage(writer, BlockOpResponseProto, response);
     this.socket.write(writer.copy());
   }
 
@@ -177,11 +177,11 @@ class Session {
     const bad = [this.node.info, ...request.targets].find(({ id }) => id.hostName === this.node.faults.badLink);
     if (bad !== undefined) {
       const firstBadLink = bad === this.node.info ? '' : `${bad.id.ipAddr}:${bad.id.xferPort}`;
-      this.answer({ status: Status.ERROR, firstBadLink });
+      this.respond({ status: Status.ERROR, firstBadLink });
       return;
     }
     this.write = request;
-    this.answer({ status: Status.SUCCESS, firstBadLink: '' });
+    this.respond({ status: Status.SUCCESS, firstBadLink: '' });
     // All packets except the last one have arrived, and that one has no data: so the block is finished.
     if (request.stage === Stage.PIPELINE_CLOSE_RECOVERY) this.socket.end();
   }
@@ -233,17 +233,17 @@ class Session {
 
   private serve(request: OpReadBlockProto): void {
     const { faults, blocks } = this.node;
-    this.node.asked.push(request.len);
+    this.node.requested.push(request.len);
     if (faults.silent) return;
     const stored = blocks.get(request.header.baseHeader.block.blockId);
     if (stored === undefined) {
-      this.answer({ status: Status.ERROR, message: 'no such replica' });
+      this.respond({ status: Status.ERROR, message: 'no such replica' });
       return;
     }
     const start = chunkStart(CHUNK_BYTES, request.offset);
     const end = Math.min(stored.length, Math.ceil((request.offset + request.len) / CHUNK_BYTES) * CHUNK_BYTES);
     const checksum = { type: ChecksumTypeProto.CHECKSUM_CRC32C, bytesPerChecksum: CHUNK_BYTES };
-    this.answer({ status: Status.SUCCESS, readOpChecksumInfo: { checksum, chunkOffset: start } });
+    this.respond({ status: Status.SUCCESS, readOpChecksumInfo: { checksum, chunkOffset: start } });
     this.served = true;
     let seqno = 0;
     for (let at = start; at < end; at += SENT_BYTES) {

@@ -15,12 +15,12 @@ async function pass(clock: VirtualClock, ms: number): Promise<void> {
   }
 }
 
-function renewer(answer: () => HdfsFailure | Record<never, never>) {
+function renewer(respond: () => HdfsFailure | Record<never, never>) {
   const clock = new VirtualClock();
   let renewals = 0;
   const attempt = async (): Promise<unknown> => {
     renewals++;
-    return answer();
+    return respond();
   };
   const leases = new LeaseRenewer('client', { attempt, call: attempt } as unknown as NamenodeCalls, clock);
   return { clock, leases, renewals: () => renewals };

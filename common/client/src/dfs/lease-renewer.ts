@@ -10,7 +10,7 @@ const HARD_LIMIT_MS = 20 * 60_000;
 
 /** A file that is open for writing. */
 export interface LeaseHolder {
-  /** The lease is lost, so nothing more can be written to the file. */
+  /** Called when the lease is lost. Nothing more can be written to the file. */
   leaseLost(reason: HdfsFailure): void;
 }
 

@@ -10,23 +10,29 @@ import { DfsClient } from './client.js';
 
 /** A revocation reaches a daemon within this time. */
 const POLL_MS = 5000;
-/** Apache's namenode has no revocations, but rfs may take its place. */
+/** The polling interval for Apache's namenode, which has no revocations but may be replaced by rfs. */
 const POLL_APACHE_MS = 3_600_000;
-/** Revocations are dated by the log, but may be some ms ahead of it. So each question reaches back this far. */
+/**
+ * Revocations carry the log's timestamps but may be slightly ahead of them, so each query overlaps the last by this
+ * much.
+ */
 const OVERLAP_MS = 60_000;
 
-/** The revocations of the namenodes. While these are away, nobody can be revoked, and those that are known still hold. */
+/**
+ * The revocations polled from the namenodes. While the namenodes are unavailable, no user can be revoked, and the known
+ * revocations still apply.
+ */
 export class PolledRevocations implements Revocations {
-  /** By user, in ms since 1970. */
+  /** The revocation time of each user, in ms since the epoch. */
   readonly revokedAtMs = new Map<string, number>();
-  /** Is told after `revokedAtMs` has changed. */
+  /** Called after `revokedAtMs` has changed. */
   onChange: (() => void) | undefined;
   private readonly list: (sinceMs: number) => Promise<readonly RfsRevocationProto[]>;
   private readonly clock: Clock;
   private readonly log: Pick<Logger, 'warn'>;
 
   private newestMs = 0;
-  /** Why the last question has failed. A problem is logged once. */
+  /** Why the last query failed. Each problem is logged once. */
   private problem: string | undefined;
   private timer: Timer | undefined;
   private isClosed = false;
@@ -64,7 +70,7 @@ export class PolledRevocations implements Revocations {
       const { code, message } = error.failure;
       if (code === 'RpcNoSuchMethodException') pauseMs = POLL_APACHE_MS;
       else if (code !== this.problem) {
-        this.log.warn('the namenodes cannot be asked for revocations, so new ones do not hold here', {
+        this.log.warn('revocations cannot be fetched from the namenodes, so new ones are not enforced here', {
           cause: message,
         });
       }
@@ -74,7 +80,7 @@ export class PolledRevocations implements Revocations {
   }
 }
 
-/** What a daemon asks the namenodes with. */
+/** What a daemon needs to query the namenodes. */
 interface DaemonEnv {
   readonly user: string;
   readonly credentials?: Credentials | undefined;

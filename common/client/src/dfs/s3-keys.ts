@@ -10,8 +10,9 @@ export class DfsS3Keys {
   }
 
   /**
-   * A new key of the caller, or, for a superuser, of any user. Only this answer tells a user its secret.
-   * @param lifetimeMs without it, the key does not expire
+   * Creates a key for the caller or, as a superuser, for any user. A user can obtain the secret only from this
+   * response.
+   * @param lifetimeMs if omitted, the key does not expire
    */
   create(user?: string, lifetimeMs?: number): Promise<RfsCreateS3KeyResponseProto> {
     return this.namenodes.call('rfsCreateS3Key', { user, lifetimeMs });
@@ -27,12 +28,15 @@ export class DfsS3Keys {
     }
   }
 
-  /** For the key's user and superusers. Throws FileNotFoundException when there is no such key. */
+  /** Revokes a key. Allowed for its user and for superusers. Throws FileNotFoundException if there is no such key. */
   async revoke(accessKeyId: string): Promise<void> {
     await this.namenodes.call('rfsRevokeS3Key', { accessKeyId });
   }
 
-  /** For gateways, which must be superusers. Undefined when the key is unknown, revoked or expired. */
+  /**
+   * Returns a key's secret, for gateways, which must be superusers. Undefined if the key is unknown, revoked or
+   * expired.
+   */
   async secretOf(accessKeyId: string): Promise<RfsS3SecretProto | undefined> {
     return (await this.namenodes.call('rfsGetS3Secret', { accessKeyId })).secret;
   }

@@ -34,7 +34,7 @@ export interface FileStatus {
 /** A name may begin with U+FEFF, which a decoder drops by default. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** The status in a namenode's answer. `path` is the full path that was requested or listed. */
+/** The status in a namenode's response. `path` is the full path that was requested or listed. */
 export function statusFromProto(proto: HdfsFileStatusProto, path: string): FileStatus {
   const flags = proto.flags ?? 0;
   return {

@@ -64,12 +64,12 @@ test('any range is read correctly, with any read-ahead, while datanodes fail one
   await assert.rejects(assertReads(client, '/a'), /Could not obtain block: BP-1:blk_-9223372036854759808_1 file=\/a/);
 });
 
-test('a healthy file is read with one request for each data unit, and without its parity', async (t) => {
+test('a healthy file is read with one request for each data block, and without its parity', async (t) => {
   const { cluster, client } = await start(t);
   await put(client, '/a');
   await assertReads(client, '/a', 0, GROUP);
   assert.deepEqual(
-    [...cluster.nodes.values()].map(({ asked }) => asked),
+    [...cluster.nodes.values()].map(({ requested }) => requested),
     [[65536], [65536], [65536], [], []],
   );
 });
@@ -91,10 +91,10 @@ test('a reader does not wait for a silent internal block, and does not ask it ag
   await put(client, '/a');
   cluster.node('dn2').faults.silent = true;
   await assertReads(cluster.client({ 'dfs.client.hedged.read.threshold.millis': '100' }), '/a', 0, GROUP);
-  assert.equal(cluster.node('dn2').asked.length, 1);
+  assert.equal(cluster.node('dn2').requested.length, 1);
 });
 
-test('a writer goes on without two datanodes, and avoids them for the next group', async (t) => {
+test('a writer continues without two datanodes, and avoids them for the next group', async (t) => {
   const { cluster, client } = await start(t, 7);
   cluster.node('dn2').faults.cutAfterPackets = 3;
   cluster.node('dn5').faults.cutAfterPackets = 15;
@@ -113,7 +113,7 @@ test('a writer fails when it has lost more internal blocks than there is parity'
   );
 });
 
-test('a reader goes on when its file is converted, but not when it is replaced', async (t) => {
+test('a reader continues when its file is converted, but not when it is replaced', async (t) => {
   const { cluster, client } = await start(t);
   for (const isSameFile of [true, false]) {
     const out = await client.create('/a', { overwrite: true });
@@ -136,13 +136,13 @@ test('a check of the parity finds an internal block that is wrong but has right 
   const [group] = (await client.blockLocations('/a', 0, 1)).blocks;
   assert.deepEqual(await client.checkParity(group!, POLICY), { kind: 'consistent' });
   for (const index of [1, 4]) {
-    const unit = cluster.node(`dn${index + 1}`).blocks.get(group!.b.blockId - index)!;
-    unit[CELL + 4]! ^= 1;
+    const blockIndex = cluster.node(`dn${index + 1}`).blocks.get(group!.b.blockId - index)!;
+    blockIndex[CELL + 4]! ^= 1;
     assert.deepEqual(await client.checkParity(group!, POLICY), { kind: 'mismatch', offset: 0, suspect: index });
-    unit[CELL + 4]! ^= 1;
+    blockIndex[CELL + 4]! ^= 1;
   }
   await cluster.node('dn4').stop();
-  assert.deepEqual(await client.checkParity(group!, POLICY), { kind: 'incomplete', units: [3] });
+  assert.deepEqual(await client.checkParity(group!, POLICY), { kind: 'incomplete', blockIndices: [3] });
 });
 
 test('with syncBlocks, each block and each internal block is synced when it ends', async (t) => {

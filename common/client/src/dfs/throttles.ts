@@ -9,7 +9,7 @@ type Namenodes = Pick<NamenodeCalls, 'call'>;
 /** The calls per second of the throttled users. Only for superusers. Throws FailureError. */
 export async function getThrottles(namenodes: Namenodes): Promise<Map<string, number>> {
   try {
-    // A listing would only leave the throttles out for other users. A request by name is refused.
+    // A listing would silently omit the throttles for ordinary users, whereas a request by name is refused.
     await namenodes.call('getXAttrs', { src: '/', xAttrs: [THROTTLES.xattr('')] });
   } catch (error) {
     const code = error instanceof FailureError ? error.failure.code : undefined;
@@ -20,7 +20,10 @@ export async function getThrottles(namenodes: Namenodes): Promise<Map<string, nu
   return THROTTLES.entriesIn((await namenodes.call('getXAttrs', { src: '/', xAttrs: [] })).xAttrs);
 }
 
-/** Limits the calls per second of one user, or with undefined ends that. Only for superusers. Throws FailureError. */
+/**
+ * Limits the calls per second of one user, or removes the limit if `rate` is undefined. Only for superusers. Throws
+ * FailureError.
+ */
 export async function setThrottle(namenodes: Namenodes, user: string, rate: number | undefined): Promise<void> {
   const request = { src: '/', xAttr: THROTTLES.xattr(user, rate) };
   const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;

@@ -34,7 +34,7 @@ export interface CreateFileOptions extends WriteOptions {
   readonly createParent?: boolean;
   /** The mode with the umask already applied. The default is 0666 without the umask. */
   readonly mode?: number | undefined;
-  /** The mode before the umask. It counts below a default access control list. */
+  /** The mode before the umask is applied. It is used under a default ACL. */
   readonly unmaskedMode?: number;
   readonly replication?: number;
   readonly blockSizeBytes?: number;
@@ -43,8 +43,8 @@ export interface CreateFileOptions extends WriteOptions {
   /** Allows datanodes to keep the file in memory at first. */
   readonly lazyPersist?: boolean;
   /**
-   * For a file that will be published: its length, if that is known. Then a short file needs no quota for a whole block. It
-   * has a smaller block size until it is published.
+   * The length of a file that will be published, if known. A short file then needs no quota for a whole block, because
+   * it has a smaller block size until it is published.
    */
   readonly lengthBytes?: number | undefined;
 }
@@ -68,7 +68,7 @@ interface Lease {
 
 type Opening = Pick<
   OutputStreamOptions,
-  'appendTo' | 'previous' | 'lazyPersist' | 'syncBlocks' | 'askedBlockSizeBytes' | 'placement'
+  'appendTo' | 'previous' | 'lazyPersist' | 'syncBlocks' | 'requestedBlockSizeBytes' | 'placement'
 >;
 
 /** The mode of new files before the umask is applied. */
@@ -77,8 +77,8 @@ const FILE_MODE = 0o666;
 const CREATE_RETRIES = 10;
 
 /**
- * Opens files for writing and keeps their leases. Each file has its own lease holder. So when writing one file is
- * aborted, others can take it over, even while this client still writes other files.
+ * Opens files for writing and renews their leases. Each file has its own lease holder, so another client can recover an
+ * aborted file while this client still writes other files.
  */
 export class Writers {
   private readonly namenodes: NamenodeCalls;
@@ -140,7 +140,7 @@ export class Writers {
       previous: undefined,
       lazyPersist: options.lazyPersist ?? false,
       syncBlocks: options.syncBlocks ?? false,
-      askedBlockSizeBytes: options.lengthBytes === undefined ? undefined : blockSize,
+      requestedBlockSizeBytes: options.lengthBytes === undefined ? undefined : blockSize,
       placement: options,
     });
   }
@@ -185,22 +185,23 @@ export class Writers {
   }
 
   /**
-   * Asks the namenode to close a file whose writer has stopped, with the data that it has. The path may belong to another writer by
-   * now, so only a call that checks the lease holder is safe. `complete` does, and closes the file at once, but it cannot close an
-   * unfinished block. recoverLease can, in the background, but Apache's does not check the holder. A file that stays open can be
-   * taken over after the soft limit of its lease.
-   * @param last the block that an append has reopened, if the writer has not touched it
+   * Requests the namenode to close a file whose writer has stopped, with the data written so far. The path may belong
+   * to another writer by now, so only a call that checks the lease holder is safe. `complete` checks it and closes the
+   * file immediately, but cannot close an unfinished block. recoverLease can do so in the background, but Apache's
+   * implementation does not check the lease holder. A file that stays open can be recovered after the soft limit of its
+   * lease.
+   * @param last the block that an append has reopened, if the writer has not modified it
    */
   private async release(lease: Lease, last: ExtendedBlockProto | undefined): Promise<void> {
     const { path: src, clientName, status, checksHolder } = lease;
     if (last !== undefined || !checksHolder) {
-      const answer = await this.namenodes.attempt('complete', { src, clientName, last, fileId: status.fileId });
-      if (!isFailure(answer) && answer.result) return;
+      const response = await this.namenodes.attempt('complete', { src, clientName, last, fileId: status.fileId });
+      if (!isFailure(response) && response.result) return;
     }
     if (checksHolder) await this.namenodes.attempt('recoverLease', { src, clientName, rfsHolder: clientName });
   }
 
-  /** A file that cannot be written, for lack of its key or its codec, is closed again as it is. */
+  /** Creates the output stream. If that fails, for lack of the key or the codec, the file is closed unchanged. */
   private async start(lease: Lease, how: Opening): Promise<OpenedOutput> {
     try {
       return await this.streamFor(lease, how);

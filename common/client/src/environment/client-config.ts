@@ -29,7 +29,7 @@ export interface ClientConfig {
 export interface ClientSources {
   /** For HADOOP_CONF_DIR, HADOOP_USER_NAME, and the variables of options, such as HADOOP_TOKEN_FILE_LOCATION. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** The start of relative `confDirectory` and `confFiles`. By default that of the process. */
+  /** The base of relative `confDirectory` and `confFiles`. The default is the working directory of the process. */
   readonly workingDirectory?: string;
   /** Replaces HADOOP_CONF_DIR. */
   readonly confDirectory?: string | undefined;
@@ -73,12 +73,12 @@ export function findClientConfig(
   const credentials = keytab
     ? Credentials.ofKeytab(config, keytab.principal, keytab.path)
     : Credentials.ofClient(config);
-  // A member of the cluster may name any user.
+  // A client with the cluster's certificate may act as any user.
   const proven = credentials.certificate === undefined ? credentials.user : undefined;
   return { config, user: proven ?? user, credentials, defaultFs: named.includes('://') ? named : `hdfs://${named}` };
 }
 
-/** A container often runs under a uid that has no name. The number then stands for it, as in `ls -l`. */
+/** A container often runs under a uid that has no name. The numeric uid is then used, as in `ls -l`. */
 function ownUserName(): string {
   try {
     return userInfo().username;

@@ -34,7 +34,10 @@ const BY_EXCEPTION: Partial<Record<ExceptionCode, Errno>> = {
   XAttrNotFoundException: 'ENODATA',
 };
 
-/** HDFS tells these cases apart only by the message. A pattern is anchored, because a message may contain any file name. */
+/**
+ * HDFS distinguishes these cases only by the message. A pattern is anchored, because a message may contain any file
+ * name.
+ */
 const BY_MESSAGE: readonly (readonly [RegExp, Errno])[] = [
   [/^File for given inode path does not exist/, 'ESTALE'],
   [/^Path is not a file: |^Cannot append to directory /, 'EISDIR'],

@@ -11,9 +11,9 @@ import type { HttpClient } from './client.js';
 const ADDRESS_OPTIONS = { http: clientOptions.namenodeHttpAddress, https: clientOptions.namenodeHttpsAddress };
 type Scheme = keyof typeof ADDRESS_OPTIONS;
 
-/** The longest wait for the first namenode that answers. */
+/** The timeout for the first response from any namenode. */
 const TIMEOUT_MS = 5000;
-/** After each answer, the other namenodes have this long. One that hangs would never answer. */
+/** After each response, how long to wait for the other namenodes. A hung namenode would never respond. */
 const MOMENT_MS = 500;
 
 /** The HTTP address of a filesystem's active namenode, from the client's configuration (DFSUtil.getInfoServer). */
@@ -23,7 +23,7 @@ export async function activeHttpAddress(authority: string, client: HttpClient): 
   if (members.length === 1) return httpAddressOf(0, authority, config);
   const active = (await statesOf(members, authority, client)).indexOf(HAServiceStateProto.ACTIVE);
   if (active >= 0) return httpAddressOf(active, authority, config);
-  // The active one may have moved to an address that this configuration does not have.
+  // The active namenode may have moved to an address that this configuration does not have.
   for (const address of everyHttpAddress(authority, config)) {
     const leader = await leaderKnownTo(address, client);
     if (leader !== undefined) return leader;
@@ -31,13 +31,13 @@ export async function activeHttpAddress(authority: string, client: HttpClient): 
   throw new FailureError(failure('ConnectException', `no namenode of ${authority} is active`));
 }
 
-/** Asks an rfs namenode for the HTTP address of the active one. Undefined without a useful answer. */
+/** Queries an rfs namenode for the HTTP address of the active namenode. Undefined without a usable response. */
 async function leaderKnownTo(address: Address, client: HttpClient): Promise<Address | undefined> {
   try {
-    const answer = await client.fetch(client.urlOf(address, '/api/v1/overview'), {
+    const response = await client.fetch(client.urlOf(address, '/api/v1/overview'), {
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
-    const { namenodes } = (await answer.json()) as { namenodes: { readonly state: string; readonly url: string }[] };
+    const { namenodes } = (await response.json()) as { namenodes: { readonly state: string; readonly url: string }[] };
     const active = namenodes.find(({ state }) => state === 'active');
     return active && clientOptions.namenodeHttpAddress.type.parse(active.url);
   } catch {
@@ -46,21 +46,21 @@ async function leaderKnownTo(address: Address, client: HttpClient): Promise<Addr
   }
 }
 
-/** The HTTP addresses of all namenodes that answer. The active one is the last, because it has the most to do. */
+/** The HTTP addresses of all responsive namenodes. The active namenode is last, because it is the busiest. */
 export async function httpAddresses(authority: string, client: HttpClient): Promise<readonly Address[]> {
   const { answering } = await bySpareTime(authority, client);
   if (answering.length === 0)
-    throw new FailureError(failure('ConnectException', `no namenode of ${authority} answers`));
+    throw new FailureError(failure('ConnectException', `no namenode of ${authority} responds`));
   return answering;
 }
 
-/** Like httpAddresses, and after them those of the namenodes that do not answer now. */
+/** Like httpAddresses, followed by the addresses of the unresponsive namenodes. */
 export async function allHttpAddresses(authority: string, client: HttpClient): Promise<readonly Address[]> {
   const { answering, unresponsive } = await bySpareTime(authority, client);
   return [...answering, ...unresponsive];
 }
 
-/** A single namenode is not asked whether it answers. */
+/** Groups the HTTP addresses by responsiveness, with the active namenode last. A single namenode is not probed. */
 async function bySpareTime(
   authority: string,
   client: HttpClient,
@@ -81,7 +81,7 @@ async function bySpareTime(
   };
 }
 
-/** The HTTP addresses of all namenodes, also of those that do not answer now. */
+/** The HTTP addresses of all configured namenodes, including unresponsive ones. */
 export function everyHttpAddress(authority: string, config: Config, scheme = httpSchemeOf(config)): readonly Address[] {
   return [...namenodesOf(authority, config).keys()].map((at) => httpAddressOf(at, authority, config, scheme));
 }
@@ -106,7 +106,7 @@ function httpAddressOf(at: number, authority: string, config: Config, scheme = h
   return { host: isWildcard(host) ? rpc.host : host, port };
 }
 
-/** The state of each namenode; undefined for one that does not answer. */
+/** The state of each namenode; undefined for one that does not respond. */
 async function statesOf(
   addresses: readonly Address[],
   name: string,
@@ -126,11 +126,11 @@ async function statesOf(
   };
   let limit = systemClock.setTimer(TIMEOUT_MS, close);
   const states = namenodes.map(async (calls) => {
-    const answer = await calls.attempt('getHAServiceState', {});
-    if (!('state' in answer)) return undefined;
+    const response = await calls.attempt('getHAServiceState', {});
+    if (!('state' in response)) return undefined;
     limit.cancel();
     limit = systemClock.setTimer(MOMENT_MS, close);
-    return answer.state;
+    return response.state;
   });
   return Promise.all(states).finally(() => {
     limit.cancel();

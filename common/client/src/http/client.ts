@@ -10,12 +10,14 @@ import { HttpConnections } from './connections.js';
 export interface HttpClientOptions {
   readonly config: Config;
   readonly user: string;
-  /** Set when that user acts for `user`. */
+  /** The real user, if `user` is impersonated (proxy user). */
   readonly realUser?: string | undefined;
   readonly credentials?: Credentials | undefined;
   /** A delegation token or a JWT. With it, nothing else is used to log in. */
   readonly bearer?: string | undefined;
-  /** The file system whose namenodes are asked, `host:port` or a nameservice. Its token may be sent to them. */
+  /**
+   * The file system whose namenodes receive the requests, `host:port` or a nameservice. Its token may be sent to them.
+   */
   readonly authority?: string;
   /** By default the one of dfs.http.policy. */
   readonly scheme?: 'http' | 'https';
@@ -52,8 +54,8 @@ export class HttpClient {
   }
 
   /**
-   * Sends a request as the user. Like `fetch`, it throws a TypeError when there is no answer, and a FailureError when
-   * Kerberos has no ticket for the server. A body may be sent twice, so it must be a text.
+   * Sends a request as the user. Like `fetch`, it throws a TypeError when there is no response, and a FailureError when
+   * Kerberos has no ticket for the server. A body may be sent twice, so it must be a string.
    */
   async fetch(address: URL, init: RequestInit = {}): Promise<Response> {
     const { user, realUser } = this.options;
@@ -62,7 +64,7 @@ export class HttpClient {
     const send = (): Promise<Response> => this.fetchWithoutLogin(url, { ...init, headers });
     const bearer = this.options.bearer ?? this.tokenFor(url);
     if (bearer !== undefined) {
-      // Apache's WebHDFS knows only the parameter.
+      // Apache's WebHDFS accepts a token only as a query parameter.
       if (url.pathname.startsWith('/webhdfs/') && !bearer.includes('.')) url.searchParams.set('delegation', bearer);
       else headers.set('authorization', `Bearer ${bearer}`);
       return send();
@@ -85,7 +87,7 @@ export class HttpClient {
     return second;
   }
 
-  /** For what needs no login, and for the address in a redirect, which has its own token. */
+  /** Sends a request without credentials, for public endpoints and for redirect URLs, which carry their own token. */
   fetchWithoutLogin(url: URL, init: RequestInit = {}): Promise<Response> {
     return this.connections.fetch(url, init);
   }
@@ -99,7 +101,7 @@ export class HttpClient {
     const ofWeb = credentials.tokens.find(
       ({ kind, service }) => kind === `${scheme.toUpperCase()} delegation` && services.includes(service),
     );
-    // A token of RPC is not sent in the clear, unless the cluster's own commands do without TLS.
+    // An RPC token is not sent unencrypted, unless the cluster's HTTP policy itself does not use TLS.
     const namenodes =
       authority === undefined || (!isTls && httpSchemeOf(config) === 'https') ? [] : namenodesOf(authority, config);
     const token = ofWeb ?? namenodes.map((rpc) => credentials.tokenFor([rpc.host], rpc.port)).find(Boolean);

@@ -14,19 +14,21 @@ export class HttpConnections {
   private readonly cluster: CertificateWatcher | undefined;
   private current: { readonly agent: Agent; readonly madeFor: unknown } | undefined;
 
-  /** @param cluster it is shown to servers that ask for it, and the members of its cluster are trusted under any name */
+  /**
+   * @param cluster the certificate for servers that request one. Members of its cluster are trusted under any host name
+   */
   constructor(config: Config, cluster: CertificateWatcher | undefined) {
     this.config = config;
     this.cluster = cluster;
   }
 
-  /** Like `fetch`, with a TypeError when there is no answer. It follows no redirect. */
+  /** Like `fetch`, with a TypeError when there is no response. It follows no redirect. */
   async fetch(url: URL, init: RequestInit): Promise<Response> {
     const { method = 'GET', body, signal } = init;
     const headers = Object.fromEntries(new Headers(init.headers));
     const agent = url.protocol === 'https:' ? this.secureAgent() : undefined;
     const sent = httpRequest(url, { method, headers, agent, ...(signal && { signal }) });
-    const answer = new Promise<IncomingMessage>((resolve, reject) => {
+    const response = new Promise<IncomingMessage>((resolve, reject) => {
       sent.once('response', resolve).on('error', (cause: NodeJS.ErrnoException) => {
         if (/SELF_SIGNED|UNABLE_TO_/.test(cause.code ?? '')) cause.message += `; name its CA in ${TRUSTSTORE.key}`;
         reject(signal?.aborted ? signal.reason : new TypeError('fetch failed', { cause }));
@@ -35,7 +37,7 @@ export class HttpConnections {
     if (body === undefined || body === null || typeof body === 'string') sent.end(body ?? undefined);
     // An error of the body ends the request, which reports it.
     else pipeline(Readable.from(body as AsyncIterable<Uint8Array>), sent, () => undefined);
-    return responseOf(await answer, url, method);
+    return responseOf(await response, url, method);
   }
 
   private secureAgent(): Agent {

@@ -1,13 +1,13 @@
 /** All events of one change, as lines of JSON. */
 export interface Change {
-  /** Its index. In a federation, the index of each nameservice up to it, with dots between them. */
+  /** The log index of the change. In a federation, the indices of all nameservices, separated by dots. */
   readonly position: string;
   readonly lines: readonly string[];
 }
 
 /**
- * Takes server-sent events apart. The namenode gives an id only to the last event of a change, so a change is complete
- * when its id has arrived. What came before a broken connection without an id is dropped; it will be sent again.
+ * Parses server-sent events. The namenode gives an id only to the last event of a change, so a change is complete when
+ * its id arrives. Events without an id before a broken connection are dropped, and will be sent again.
  */
 export class EventParser {
   private rest = '';
@@ -18,7 +18,7 @@ export class EventParser {
   /** Set when the namenode has said that the next events are no longer kept. */
   gone: string | undefined;
 
-  /** Returns the changes that are complete now. A change without events only moves the position on. */
+  /** Returns the changes that are complete now. A change without events only advances the position. */
   take(piece: string): Change[] {
     const lines = (this.rest + piece).split('\n');
     this.rest = lines.pop() ?? '';

@@ -4,7 +4,7 @@ import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { activeHttpAddress, httpAddresses } from './addresses.js';
 import type { HttpClient } from './client.js';
-import { noAnswer, reasonOf, refusalIn } from './refusal.js';
+import { noResponse, reasonOf, refusalIn } from './refusal.js';
 
 /** An export that a namenode has begun to send. */
 export interface OpenedExport {
@@ -27,15 +27,15 @@ export interface WantedExport {
   readonly rows?: boolean;
 }
 
-/** Where to ask, and for whom. */
+/** The file system to query, and the HTTP client that authenticates the caller. */
 export interface ExportClient {
   readonly authority: string;
   readonly http: HttpClient;
 }
 
 /**
- * Asks the namenodes one after the other for an export, those that do not lead first. The answer is "unchanged" if the
- * log has no newer entry than the state `known`, which an earlier export had. Throws FailureError.
+ * Requests an export from each namenode in turn, followers first. Returns "unchanged" if the log has no entry newer
+ * than `known`, the tag of an earlier export. Throws FailureError.
  */
 export async function openExport(client: ExportClient, wanted: WantedExport): Promise<OpenedExport>;
 export async function openExport(
@@ -50,47 +50,55 @@ export async function openExport(
 ): Promise<OpenedExport | 'unchanged'> {
   const query = new URLSearchParams({ path, table, format, rows: String(rows) });
   if (columns !== undefined) query.set('columns', columns.join());
-  return askInTurn(client, (address) => ask(client.http, client.http.urlOf(address, `/api/v1/export?${query}`), known));
+  return tryEachNamenode(client, (address) =>
+    request(client.http, client.http.urlOf(address, `/api/v1/export?${query}`), known),
+  );
 }
 
-/** Asks the namenodes one after the other for a backup of all nameservices, and returns its bytes. Throws FailureError. */
+/** Requests a backup of all nameservices from each namenode in turn, and returns its bytes. Throws FailureError. */
 export async function fetchBackup(client: ExportClient): Promise<AsyncIterable<Uint8Array>> {
   return (await download(client, '/api/v1/backup', 'backup')).bytes;
 }
 
-/** Asks for an image of Apache HDFS, as `dfsadmin -fetchImage` does. Throws FailureError, and so does reading the bytes. */
+/**
+ * Requests an Apache HDFS fsimage, as `dfsadmin -fetchImage` does. Throws FailureError, and so does reading the bytes.
+ */
 export async function openImage(client: ExportClient) {
   const { headers, bytes } = await download(client, '/imagetransfer?getimage=1&txid=latest', 'image');
   return { name: headers.get('x-image-edits-name') ?? '', md5: headers.get('x-md5-digest'), bytes };
 }
 
-/** Asks the namenodes one after the other for a path of the console's API. Throws FailureError. */
+/** Requests a path of the console's API from each namenode in turn. Throws FailureError. */
 export async function fetchJson(client: ExportClient, path: string): Promise<unknown> {
   return json((await download(client, path, 'answer')).bytes);
 }
 
 /** Sends a request of the console's API to the active namenode: a GET, or with a body a POST. Throws FailureError. */
-export async function askLeader({ authority, http }: ExportClient, path: string, body?: object): Promise<unknown> {
+export async function requestFromLeader(
+  { authority, http }: ExportClient,
+  path: string,
+  body?: object,
+): Promise<unknown> {
   const url = http.urlOf(await activeHttpAddress(authority, http), path);
   const headers = { 'content-type': 'application/json', 'X-XSRF-HEADER': '1' };
   const init = body && { method: 'POST', headers, body: JSON.stringify(body) };
   const { ok, status, text } = await http
     .fetch(url, init)
     .then(async (response) => ({ ok: response.ok, status: response.status, text: await response.text() }))
-    .catch((error) => Promise.reject(new FailureError(noAnswer(error, url.host))));
-  if (!ok) throw new FailureError(refusalIn(text, `${url.host} answers ${status}`));
+    .catch((error) => Promise.reject(new FailureError(noResponse(error, url.host))));
+  if (!ok) throw new FailureError(refusalIn(text, `${url.host} responded with status ${status}`));
   return JSON.parse(text);
 }
 
 function download(client: ExportClient, path: string, what: string) {
-  return askInTurn(client, async (address) => {
+  return tryEachNamenode(client, async (address) => {
     const url = client.http.urlOf(address, path);
     try {
       const response = await client.http.fetch(url);
       if (response.ok) return { headers: response.headers, bytes: bytesIn(response, `the ${what} from ${url.host}`) };
-      return new FailureError(refusalIn(await response.text(), `${url.host} answers ${response.status}`));
+      return new FailureError(refusalIn(await response.text(), `${url.host} responded with status ${response.status}`));
     } catch (error) {
-      return new FailureError(noAnswer(error, url.host));
+      return new FailureError(noResponse(error, url.host));
     }
   });
 }
@@ -99,18 +107,18 @@ async function* bytesIn(response: Response, what: string): AsyncGenerator<Uint8A
   try {
     yield* bodyOf(response);
   } catch (error) {
-    const text = `${what} has broken off (${reasonOf(error as Error)}). The log of that namenode says why`;
+    const text = `${what} was interrupted (${reasonOf(error as Error)}). See the log of that namenode for the cause`;
     throw new FailureError(failure('IOException', text));
   }
 }
 
-async function askInTurn<Answer>(
+async function tryEachNamenode<Reply>(
   { authority, http }: ExportClient,
-  ask: (address: Address) => Promise<Answer | FailureError>,
-): Promise<Answer> {
+  request: (address: Address) => Promise<Reply | FailureError>,
+): Promise<Reply> {
   let reason: FailureError | undefined;
   for (const address of await httpAddresses(authority, http)) {
-    const found = await ask(address);
+    const found = await request(address);
     if (!(found instanceof FailureError)) return found;
     reason = found;
     // Another namenode would refuse this too.
@@ -119,7 +127,7 @@ async function askInTurn<Answer>(
   throw reason;
 }
 
-async function ask(
+async function request(
   http: HttpClient,
   url: URL,
   known: string | undefined,
@@ -132,9 +140,9 @@ async function ask(
     const time = headers.get('x-rfs-time');
     const tag = headers.get('etag') ?? '';
     if (response.ok && index !== null && time !== null) return { index, time, tag, bytes: bodyOf(response) };
-    return new FailureError(refusalIn(await response.text(), `${url.host} answers ${status}`));
+    return new FailureError(refusalIn(await response.text(), `${url.host} responded with status ${status}`));
   } catch (error) {
-    return new FailureError(noAnswer(error, url.host));
+    return new FailureError(noResponse(error, url.host));
   }
 }
 

@@ -1,4 +1,4 @@
-// The HTTP ports of namenodes, for what HDFS's RPC has no call for.
+// Clients of the namenodes' HTTP ports, for operations that HDFS's RPC protocol lacks.
 export {
   activeHttpAddress,
   allHttpAddresses,
@@ -8,5 +8,5 @@ export {
 } from './addresses.js';
 export { HttpClient } from './client.js';
 export { type Change, EventParser } from './event-parser.js';
-export { askLeader, type ExportClient, fetchBackup, fetchJson, openExport, openImage } from './export.js';
-export { noAnswer, reasonOf, refusalIn } from './refusal.js';
+export { type ExportClient, fetchBackup, fetchJson, openExport, openImage, requestFromLeader } from './export.js';
+export { noResponse, reasonOf, refusalIn } from './refusal.js';

@@ -1,7 +1,7 @@
 import type { Failure } from '@rfs/base/failure';
 import { failure, failureFromRemote } from '@rfs/protocol/exceptions';
 
-/** The refusal in an answer in the form of WebHDFS. For other texts it is an IOException with the text `otherwise`. */
+/** Parses an error response in WebHDFS's format. Any other text yields an IOException with the message `otherwise`. */
 export function refusalIn(text: string, otherwise: string): Failure {
   try {
     const { javaClassName, message } = JSON.parse(text).RemoteException;
@@ -12,9 +12,9 @@ export function refusalIn(text: string, otherwise: string): Failure {
 }
 
 /** The refusal for an error of `fetch`, which throws a TypeError when the connection fails. Other errors are rethrown. */
-export function noAnswer(error: unknown, host: string): Failure {
+export function noResponse(error: unknown, host: string): Failure {
   if (!(error instanceof TypeError)) throw error;
-  return failure('ConnectException', `no answer from ${host}: ${reasonOf(error)}`);
+  return failure('ConnectException', `no response from ${host}: ${reasonOf(error)}`);
 }
 
 /** Why `fetch` has failed. Its own message does not say that, but the cause does. */

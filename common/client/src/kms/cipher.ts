@@ -11,7 +11,7 @@ export interface FileKey {
   /** A value of `OPENSSL_CIPHERS`. */
   readonly algorithm: string;
   readonly key: Uint8Array;
-  /** 16 bytes: the counter of the file's first block of the cipher. */
+  /** The 16-byte initial counter value, for the file's first cipher block. */
   readonly iv: Uint8Array;
 }
 

@@ -21,7 +21,7 @@ test('when the only host closes a connection, a read is repeated once, and a cha
   toClose = 1;
   assert.deepEqual(await client.keyNames(), ['k']);
   toClose = 2;
-  await assert.rejects(client.keyNames(), /no answer from the KMS/);
+  await assert.rejects(client.keyNames(), /no response from the KMS/);
   toClose = 1;
-  await assert.rejects(client.rollKey('k'), /no answer from the KMS/);
+  await assert.rejects(client.rollKey('k'), /no response from the KMS/);
 });

@@ -35,17 +35,17 @@ const SUITE_NAMES: ReadonlyMap<CipherSuiteProto, string> = new Map([
   [CipherSuiteProto.SM4_CTR_NOPADDING, 'SM4/CTR/NoPadding'],
 ]);
 
-/** What proxies answer for a host that is down. */
+/** The statuses that proxies return for a host that is down. */
 const UNAVAILABLE = [502, 503, 504];
-/** After these errors of a socket, the KMS has not got the request. */
+/** After these socket errors, the KMS has not received the request. */
 const CONNECT_ERRORS = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'ETIMEOUT', 'EHOSTUNREACH', 'ENETUNREACH'];
-/** The KMS has closed the connection without an answer, for example after a slow TLS handshake. */
+/** The KMS has closed the connection without a response, for example after a slow TLS handshake. */
 const CLOSED_ERRORS = ['ECONNRESET'];
 
 /**
- * A client of Hadoop's KMS (KMSClientProvider). It stays with a host until that one does not answer, and then tries the
- * others in turn. All methods throw a FailureError: with the exception of the KMS, or with a ConnectException when no
- * host has answered.
+ * A client of Hadoop's KMS (KMSClientProvider). It uses one host until that host stops responding, and then tries the
+ * others in turn. All methods throw a FailureError with the KMS's exception, or with a ConnectException if no host
+ * responds.
  */
 export class KmsClient {
   readonly uri: string;
@@ -100,12 +100,12 @@ export class KmsClient {
     await this.call('DELETE', keyPath(name), undefined, false);
   }
 
-  /** Tells every host to forget what it has cached of the key. */
+  /** Requests every host to invalidate its cache entries for the key. */
   async invalidateCache(name: string, skipsSilentHosts = false): Promise<void> {
     const path = `${keyPath(name)}/_invalidatecache`;
     await Promise.all(
       this.urls.map((url) =>
-        this.ask(url, 'POST', path, undefined, true).catch((error: unknown) => {
+        this.request(url, 'POST', path, undefined, true).catch((error: unknown) => {
           if (!skipsSilentHosts || !isSilence(error)) throw error;
         }),
       ),
@@ -117,7 +117,7 @@ export class KmsClient {
     return this.edeksIn(name, await this.call('GET', `${keyPath(name)}/_eek?eek_op=generate&num_keys=${count}`), count);
   }
 
-  /** The same data keys in the same order, encrypted with the newest version of the key. */
+  /** Re-encrypts the data keys of `edeks` with the newest version of the key, preserving their order. */
   async reencrypt(name: string, edeks: readonly Edek[]): Promise<Edek[]> {
     const body = edeks.map((edek) => edekToJson(name, edek));
     const fresh = this.edeksIn(name, await this.call('POST', `${keyPath(name)}/_reencryptbatch`, body), edeks.length);
@@ -140,7 +140,7 @@ export class KmsClient {
     return { algorithm, key, iv: Uint8Array.from(iv) };
   }
 
-  /** Ends all calls that are running. */
+  /** Aborts all running calls. */
   close(): void {
     this.isClosed = true;
     for (const call of this.running) call.abort(new Error('the client is closed'));
@@ -153,19 +153,19 @@ export class KmsClient {
   }
 
   private malformed(expected: string): FailureError {
-    return new FailureError(failure('IOException', `The KMS ${this.uri} did not answer with ${expected}`));
+    return new FailureError(failure('IOException', `The KMS ${this.uri} did not respond with ${expected}`));
   }
 
-  /** @param isIdempotent false: after a host may have got the call, no other one is asked */
+  /** @param isIdempotent if false, no other host is tried once a host may have received the call */
   private async call(method: Method, path: string, body?: unknown, isIdempotent = true): Promise<unknown> {
     const reasons: string[] = [];
     const first = this.current;
     for (let tried = 0; tried < this.urls.length && !this.isClosed; tried++) {
       const host = (first + tried) % this.urls.length;
       try {
-        const answer = await this.ask(this.urls[host]!, method, path, body, isIdempotent);
+        const response = await this.request(this.urls[host]!, method, path, body, isIdempotent);
         this.current = host;
-        return answer;
+        return response;
       } catch (error) {
         if (!isSilence(error)) throw error;
         reasons.push(error.failure.message);
@@ -175,8 +175,14 @@ export class KmsClient {
     throw new FailureError(failure('ConnectException', reasons.join('; ') || 'the client of the KMS is closed'));
   }
 
-  /** @param mayRepeat if the host closes the connection, it is asked once more */
-  private async ask(base: string, method: Method, path: string, body: unknown, mayRepeat: boolean): Promise<unknown> {
+  /** @param mayRepeat if true, the request is retried once when the host closes the connection */
+  private async request(
+    base: string,
+    method: Method,
+    path: string,
+    body: unknown,
+    mayRepeat: boolean,
+  ): Promise<unknown> {
     const { config, clock } = this.options;
     const url = new URL(path, base);
     const call = new AbortController();
@@ -194,8 +200,9 @@ export class KmsClient {
     } catch (error) {
       if (error instanceof FailureError || !(error instanceof Error)) throw error;
       const code = (error.cause as NodeJS.ErrnoException | undefined)?.code ?? '';
-      if (mayRepeat && CLOSED_ERRORS.includes(code) && !this.isClosed) return this.ask(base, method, path, body, false);
-      const message = `no answer from the KMS at ${url.host}: ${reasonOf(error)}`;
+      if (mayRepeat && CLOSED_ERRORS.includes(code) && !this.isClosed)
+        return this.request(base, method, path, body, false);
+      const message = `no response from the KMS at ${url.host}: ${reasonOf(error)}`;
       throw new FailureError(
         failure('ConnectException', message, CONNECT_ERRORS.includes(code) ? 'NOT_SENT' : undefined),
       );
@@ -203,9 +210,10 @@ export class KmsClient {
       timer.cancel();
       this.running.delete(call);
     }
-    const answered = `the KMS at ${url.host} answers ${status}`;
+    const answered = `the KMS at ${url.host} responded with ${status}`;
     if (UNAVAILABLE.includes(status)) throw new FailureError(failure('ConnectException', answered));
-    const advice = status === 401 ? ': it wants a login. Use kinit, or a token file from "rfs token create"' : '';
+    const advice =
+      status === 401 ? ': authentication is required. Use kinit, or a token file from "rfs token create"' : '';
     if (status >= 300) throw new FailureError(refusalIn(text, answered + advice));
     try {
       return text === '' ? undefined : JSON.parse(text);
@@ -216,7 +224,7 @@ export class KmsClient {
   }
 }
 
-/** A URL would take "." and ".." as steps in the path. */
+/** Rejects "." and "..", which a URL would treat as path segments. */
 function keyPath(name: string): string {
   if (/^\.{0,2}$/.test(name))
     throw new FailureError(failure('IllegalArgumentException', `"${name}" is not the name of a key`));

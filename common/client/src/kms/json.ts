@@ -15,7 +15,10 @@ export function edekToJson(keyName: string, { key, iv, ezKeyVersionName }: Edek)
   };
 }
 
-/** Reads that form. Undefined if it is not a valid EDEK of this key. Hadoop sends both alphabets of base64. */
+/**
+ * Parses an EDEK in the form of KMSUtil.toJSON. Undefined if it is not a valid EDEK of this key. Hadoop sends both
+ * alphabets of base64.
+ */
 export function edekFromJson(keyName: string, json: unknown): Edek | undefined {
   const { versionName, iv, encryptedKeyVersion } = Object(json);
   const { material } = Object(encryptedKeyVersion);

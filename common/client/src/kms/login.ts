@@ -4,9 +4,9 @@ import type { Credentials } from '@rfs/protocol/rpc';
 import { delegationTokenOf, tokenUrlString } from '@rfs/protocol/tokens';
 import { HttpClient } from '../http/index.js';
 
-/** The kind of the delegation tokens that Hadoop's clients show to a KMS. */
+/** The kind of the delegation tokens that Hadoop's clients present to a KMS. */
 export const KMS_TOKEN_KIND = 'kms-dt';
-/** They send them in this header (DelegationTokenAuthenticator). */
+/** The header in which Hadoop's clients send a delegation token (DelegationTokenAuthenticator). */
 export const KMS_TOKEN_HEADER = 'x-hadoop-delegation-token';
 
 /** Who calls a KMS. */
@@ -16,12 +16,12 @@ export interface KmsCaller {
   /** Must be loaded with `clientOptions`. */
   readonly config: Config;
   readonly user: string;
-  /** The user who really makes the calls, when they act for `user`. */
+  /** The real user, if `user` is impersonated (proxy user). */
   readonly realUser?: string | undefined;
   readonly credentials?: Credentials | undefined;
 }
 
-/** Like `fetch`. A body must be a text. */
+/** Like `fetch`. A body must be a string. */
 export type KmsFetch = (url: URL, init: RequestInit) => Promise<Response>;
 
 /**
@@ -41,13 +41,13 @@ export function kmsLogin({ uri, config, user, realUser, credentials }: KmsCaller
   }
   const isTls = /^kms:\/\/https@/i.test(uri);
   const own = credentials?.tokens.find(({ kind, service }) => kind === KMS_TOKEN_KIND && isFor(service, uri));
-  // A token of the namenodes is not sent in the clear, unless the cluster itself does without TLS.
+  // A namenode's token is not sent unencrypted, unless the cluster's HTTP policy itself does not use TLS.
   const token = passedOn && (isTls || httpSchemeOf(config) === 'http') ? passedOn : own;
   if (token === undefined || (isTls && credentials?.certificate !== undefined)) {
     const http = new HttpClient({ config, user, realUser, credentials });
     return (url, init) => http.fetch(url, init);
   }
-  // The daemon's certificate tells which CA to trust. At the KMS, a token wins over it.
+  // The daemon's certificate determines which CA to trust. At the KMS, a token takes precedence over the certificate.
   const http = new HttpClient({ config, user, credentials: daemon ?? credentials });
   return (url, init) =>
     http.fetchWithoutLogin(url, { ...init, headers: { ...init.headers, [KMS_TOKEN_HEADER]: tokenUrlString(token) } });

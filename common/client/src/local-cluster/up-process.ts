@@ -11,7 +11,7 @@ interface Exit {
 
 /**
  * `rfs up` as a child process, for tests. It does not keep this process alive. It stops and removes its temporary
- * directory when this process ends in any way, because their IPC channel then closes.
+ * directory when this process exits for any reason, because their IPC channel then closes.
  */
 export class UpProcess<Description> {
   /** What `rfs up --json` has printed. */
@@ -27,7 +27,7 @@ export class UpProcess<Description> {
   }
 
   /**
-   * Starts a cluster, and waits until it serves. Throws with the standard error of `rfs up` when that ends first, and a
+   * Starts a cluster, and waits until it serves. Throws with the standard error of `rfs up` if it exits first, and a
    * TimeoutError after 90 s.
    * @param program the path of rfs.js
    * @param words more arguments of `rfs up`
@@ -56,7 +56,7 @@ export class UpProcess<Description> {
         complaints += text;
       });
       child.once('error', fail);
-      child.once('exit', (code) => fail(new Error(`rfs up ended with ${code}: ${complaints}`)));
+      child.once('exit', (code) => fail(new Error(`rfs up exited with ${code}: ${complaints}`)));
       child.stdout?.setEncoding('utf8').on('data', (text: string) => {
         output += text;
         if (!output.endsWith('\n')) return;
@@ -66,7 +66,7 @@ export class UpProcess<Description> {
     });
   }
 
-  /** Sends a signal, and waits until `rfs up` has ended. */
+  /** Sends a signal, and waits until `rfs up` has exited. */
   stop(signal: NodeJS.Signals): Promise<Exit> {
     this.keepAlive(true);
     this.child.kill(signal);

@@ -8,7 +8,7 @@ import {
   SYSTEM_POLICIES,
   widthOf,
 } from '@rfs/protocol/erasure-coding';
-import { convertedLengths, unmistakableLengths } from './block-boundaries.js';
+import { convertedLengths, unambiguousLengths } from './block-boundaries.js';
 
 const policy = (codec: string, dataUnits: number, parityUnits: number, cellSizeBytes: number) =>
   namedPolicy({ id: 64, codec, dataUnits, parityUnits, cellSizeBytes });
@@ -30,9 +30,9 @@ test('block groups are split where they do not fit, and never joined', () => {
 
 test('no lengths help between policies that differ only in cell size or codec', () => {
   const from = policy('rs', 3, 1, 4096);
-  assert.equal(unmistakableLengths([99_999], from, policy('rs', 3, 1, 8192)), undefined);
-  assert.equal(unmistakableLengths([99_999], from, policy('xor', 3, 1, 4096)), undefined);
-  assert.deepEqual(unmistakableLengths([99_999], from, policy('rs', 3, 2, 4096)), [99_999]);
+  assert.equal(unambiguousLengths([99_999], from, policy('rs', 3, 1, 8192)), undefined);
+  assert.equal(unambiguousLengths([99_999], from, policy('xor', 3, 1, 4096)), undefined);
+  assert.deepEqual(unambiguousLengths([99_999], from, policy('rs', 3, 2, 4096)), [99_999]);
 });
 
 /** The positions in the group of the bytes of a data block. Parity is named by its policy. */
@@ -47,9 +47,9 @@ test('whatever a datanode serves to a stream with the former policy is what that
     policy(each.codec, each.dataUnits, each.parityUnits, 2),
   );
   for (const [from, to] of policies.flatMap((a) => policies.filter((b) => b !== a).map((b) => [a, b] as const))) {
-    assert.deepEqual(unmistakableLengths([1000], from, to), [1000], 'a group of many stripes stays whole');
+    assert.deepEqual(unambiguousLengths([1000], from, to), [1000], 'a group of many stripes stays whole');
     for (let length = 1; length < 100; length++) {
-      const groups = unmistakableLengths([length], from, to)!;
+      const groups = unambiguousLengths([length], from, to)!;
       assert.equal(
         groups.reduce((sum, bytes) => sum + bytes),
         length,

@@ -6,9 +6,9 @@ import {
 } from '@rfs/protocol/erasure-coding';
 
 /**
- * Where the blocks of a converted file begin. Hadoop's stream keeps the layout that it was opened with, and mixes the blocks
- * that it knows with those that it asks for later. With these boundaries it gets the right bytes or an error
- * (docs/explanation/decisions/namenodes/conversion.md).
+ * Chooses the block boundaries of a converted file. Hadoop's input stream keeps the layout that it was opened with, and
+ * mixes its cached blocks with blocks that it requests later. With these boundaries it gets either the correct bytes or
+ * an error (docs/explanation/decisions/namenodes/conversion.md).
  */
 
 /** How a file is cut into blocks. */
@@ -20,8 +20,8 @@ export interface Layout {
 }
 
 /**
- * The lengths of the new blocks of a file whose blocks have `lengths`. Replicated blocks are joined to groups, but only
- * full ones, so that the way back finds the same boundaries. Groups are only split.
+ * The lengths of the new blocks of a file whose blocks have `lengths`. Only full replicated blocks are joined into
+ * groups, so that converting back yields the same boundaries. Groups are only split.
  */
 export function convertedLengths(lengths: readonly number[], from: Layout, to: Layout): number[] {
   const dataUnits = to.policy === REPLICATION_POLICY ? 1 : to.policy.dataUnits;
@@ -33,7 +33,7 @@ export function convertedLengths(lengths: readonly number[], from: Layout, to: L
  * Splits the groups that a stream with the policy `from` could misread, which are some of those with few stripes.
  * Undefined if that does not help.
  */
-export function unmistakableLengths(
+export function unambiguousLengths(
   lengths: readonly number[],
   from: ErasureCodingPolicy,
   to: ErasureCodingPolicy,
@@ -42,7 +42,7 @@ export function unmistakableLengths(
   if (from.dataUnits === to.dataUnits) {
     return from.cellSizeBytes === to.cellSizeBytes && from.codec === to.codec ? [...lengths] : undefined;
   }
-  // Such a stream always names the length of the group, as hdfs-native does.
+  // A stream with one internal data block always sends the length of the group, as hdfs-native does.
   if (from.dataUnits === 1) return undefined;
   const parts: number[] = [];
   for (let rest of lengths.toReversed()) {
@@ -57,7 +57,10 @@ export function unmistakableLengths(
   return parts.reverse();
 }
 
-/** True when a datanode accepts the length that such a stream names for an internal block, and has other bytes. */
+/**
+ * True if a datanode would accept the internal block length that a stream with the policy `from` sends, but return
+ * different bytes.
+ */
 function canBeMisread(groupBytes: number, from: ErasureCodingPolicy, to: ErasureCodingPolicy): boolean {
   return Array.from({ length: Math.min(widthOf(from), widthOf(to)) }).some((_, index) => {
     const [named, stored] = [internalBlockBytes(from, groupBytes, index), internalBlockBytes(to, groupBytes, index)];

@@ -54,7 +54,7 @@ export class NamenodeConnector {
     const { connectTimeoutMs, callTimeoutMs, pingMs, maxResponseBytes: maxFrameBytes } = settings;
     const timing = { connectTimeoutMs, callTimeoutMs, pingMs, maxFrameBytes };
     const identity = new ClientIdentity(random);
-    // Each of the two reads what the other has just changed, which its own state id would not cover.
+    // Each of the two clients reads the other's changes, which its own state id would not cover.
     const login = { user, credentials, clock, linearizableReads: true };
     this.files = new DfsClient({ ...login, authority, config, random: random.fork('files') });
     this.namenodes = new NamenodeGroup({ ...login, addresses, name: authority, settings, random });
@@ -73,7 +73,7 @@ export class NamenodeConnector {
   }
 
   async blockPoolId(): Promise<string> {
-    const { info } = await this.ask('versionRequest', {});
+    const { info } = await this.request('versionRequest', {});
     return info.blockPoolID;
   }
 
@@ -85,7 +85,7 @@ export class NamenodeConnector {
 
   /** True while an upgrade is not finalized. Then the sources do not delete moved blocks. */
   async isUpgrading(): Promise<boolean> {
-    const { isUpgradeFinalized } = await this.ask('isUpgradeFinalized', {});
+    const { isUpgradeFinalized } = await this.request('isUpgradeFinalized', {});
     if (!isUpgradeFinalized) return true;
     const { rollingUpgradeInfo } = await this.namenodes.call('rollingUpgrade', {
       action: RollingUpgradeActionProto.QUERY,
@@ -102,17 +102,17 @@ export class NamenodeConnector {
     hotBlockMs: number,
   ): Promise<BlocksWithLocationsProto['blocks']> {
     const request = { size: sizeBytes, minBlockSize: minBlockBytes, timeInterval: hotBlockMs, storageType };
-    return (await this.ask('getBlocks', { datanode, ...request })).blocks.blocks;
+    return (await this.request('getBlocks', { datanode, ...request })).blocks.blocks;
   }
 
-  /** True if the namenode places blocks by a ring. It tells so with the blocks of any datanode. */
+  /** True if the namenode places blocks by a ring. It reports this in the getBlocks response for any datanode. */
   async usesRing(datanode: DatanodeIDProto): Promise<boolean> {
-    return (await this.ask('getBlocks', { datanode, size: 1, minBlockSize: 0 })).rfsRing === true;
+    return (await this.request('getBlocks', { datanode, size: 1, minBlockSize: 0 })).rfsRing === true;
   }
 
   /** Up to about `sizeBytes` of blocks whose replica on the datanode belongs on `rfsTarget`. Only under a ring. */
   async misplacedOn(datanode: DatanodeIDProto, sizeBytes: number): Promise<BlocksWithLocationsProto['blocks']> {
-    return (await this.ask('getBlocks', { datanode, size: sizeBytes, minBlockSize: 0, rfsMisplaced: true })).blocks
+    return (await this.request('getBlocks', { datanode, size: sizeBytes, minBlockSize: 0, rfsMisplaced: true })).blocks
       .blocks;
   }
 
@@ -122,7 +122,7 @@ export class NamenodeConnector {
   }
 
   /** Calls a datanode (ClientDatanodeProtocol). Throws FailureError. */
-  async askDatanode<Name extends keyof DatanodeMethods & string>(
+  async callDatanode<Name extends keyof DatanodeMethods & string>(
     datanode: DatanodeIDProto,
     method: Name,
     request: MessageOf<DatanodeMethods[Name]['request']>,
@@ -137,7 +137,7 @@ export class NamenodeConnector {
   private async moveToken(block: BlockAccess['block']): Promise<TokenProto> {
     const nowMs = this.clock.monotonicMs();
     if (this.keys === undefined || nowMs >= this.keys.untilMs) {
-      const { keys } = await this.ask('getBlockKeys', {});
+      const { keys } = await this.request('getBlockKeys', {});
       this.keys = keys?.isBlockTokenEnabled
         ? { value: new BlockKeys(keys, 'legacy', this.clock), untilMs: nowMs + keys.keyUpdateInterval / 4 }
         : { value: undefined, untilMs: Number.POSITIVE_INFINITY };
@@ -149,8 +149,8 @@ export class NamenodeConnector {
     for (const each of [...this.servers, ...this.datanodes.values(), this.namenodes, this.files]) each.close();
   }
 
-  /** Calls the namenode that answered last, or the others if it is in standby or unreachable. Throws FailureError. */
-  private async ask<Name extends keyof Methods & string>(
+  /** Calls the namenode that responded last, or the others if it is in standby or unreachable. Throws FailureError. */
+  private async request<Name extends keyof Methods & string>(
     method: Name,
     request: MessageOf<Methods[Name]['request']>,
   ): Promise<MessageOf<Methods[Name]['response']>> {

@@ -9,7 +9,7 @@ import {
   REPLICATION_POLICY,
   type Redundancy,
   survivesRackLoss,
-  usedDataUnits,
+  usedDataBlocks,
 } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -18,7 +18,7 @@ import {
   ErasureCodingPolicyState as State,
 } from '@rfs/protocol/messages';
 import type { DfsOutputStream } from '../writing/index.js';
-import { convertedLengths, unmistakableLengths } from './block-boundaries.js';
+import { convertedLengths, unambiguousLengths } from './block-boundaries.js';
 import type { NamenodeConnector } from './connector.js';
 import { type FoundFile, inodePath } from './files-below.js';
 
@@ -27,20 +27,23 @@ export interface Conversion {
   readonly policy: ErasureCodingPolicy;
   /** The replication of such files. */
   readonly replication: number;
-  /** The operator says that no program has the files open, so streams need no protection. */
+  /** The operator asserts that no program has the files open, so open streams need no protection. */
   readonly readersClosed?: boolean;
   /** The operator accepts that a file no longer survives the loss of a rack. */
   readonly ignoreRacks?: boolean;
-  /** Ends the conversion with its reason. The file is then unchanged. */
+  /** Aborts the conversion with the signal's reason. The file is then unchanged. */
   readonly stop: AbortSignal;
-  /** Is told the bytes that were copied or compared, so twice the file's length in all. It may delay the next ones. */
+  /**
+   * Called with the bytes copied or compared, twice the file's length in total. It may delay the conversion to throttle
+   * it.
+   */
   readonly advance: (bytes: number) => Promise<void> | void;
 }
 
 /** Datanodes report a replica within a heartbeat, also to a new leader. */
 const REPORTS_TIMEOUT_MS = 30_000;
 const REPORTS_POLL_MS = 100;
-/** The swap gives a copy another mode. */
+/** The mode of a copy in progress. The swap changes it. */
 const COPY_MODE = 0o600;
 /** A running conversion sets the modification time of its copy this often. */
 const TOUCH_MS = 60_000;
@@ -80,9 +83,9 @@ export function needsConversion({ status }: FoundFile, policy: ErasureCodingPoli
 }
 
 /**
- * Gives a closed file another erasure coding policy, or replicas, in place. It writes and syncs a copy with the new layout,
- * and reads it back. Then one command swaps the blocks of the two, unless the file has changed meanwhile
- * (docs/explanation/decisions/namenodes/conversion.md). Only for superusers. Throws FailureError.
+ * Converts a closed file in place to another erasure coding policy or to replication. Writes and syncs a copy with the
+ * new layout and reads it back. One command then swaps the blocks of the file and the copy, unless the file has changed
+ * meanwhile (docs/explanation/decisions/namenodes/conversion.md). Only for superusers. Throws FailureError.
  */
 export async function convertFile(
   connector: NamenodeConnector,
@@ -100,7 +103,7 @@ export async function convertFile(
   const swap = { fileId, last: present.lastBlock?.b, needsLayoutChecks };
   await files.mkdirs(CONVERSIONS_DIRECTORY, 0o700);
   const { copyName, formerBlockSize } = await namenodes.call('rfsSwapBlocks', swap);
-  if (needsLayoutChecks && formerBlockSize !== undefined) throw misleadsStreams('it was converted before');
+  if (needsLayoutChecks && formerBlockSize !== undefined) throw ambiguousBoundaries('it was converted before');
 
   const from = { policy: policyOf(present) ?? REPLICATION_POLICY, blockSizeBytes: blocksize };
   const blockSizeBytes =
@@ -109,8 +112,8 @@ export async function convertFile(
       : Math.ceil(blocksize / policy.cellSizeBytes) * policy.cellSizeBytes;
   const presentLengths = present.blocks.map(({ b }) => b.numBytes ?? 0);
   const planned = convertedLengths(presentLengths, from, { policy, blockSizeBytes });
-  const lengths = needsLayoutChecks ? unmistakableLengths(planned, from.policy, policy) : planned;
-  if (lengths === undefined) throw misleadsStreams(`${policy.name} has the same lengths as ${from.policy.name}`);
+  const lengths = needsLayoutChecks ? unambiguousLengths(planned, from.policy, policy) : planned;
+  if (lengths === undefined) throw ambiguousBoundaries(`${policy.name} has the same lengths as ${from.policy.name}`);
 
   const name = `${CONVERSIONS_DIRECTORY}/${copyName}`;
   // The bytes of an encrypted file are copied as they are, so the copy must not get a key of its own.
@@ -133,10 +136,10 @@ export async function convertFile(
     const written = await readAll(connector, source, conversion, blockWriter(output, lengths));
     await output.close();
     await untilRedundant(connector, copy, conversion, keepsRacks);
-    if (written !== (await readAll(connector, copy, conversion))) throw refused('its copy has other bytes');
+    if (written !== (await readAll(connector, copy, conversion))) throw refused('its copy has different content');
     await namenodes.call('rfsSwapBlocks', { ...swap, copyId: output.fileId });
   } catch (error) {
-    // The file has all its bytes before the swap and after it, so the copy can always go.
+    // The file is complete both before and after the swap, so the copy can always be deleted.
     output.abort();
     await namenodes.attempt('delete', { src: copy, recursive: false });
     throw error;
@@ -168,16 +171,18 @@ function blockWriter(output: DfsOutputStream, lengths: readonly number[]): (piec
     for (let at = 0; at < piece.length; ) {
       const length = lengths[block];
       if (length === undefined) throw refused('it was changed during its conversion');
-      const part = piece.subarray(at, at + length - filled);
-      await output.write(part);
-      at += part.length;
-      filled = (filled + part.length) % length;
+      const chunk = piece.subarray(at, at + length - filled);
+      await output.write(chunk);
+      at += chunk.length;
+      filled = (filled + chunk.length) % length;
       if (filled === 0 && ++block < lengths.length) await output.hsync({ endBlock: true });
     }
   };
 }
 
-/** Gives the copy the storage policy of the file. Setting one can be switched off, so only if it makes a difference. */
+/**
+ * Gives the copy the file's storage policy, but only if it differs, because setting storage policies may be disabled.
+ */
 async function placeLike({ namenodes }: NamenodeConnector, copy: string, source: string): Promise<void> {
   const storagePolicyOf = async (path: string) =>
     (await namenodes.call('getStoragePolicy', { path })).storagePolicy.name;
@@ -204,8 +209,8 @@ async function readAll(
 }
 
 /**
- * A writer goes on without some of its datanodes, or with too many on one rack. Such a copy must not replace a file that is
- * better protected.
+ * Waits until the copy is fully redundant. A writer continues after losing datanodes or with too many on one rack, and
+ * such a copy must not replace a file that is better protected.
  */
 async function untilRedundant(
   { files, clock }: NamenodeConnector,
@@ -217,7 +222,7 @@ async function untilRedundant(
   const isWhole = ({ b, locs, blockIndices }: LocatedBlockProto): boolean =>
     policy === REPLICATION_POLICY
       ? locs.length >= replication
-      : new Set(blockIndices).size >= usedDataUnits(policy, b.numBytes ?? 0) + policy.parityUnits;
+      : new Set(blockIndices).size >= usedDataBlocks(policy, b.numBytes ?? 0) + policy.parityUnits;
   const isSpread = ({ locs }: LocatedBlockProto) =>
     !keepsRacks || survivesRackLoss(redundancyOf(conversion), racksOf(locs));
   const untilMs = clock.monotonicMs() + REPORTS_TIMEOUT_MS;
@@ -234,8 +239,8 @@ async function untilRedundant(
 }
 
 /**
- * Deletes the former blocks of files that were converted `graceMs` ago, and the copies of conversions that have died.
- * Throws FailureError.
+ * Deletes the former blocks of files that were converted `graceMs` ago, and the copies of conversions that were
+ * abandoned. Throws FailureError.
  */
 export async function deleteOldCopies({ files, clock }: NamenodeConnector, graceMs: number): Promise<void> {
   for await (const { kind, path, mode, modifiedMs, fileId } of files.list(CONVERSIONS_DIRECTORY)) {
@@ -252,11 +257,11 @@ function redundancyOf({ policy, replication }: Conversion): Redundancy {
   return policy === REPLICATION_POLICY ? replication : policy;
 }
 
-function racksOf(holders: LocatedBlockProto['locs']): (string | undefined)[] {
-  return holders.map(({ location }) => location);
+function racksOf(datanodes: LocatedBlockProto['locs']): (string | undefined)[] {
+  return datanodes.map(({ location }) => location);
 }
 
-function misleadsStreams(why: string): FailureError {
+function ambiguousBoundaries(why: string): FailureError {
   return refused(
     `${why}, so a Hadoop stream that is still open could get wrong bytes. Close all programs that read the file, and ` +
       'run "rfs ec -convert" with -readersClosed',

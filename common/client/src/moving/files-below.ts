@@ -5,7 +5,7 @@ import type { NamenodeCalls } from '../namenodes/index.js';
 
 /** A file as it was listed. */
 export interface FoundFile {
-  /** For messages. The file may have another one by now, so calls name it by {@link inodePath}. */
+  /** The path, for messages only. The file may have been renamed since, so calls address it by {@link inodePath}. */
   readonly path: string;
   readonly status: HdfsFileStatusProto;
 }
@@ -15,7 +15,7 @@ export function inodePath(fileId: number | undefined): string {
   return `/.reserved/.inodes/${fileId}`;
 }
 
-/** The files of the cluster's own work, such as the copies of conversions, are neither converted nor moved. */
+/** The cluster's internal files, such as the copies of conversions, are neither converted nor moved. */
 export const SYSTEM_DIRECTORY = '/system';
 
 /**

@@ -51,7 +51,7 @@ test('each run of remaining blocks becomes a separate file', async () => {
   assert.deepEqual(files.get('/lost+found/d/a/1'), [...BYTES.subarray(30, 50)]);
 });
 
-test('an unreadable block ends its run, and the caller is told', async () => {
+test('an unreadable block ends its run, and the caller is notified', async () => {
   const { rescue, files } = setUp({ '/lost+found': 'directory' });
   const blocks = [block(0, true), block(2, true), block(3, true)];
   assert.equal(await rescue({ path: '/a', mode: 0o644, blocks }), false);

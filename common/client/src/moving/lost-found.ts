@@ -6,7 +6,7 @@ export const LOST_FOUND_DIRECTORY = '/lost+found';
 /** The owner may list and fill a directory. */
 const OWNER_ALL = 0o700;
 
-/** The client of this filesystem that copies what is left of a file. Its methods reject with the reason. */
+/** The file system client that copies the readable blocks of a damaged file. Its methods reject with the reason. */
 interface RescueFileSystem {
   getFileInfo(path: string): Promise<{ readonly kind: string; readonly isEncrypted?: boolean } | undefined>;
   mkdirs(path: string, mode?: number): Promise<boolean>;
@@ -25,34 +25,39 @@ interface RescueOutput {
 export interface LossyBlock {
   readonly offsetBytes: number;
   readonly lengthBytes: number;
-  /** A replica is known, good or not. For a block group, as many internal blocks as a reader needs. */
+  /**
+   * True if a replica is known, even a corrupt one. For a block group, true if enough internal blocks are known to read
+   * it.
+   */
   readonly known: boolean;
 }
 
 /** A file that has lost blocks. */
 export interface LossyFile {
   readonly path: string;
-  /** The permission of the file. The directory with its remains gets the same one, and all rights for its owner. */
+  /**
+   * The permission of the file. Its directory in /lost+found gets the same permission, plus full access for the owner.
+   */
   readonly mode: number;
   readonly blocks: readonly LossyBlock[];
 }
 
 /** The clients that copy a file, and where they log. */
-interface Rescuers {
-  /** A superuser's, which creates /lost+found. */
+interface SalvageClients {
+  /** A superuser's client, which creates /lost+found. */
   readonly superuser: RescueFileSystem;
-  /** That of the user who has requested the copy. It reads and writes all data. */
+  /** The client of the user who requested the copy. It reads and writes all data. */
   readonly caller: RescueFileSystem;
   readonly log: Logger;
 }
 
 /**
- * Saves what is left of a file under /lost+found, as `hdfs fsck -move` does. The remains of /a/b become the files
+ * Saves the readable blocks of a file under /lost+found, as `hdfs fsck -move` does. The blocks of /a/b become the files
  * /lost+found/a/b/0, 1 and so on, one for each run of blocks that could be read (NamenodeFsck.copyBlocksToLostFound).
  * They are synced, because the original is usually deleted next. Resolves to false when a block could not be read; the
  * log contains the reason. Rejects when no copy was made.
  */
-export async function copyToLostFound(file: LossyFile, { superuser, caller, log }: Rescuers): Promise<boolean> {
+export async function copyToLostFound(file: LossyFile, { superuser, caller, log }: SalvageClients): Promise<boolean> {
   const { path } = file;
   const target = LOST_FOUND_DIRECTORY + path;
   await prepare(superuser);
@@ -60,7 +65,7 @@ export async function copyToLostFound(file: LossyFile, { superuser, caller, log 
     log.warn('the remains of a file are not copied, because older ones exist', { path, target });
     return true;
   }
-  // A copy that was interrupted must not count as the remains of the file.
+  // An interrupted copy must not be mistaken for a complete one.
   const unfinished = `${target}._COPYING_`;
   if ((await caller.getFileInfo(unfinished)) !== undefined) await caller.delete(unfinished, true);
   await caller.mkdirs(unfinished, file.mode | OWNER_ALL);
@@ -77,7 +82,7 @@ async function copy(
   target: string,
   log: Logger,
 ): Promise<boolean> {
-  // The remains leave their encryption zone, so they must stay encrypted.
+  // The copied data leaves its encryption zone, so it must stay encrypted.
   const isEncrypted = (await files.getFileInfo(path))?.isEncrypted === true;
   const file = await files.open(isEncrypted ? `/.reserved/raw${path}` : path);
   let out: RescueOutput | undefined;

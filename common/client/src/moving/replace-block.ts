@@ -32,24 +32,27 @@ export interface ReplicaMove {
   readonly proxy: DatanodeInfoProto;
   readonly target: DatanodeInfoProto;
   readonly storageType: StorageTypeProto;
-  /** A replica that shares its data file counts as pinned without this, so that balancers keep equal blocks together. */
+  /**
+   * Allows moving a replica that shares its data file. Otherwise it counts as pinned, so that balancers keep
+   * deduplicated blocks together.
+   */
   readonly movesShared?: boolean;
 }
 
 export interface ReplaceOptions {
   /** The wait for a move ends after this time, although the datanode may still finish it; 0 for no limit. */
   readonly moveTimeoutMs: number;
-  /** Ends the wait. The datanodes finish the moves that they have started. */
+  /** Aborts the wait. The datanodes finish the moves that they have started. */
   readonly stop: AbortSignal;
 }
 
-/** A move failed for a reason that is not an error of the datanodes: a client has pinned the block to its place. */
+/** A move failed because a client has pinned the block to its datanode. This is not an error of the datanodes. */
 export class BlockPinned extends Error {
   override readonly name = 'BlockPinned';
 }
 
 /**
- * Tells the target of a move to fetch the block from the proxy, and waits until it has the block
+ * Requests the target of a move to fetch the block from the proxy, and waits until it has the block
  * (PendingMove.dispatch). Throws FailureError or BlockPinned.
  */
 export async function replaceBlock(

@@ -41,17 +41,17 @@ export async function completeBlocks(
 /** The replicas of a block, or the copies of each internal block of a group. */
 function replicasOf(located: LocatedBlockProto, policy: ErasureCodingPolicy | undefined): Replica[][] {
   const { b, locs, storageTypes, blockIndices } = located;
-  const byUnit = new Map<number, Replica[]>();
+  const byBlockIndex = new Map<number, Replica[]>();
   for (const [at, node] of locs.entries()) {
-    const unit = blockIndices?.[at] ?? 0;
+    const blockIndex = blockIndices?.[at] ?? 0;
     const block = policy
       ? {
           ...b,
-          blockId: internalBlockId(b.blockId as BlockId, unit),
-          numBytes: internalBlockBytes(policy, b.numBytes ?? 0, unit),
+          blockId: internalBlockId(b.blockId as BlockId, blockIndex),
+          numBytes: internalBlockBytes(policy, b.numBytes ?? 0, blockIndex),
         }
       : b;
-    byUnit.set(unit, [...(byUnit.get(unit) ?? []), { block, node, type: storageTypes[at] }]);
+    byBlockIndex.set(blockIndex, [...(byBlockIndex.get(blockIndex) ?? []), { block, node, type: storageTypes[at] }]);
   }
-  return [...byUnit.values()];
+  return [...byBlockIndex.values()];
 }

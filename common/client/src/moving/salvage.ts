@@ -3,7 +3,7 @@ import { FailureError } from '@rfs/base/failure';
 import { silentLogger } from '@rfs/base/log';
 import { type Loss, type LossReport, lossReport } from '@rfs/base/losses';
 import { wholeAcl } from '@rfs/protocol/attributes';
-import { policyFromMessage, REPLICATION_POLICY, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { policyFromMessage, REPLICATION_POLICY, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   DatanodeInfoProto_AdminState as AdminState,
@@ -22,7 +22,7 @@ export interface SalvageOptions {
   readonly dryRun: boolean;
   /** The operator accepts that dead datanodes may have better replicas. */
   readonly ignoreDead: boolean;
-  /** Is called before each file, with its position among `count` files. */
+  /** Called before each file, with its position among `count` files. */
   readonly onFile: (path: string, index: number, count: number) => void;
 }
 
@@ -32,7 +32,10 @@ export interface SalvageReport extends LossReport {
   readonly skipped: readonly { readonly path: string; readonly reason: string }[];
 }
 
-/** A lease recovery begins with the next heartbeat. One that takes longer has found too few bytes. */
+/**
+ * A lease recovery begins with the next heartbeat. One that exceeds this timeout is assumed to have found too few
+ * bytes.
+ */
 const RECOVERY_TIMEOUT_MS = 30_000;
 const POLL_MS = 200;
 const ONLY_IN_SNAPSHOT =
@@ -40,9 +43,10 @@ const ONLY_IN_SNAPSHOT =
 const RAW = '/.reserved/raw';
 
 /**
- * Shortens each damaged file at or below `root` to its longest prefix that matches its checksums. A file keeps its content
- * until a synced copy of the prefix replaces it. Intact blocks behind the damage are copied to /lost+found. Only for
- * superusers. Throws FailureError, and changes nothing, while datanodes may have replicas that the namenode does not know.
+ * Shortens each damaged file at or below `root` to its longest prefix that matches its checksums. A file keeps its
+ * content until a synced copy of the prefix replaces it. Intact blocks after the damage are copied to /lost+found. Only
+ * for superusers. Throws FailureError, and changes nothing, while datanodes may have replicas that the namenode does
+ * not know.
  */
 export async function salvage(
   connector: NamenodeConnector,
@@ -166,7 +170,10 @@ async function salvageFile(
   }
   const loss = lossOf(path, originalBytes, keptBytes, interrupted !== undefined);
   if (loss === undefined || behind.length === 0) return loss;
-  return { ...loss, reason: `${loss.reason}; the intact blocks behind go to ${LOST_FOUND_DIRECTORY}${path}` };
+  return {
+    ...loss,
+    reason: `${loss.reason}; the intact blocks after the damage are copied to ${LOST_FOUND_DIRECTORY}${path}`,
+  };
 }
 
 function lossOf(path: string, originalBytes: number, recoveredBytes: number, wasOpen: boolean): Loss | undefined {
@@ -185,12 +192,12 @@ function unfinishedBlock({ isLastBlockComplete, lastBlock }: LocatedBlocksProto)
 function isIntact(located: LocatedBlocksProto, { b, corrupt, locs, blockIndices }: LocatedBlockProto): boolean {
   if (corrupt || b.blockId === unfinishedBlock(located)?.b.blockId) return false;
   if (located.ecPolicy === undefined) return locs.length > 0;
-  return new Set(blockIndices).size >= usedDataUnits(policyFromMessage(located.ecPolicy), b.numBytes ?? 0);
+  return new Set(blockIndices).size >= usedDataBlocks(policyFromMessage(located.ecPolicy), b.numBytes ?? 0);
 }
 
 /**
- * The bytes from `from` up to `to` or the first one that cannot be read. A datanode refuses a range that ends behind its
- * replica, so each failure halves the range.
+ * Yields the bytes from `from` up to `to` or the first unreadable byte. A datanode refuses a range that extends beyond
+ * its replica, so each failure halves the range.
  */
 async function* readablePieces(input: DfsInputStream, from: number, to: number): AsyncGenerator<Uint8Array, void> {
   for (let at = from, rangeBytes = to - from; at < to && rangeBytes > 0; ) {
@@ -206,7 +213,7 @@ async function* readablePieces(input: DfsInputStream, from: number, to: number):
   }
 }
 
-/** The blocks of a byte range with all replicas that may have a prefix. Only the leader answers this request. */
+/** The blocks of a byte range with all replicas that may have a prefix. Only the leader serves this request. */
 async function leaderLocations(
   { namenodes }: NamenodeConnector,
   src: string,
@@ -222,13 +229,13 @@ async function leaderLocations(
 async function checkReachable(connector: NamenodeConnector, src: string, offset: number): Promise<void> {
   const { blocks, lastBlock } = await leaderLocations(connector, src, offset, 1);
   for (const datanode of (blocks[0] ?? lastBlock)?.locs ?? []) {
-    await connector.askDatanode(datanode.id, 'getDatanodeInfo', {}).catch((error: Error) => {
+    await connector.callDatanode(datanode.id, 'getDatanodeInfo', {}).catch((error: Error) => {
       throw refused(`the datanode ${nameOf(datanode)} has a replica and does not respond: ${error.message}`);
     });
   }
 }
 
-/** Copies the intact blocks behind `position` to /lost+found. */
+/** Copies the intact blocks after `position` to /lost+found. */
 async function rescue(files: DfsClient, path: string, located: LocatedBlocksProto, position: number) {
   const target = LOST_FOUND_DIRECTORY + path;
   if ((await files.getFileInfo(target)) !== undefined) throw refused(`${target} exists. Rename or delete it`);
@@ -269,7 +276,7 @@ async function replaceByPrefix(
     if (copiedBytes < lengthBytes) throw refused(`its byte ${copiedBytes} could not be read. Try again`);
     await output.close();
     for (const xattr of await files.attributes.xattrs(RAW + path)) await files.attributes.setXAttr(staged, xattr);
-    // An open file cannot get other content, so the copy replaces its inode.
+    // The content of an open file cannot be replaced, so the copy replaces its inode.
     if (underConstruction) {
       await files.setOwner(staged, owner, group);
       await files.attributes.setAcl(staged, wholeAcl(mode, hasAcl ? await files.attributes.aclEntries(path) : []));

@@ -13,11 +13,11 @@ export function namenodesOf(authority: string, config: Config): Address[] {
     const found = (ids ?? [])
       .map((id) => config.suffixed(clientOptions.namenodeRpcAddress, authority, id))
       .filter((address) => address !== undefined);
-    const lone = found.length > 0 ? undefined : config.suffixed(clientOptions.namenodeRpcAddress, authority);
-    if (lone !== undefined) return [lone];
+    const single = found.length > 0 ? undefined : config.suffixed(clientOptions.namenodeRpcAddress, authority);
+    if (single !== undefined) return [single];
     if (found.length > 0) return found;
   }
-  // What is not an address fails later, like a host that is not known.
+  // An invalid address fails later, like an unknown host.
   return [parseAddress(authority, DEFAULT_RPC_PORT) ?? { host: authority, port: DEFAULT_RPC_PORT }];
 }
 
@@ -54,8 +54,8 @@ export function possibleNameservices(config: Config): readonly string[] {
 }
 
 /**
- * The nameservice of a daemon; undefined when the configuration has none. Of several, it is that of fs.defaultFS, unless
- * they are all declared to be of this cluster. Throws ConfigError when that does not decide it.
+ * The nameservice of a daemon; undefined if the configuration has none. If there are several, the one in fs.defaultFS
+ * is chosen, unless internal nameservices are configured. Throws ConfigError if the choice is ambiguous.
  */
 export function ownNameservice(config: Config): string | undefined {
   const { nameserviceId, internalNameservices: internal, defaultFs } = clientOptions;
@@ -73,21 +73,21 @@ export function ownNameservice(config: Config): string | undefined {
  */
 export function ownAuthority(config: Config): string {
   const named = hdfsAuthority(config.get(clientOptions.defaultFs));
-  const lone = config.get(clientOptions.namenodeRpcAddress);
-  return named ?? internalNameservices(config)[0] ?? (lone === undefined ? '' : formatAddress(lone));
+  const single = config.get(clientOptions.namenodeRpcAddress);
+  return named ?? internalNameservices(config)[0] ?? (single === undefined ? '' : formatAddress(single));
 }
 
 /**
- * True when an authority from outside refers to namenodes in the configuration. This process must not connect to other
- * ones just because a stranger asks for it.
+ * True if an authority from an external request refers to configured namenodes. An untrusted caller must not be able to
+ * make this process connect to other addresses.
  */
 export function isConfigured(authority: string, config: Config): boolean {
   if (isNameservice(authority, config)) return true;
   const [named] = namenodesOf(authority, config);
-  const lone = config.get(clientOptions.namenodeRpcAddress);
+  const single = config.get(clientOptions.namenodeRpcAddress);
   const known = [ownAuthority(config), ...(config.get(clientOptions.nameservices) ?? [])]
     .flatMap((each) => namenodesOf(each, config))
-    .concat(lone ?? []);
+    .concat(single ?? []);
   return known.some(({ host, port }) => host === named?.host && port === named.port);
 }
 

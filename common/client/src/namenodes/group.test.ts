@@ -38,7 +38,7 @@ class Namenode {
   readonly seen: Seen[] = [];
   server!: RpcServer;
   /** Decides how a call is answered; `undefined` means success. */
-  answer: (call: AnyCall) => 'refused' | 'answered' | undefined = () => undefined;
+  respond: (call: AnyCall) => 'refused' | 'answered' | undefined = () => undefined;
   stateId = 7;
   /** It accepts calls but never answers. */
   hangs = false;
@@ -72,7 +72,7 @@ class Namenode {
 
   private handle(call: AnyCall, succeed: () => void): void {
     this.seen.push({ callId: call.callId, retryCount: call.retryCount, stateId: call.stateId });
-    if (this.answer(call) === undefined) succeed();
+    if (this.respond(call) === undefined) succeed();
   }
 }
 
@@ -102,7 +102,7 @@ function groupOf(
 }
 
 /**
- * Waits for a call to another namenode and its answer. By then, all earlier messages have arrived, however slow the
+ * Waits for a call to another namenode and its response. By then, all earlier messages have arrived, however slow the
  * network of a busy machine is.
  */
 async function networkTurns(): Promise<() => Promise<unknown>> {
@@ -143,8 +143,8 @@ const erase = { src: '/a', recursive: false };
 test('a call skips standby namenodes without a pause and keeps its id; the next call skips none', async () => {
   const clock = new VirtualClock();
   const nodes = [await Namenode.start(), await Namenode.start(), await Namenode.start()];
-  nodes[0]!.answer = standby;
-  nodes[1]!.answer = standby;
+  nodes[0]!.respond = standby;
+  nodes[1]!.respond = standby;
   const group = groupOf(nodes, clock);
   assert.deepEqual(await group.call('delete', erase), { result: true });
   const tries = nodes.map(({ seen }) => seen[0]!);
@@ -163,20 +163,20 @@ test('a call skips standby namenodes without a pause and keeps its id; the next 
 test('when all namenodes are in standby, the pauses get longer and the call fails in the end', async () => {
   const clock = new VirtualClock();
   const nodes = [await Namenode.start(), await Namenode.start()];
-  for (const node of nodes) node.answer = standby;
+  for (const node of nodes) node.respond = standby;
   const { value, tookMs } = await passing(clock, groupOf(nodes, clock).attempt('delete', erase));
   assert.equal((value as { code: string }).code, 'StandbyException');
   assert.ok(nodes[0]!.seen.length >= 8, `${nodes[0]!.seen.length} attempts`);
   assert.ok(tookMs > 10_000 && tookMs < 120_000, `${tookMs} ms`);
 });
 
-test('a call whose answer was lost is repeated with the same id', async () => {
+test('a call whose response was lost is repeated with the same id', async () => {
   const clock = new VirtualClock();
   const node = await Namenode.start();
   const group = groupOf([node], clock);
   await group.call('getFileInfo', { src: '/' });
   let lost = false;
-  node.answer = (call) => {
+  node.respond = (call) => {
     if (lost) return undefined;
     lost = true;
     // A request that cannot be read makes the server close the connection, like a crash.
@@ -202,7 +202,7 @@ test('the client waits a few seconds for a single namenode that does not run', a
   assert.ok(clock.monotonicMs() > 3000 && clock.monotonicMs() < 30_000, `${clock.monotonicMs()} ms`);
 });
 
-test('the user is told once that a call waits for a long time', async () => {
+test('the user is notified once that a call waits for a long time', async () => {
   const clock = new VirtualClock();
   const node = await Namenode.start();
   let told = 0;
@@ -220,7 +220,7 @@ test('a call is repeated after a retriable refusal; in the end its cause is thro
   const group = groupOf([node], clock);
   let left = 3;
   const safeMode = retriable(failure('SafeModeException', 'Cannot delete /a. Name node is in safe mode.'));
-  node.answer = (call) => {
+  node.respond = (call) => {
     if (left-- <= 0) return undefined;
     call.fail(safeMode);
     return 'refused';
@@ -236,7 +236,7 @@ test('a call is repeated after a retriable refusal; in the end its cause is thro
 
 test('a call that the file system refused is not repeated', async () => {
   const node = await Namenode.start();
-  node.answer = (call) => {
+  node.respond = (call) => {
     call.fail(failure('AccessControlException', 'Permission denied: user=alice'));
     return 'refused';
   };
@@ -245,12 +245,12 @@ test('a call that the file system refused is not repeated', async () => {
   assert.equal(node.seen.length, 1);
 });
 
-test('after an answer, the client sends its state id to every namenode', async () => {
+test('after a response, the client sends its state id to every namenode', async () => {
   const nodes = [await Namenode.start(), await Namenode.start()];
   const group = groupOf(nodes, new VirtualClock());
   nodes[0]!.stateId = 41;
   await group.call('delete', erase);
-  nodes[0]!.answer = standby;
+  nodes[0]!.respond = standby;
   await group.call('delete', erase);
   assert.ok(nodes[0]!.seen[0]!.stateId < 0);
   assert.equal(nodes[1]!.seen[0]!.stateId, 41);
@@ -293,7 +293,7 @@ test('a call leaves a namenode that hangs and keeps its id, but it stays with a 
   const clock = new VirtualClock();
   const nodes = [await Namenode.start(), await Namenode.start()];
   let slow: AnyCall | undefined;
-  nodes[0]!.answer = (call) => {
+  nodes[0]!.respond = (call) => {
     slow = call;
     return 'answered';
   };
@@ -316,7 +316,7 @@ test('a call leaves a namenode that hangs and keeps its id, but it stays with a 
 test('a call leaves a namenode that hangs as soon as another one leads', async () => {
   const clock = new VirtualClock();
   const nodes = [await Namenode.start(), await Namenode.start(), await Namenode.start()];
-  nodes[0]!.answer = () => 'answered';
+  nodes[0]!.respond = () => 'answered';
   nodes[0]!.hangs = true;
   clock.setTimer(700, () => (nodes[2]!.role = HAServiceStateProto.ACTIVE));
   const { value, tookMs } = await passing(clock, groupOf(nodes, clock).call('delete', erase));
@@ -330,7 +330,7 @@ test('a call leaves a namenode that hangs as soon as another one leads', async (
 
 test('a cancelled call is not retried, and does not wait for the end of its pause', async () => {
   const nodes = [await Namenode.start(), await Namenode.start()];
-  for (const node of nodes) node.answer = standby;
+  for (const node of nodes) node.respond = standby;
   const stop = new AbortController();
   const result = groupOf(nodes, new VirtualClock()).call('delete', erase, stop.signal);
   const turn = await networkTurns();
@@ -348,7 +348,7 @@ test('a call that is cancelled while it connects is never sent, and one in fligh
   const unsent = group.call('delete', erase, early.signal);
   early.abort();
   await assert.rejects(unsent, /delete was cancelled/);
-  node.answer = () => void late.abort();
+  node.respond = () => void late.abort();
   assert.deepEqual(await group.call('delete', erase, late.signal), { result: true });
   assert.equal(node.seen.length, 1);
 });

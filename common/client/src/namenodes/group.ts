@@ -14,7 +14,10 @@ import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service'
 import type { ClientSettings } from '../settings/index.js';
 import { livenessProbe } from './liveness-probe.js';
 
-/** The calls that a namenode answers whatever state the client has seen (@ReadOnly without isCoordinated, HDFS-12943). */
+/**
+ * The calls that a namenode serves regardless of the state that the client has seen (@ReadOnly without isCoordinated,
+ * HDFS-12943).
+ */
 const UNCOORDINATED: ReadonlySet<ClientMethod> = new Set<ClientMethod>([
   'getDatanodeReport',
   'getDatanodeStorageReport',
@@ -43,7 +46,7 @@ export interface NamenodeGroupOptions {
   readonly random: Random;
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
-  /** Is told once when a call waits for the namenodes longer than a failover takes. */
+  /** Called once when a call has waited for the namenodes for longer than a failover takes. */
   readonly onLongWait?: (() => void) | undefined;
 }
 
@@ -51,9 +54,9 @@ export interface NamenodeGroupOptions {
 export type ClientResponse<M extends ClientMethod> = ResponseOf<M>;
 
 /**
- * Makes calls to the namenodes of a file system. Any of them may answer. After `signal` has aborted, a request is neither sent nor
- * retried, and the call fails with InterruptedIOException. If the request is already in flight, the call still gets the response,
- * so that the caller can release what it has acquired.
+ * Makes calls to the namenodes of a file system. Any of them may respond. After `signal` has aborted, a request is
+ * neither sent nor retried, and the call fails with InterruptedIOException. If the request is already in flight, the
+ * call still gets the response, so that the caller can release what it has acquired.
  */
 export interface NamenodeCalls {
   /** Makes a call. Throws if it fails. */
@@ -75,10 +78,7 @@ export function withSignal(namenodes: NamenodeCalls, signal: AbortSignal): Namen
   };
 }
 
-/**
- * Pauses before a call is repeated after a RetriableException: the length of the first one, and the limit for all
- * together.
- */
+/** The first delay before a retry after a RetriableException, and the total time allowed for these retries. */
 const FIRST_RETRIABLE_PAUSE_MS = 100;
 const RETRIABLE_TIMEOUT_MS = 8000;
 
@@ -86,10 +86,10 @@ const RETRIABLE_TIMEOUT_MS = 8000;
 const LONG_WAIT_MS = 4000;
 
 /**
- * The namenodes of one file system, used like a single one. A call goes to the namenode that answered last. If that one
- * is in standby, cannot be reached or hangs, the call goes to the others: first to each of them without a pause, then
- * again with pauses that get longer (RetryPolicies.FailoverOnNetworkExceptionRetry). Each repetition has the same call
- * id and a retry count. So if a change was made but its answer was lost, the answer comes from the retry cache.
+ * The namenodes of one file system, used like a single one. A call goes to the namenode that responded last. If that
+ * namenode is in standby, unreachable or hung, the call fails over to the others: first to each without a delay, then
+ * with exponential backoff (RetryPolicies.FailoverOnNetworkExceptionRetry). Each retry has the same call id and a retry
+ * count, so if a change was applied but its response was lost, the response comes from the retry cache.
  */
 export class NamenodeGroup implements NamenodeCalls {
   readonly name: string;
@@ -106,8 +106,8 @@ export class NamenodeGroup implements NamenodeCalls {
     this.options = options;
     this.onLongWait = options.onLongWait;
     this.identity = new ClientIdentity(random, !options.linearizableReads);
-    // If there is only one namenode, the client waits for it even when it hangs, like Hadoop's client. A machine that is
-    // gone does not even accept a connection, so the client leaves it sooner than a namenode that may only be slow.
+    // With a single namenode, the client waits even if it hangs, like Hadoop's client. With several, the client fails
+    // over sooner from a machine that accepts no connection than from a namenode that may only be slow.
     const others = addresses.length > 1;
     const { silenceMs } = settings;
     const watching = (index: number) =>
@@ -139,7 +139,7 @@ export class NamenodeGroup implements NamenodeCalls {
             maxFrameBytes: settings.maxResponseBytes,
             unref: options.unref,
           },
-          // The caller does the waiting here, so the connection itself must accept every attempt at once.
+          // This class does the backoff, so the connection has none of its own.
           { firstMs: 0, maxMs: 0 },
         ),
     );
@@ -201,13 +201,13 @@ export class NamenodeGroup implements NamenodeCalls {
     let moves = 0;
     for (let retryCount = 0; ; retryCount++) {
       if (signal?.aborted) return failure('InterruptedIOException', `${this.name}: ${method} was cancelled`);
-      const asked = this.current;
-      const result = await this.once(asked, method, request, { callId, retryCount, isStateless, span, signal });
+      const requested = this.current;
+      const result = await this.once(requested, method, request, { callId, retryCount, isStateless, span, signal });
       if (!isRefusal(result) || this.closed) return result;
       const { retry } = rowOf(result.code);
       let pauseMs: number | undefined;
       if (retry === 'again') pauseMs = this.retriablePause(retryCount, startedMs);
-      else if (causesFailover(result.code)) pauseMs = this.movePause(asked, ++moves, result);
+      else if (causesFailover(result.code)) pauseMs = this.movePause(requested, ++moves, result);
       else return result;
       if (pauseMs === undefined) return retry === 'again' ? (causeOf(result) ?? result) : result;
       if (pauseMs > 0) await pause(this.options.clock, pauseMs, signal);
@@ -219,12 +219,12 @@ export class NamenodeGroup implements NamenodeCalls {
     return this.clients[this.current]?.localAddress;
   }
 
-  /** The highest state id of all answers; NO_STATE_ID before the first answer. */
+  /** The highest state id of all responses; NO_STATE_ID before the first response. */
   get stateId(): number {
     return this.identity.stateId;
   }
 
-  /** From now on, accepts only answers from this state or a newer one, because the user has already seen it. */
+  /** Records a state id that the user has seen elsewhere. Later responses must be from this state or a newer one. */
   saw(stateId: number): void {
     this.identity.saw(stateId);
   }
@@ -253,7 +253,7 @@ export class NamenodeGroup implements NamenodeCalls {
    * Switches to another namenode after a refusal. Returns the pause before the next attempt, or undefined when there
    * should be no more attempts.
    */
-  private movePause(asked: number, moves: number, refusal: HdfsFailure): number | undefined {
+  private movePause(requested: number, moves: number, refusal: HdfsFailure): number | undefined {
     const { settings } = this.options;
     const count = this.clients.length;
     if (count === 1) {
@@ -266,7 +266,7 @@ export class NamenodeGroup implements NamenodeCalls {
     }
     if (moves > Math.max(settings.failoverAttempts, count)) return undefined;
     // Another call may already have switched.
-    if (this.current === asked) this.current = (asked + 1) % count;
+    if (this.current === requested) this.current = (requested + 1) % count;
     if (moves % count !== 0) return 0;
     const round = moves / count - 1;
     const pauseMs = Math.min(settings.failoverSleepMaximumMs, settings.failoverSleepBaseMs * 2 ** round);
@@ -279,7 +279,7 @@ export class NamenodeGroup implements NamenodeCalls {
     return passedMs + pauseMs > RETRIABLE_TIMEOUT_MS ? undefined : pauseMs;
   }
 
-  /** A random time between half and one and a half times `ms`, so that clients do not all come back at once. */
+  /** Adds jitter: a random time between 0.5 and 1.5 times `ms`, so that clients do not all retry at once. */
   private spread(ms: number): number {
     return ms / 2 + this.options.random.below(Math.max(1, Math.round(ms)));
   }

@@ -9,18 +9,18 @@ import {
   type UnresponsiveConnection,
 } from '@rfs/protocol/rpc';
 
-/** A namenode that owes answers is asked for a liveness probe after this long. */
+/** A namenode with pending calls gets a liveness probe after being silent for this long. */
 const SILENCE_MS = 250;
-/** While it gives none, the others are asked this often whether they lead. */
-const LOOK_MS = 50;
+/** While a namenode is unresponsive, the others are queried at this interval for whether they are the leader. */
+const CHECK_MS = 50;
 /** The unresponsive namenode has at least this long for its liveness probe. */
-const MIN_ANSWER_MS = 200;
+const MIN_RESPONSE_MS = 200;
 
 /**
- * Finds out that a namenode hangs. The client leaves it as soon as another one says that it leads, and otherwise after
- * `timeoutMs`.
+ * Detects a hung namenode. The client fails over as soon as another namenode reports that it is the leader, and
+ * otherwise after `timeoutMs`.
  * @param others returns the other namenodes of the group
- * @param found is told which of them leads, before the connection to the unresponsive one is closed
+ * @param found called with the leader, before the connection to the unresponsive namenode is closed
  */
 export function livenessProbe<Other extends RpcCaller>(
   clock: Clock,
@@ -29,36 +29,36 @@ export function livenessProbe<Other extends RpcCaller>(
   found: (leader: Other) => void,
 ): LivenessProbe {
   const silenceMs = Math.min(SILENCE_MS, timeoutMs / 2);
-  const ask = (unresponsive: UnresponsiveConnection, done: CallDone<unknown>, timeoutMs: number): void => {
-    const askedMs = clock.monotonicMs();
-    const asked = new Set<Other>();
+  const probe = (unresponsive: UnresponsiveConnection, done: CallDone<unknown>, timeoutMs: number): void => {
+    const requestedMs = clock.monotonicMs();
+    const requested = new Set<Other>();
     let isOver = false;
-    const isUnresponsive = (): boolean => !isOver && unresponsive.lastHeardMs < askedMs;
-    const look = (): void => {
+    const isUnresponsive = (): boolean => !isOver && unresponsive.lastHeardMs < requestedMs;
+    const check = (): void => {
       if (!isUnresponsive()) return;
-      timer = clock.setTimer(LOOK_MS, look);
+      timer = clock.setTimer(CHECK_MS, check);
       for (const other of others()) {
-        if (asked.has(other)) continue;
-        asked.add(other);
-        askForRole(other, timeoutMs, (answer) => {
-          asked.delete(other);
-          const leads = !isFailure(answer) && answer.state === HAServiceStateProto.ACTIVE;
-          if (!leads || !isUnresponsive() || clock.monotonicMs() - askedMs < MIN_ANSWER_MS) return;
+        if (requested.has(other)) continue;
+        requested.add(other);
+        queryRole(other, timeoutMs, (response) => {
+          requested.delete(other);
+          const leads = !isFailure(response) && response.state === HAServiceStateProto.ACTIVE;
+          if (!leads || !isUnresponsive() || clock.monotonicMs() - requestedMs < MIN_RESPONSE_MS) return;
           found(other);
           unresponsive.close();
         });
       }
     };
-    let timer: Timer = clock.setTimer(LOOK_MS, look);
-    askForRole(unresponsive, timeoutMs, (answer, stateId) => {
+    let timer: Timer = clock.setTimer(CHECK_MS, check);
+    queryRole(unresponsive, timeoutMs, (response, stateId) => {
       isOver = true;
       timer.cancel();
-      done(answer, stateId);
+      done(response, stateId);
     });
   };
-  return { silenceMs, answerMs: timeoutMs - silenceMs, ask };
+  return { silenceMs, responseMs: timeoutMs - silenceMs, probe };
 }
 
-function askForRole(namenode: RpcCaller, timeoutMs: number, done: CallDone<{ state: HAServiceStateProto }>): void {
+function queryRole(namenode: RpcCaller, timeoutMs: number, done: CallDone<{ state: HAServiceStateProto }>): void {
   namenode.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs, isStateless: true, isProbe: true });
 }

@@ -11,7 +11,7 @@ test('a datanode whose machine is gone is given up long before the read timeout'
   const clock = new VirtualClock();
   const events = { bytes: () => false, closed: () => undefined };
   const dialled = dialDatanode('127.0.0.1', (server.address() as AddressInfo).port, 60_000, clock, events);
-  // No answer can arrive before the end of this turn.
+  // No response can arrive before the end of this turn.
   clock.advance(8000);
   assert.match(String(await dialled), /could not connect within 8000 ms/);
 });

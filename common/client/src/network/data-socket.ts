@@ -8,8 +8,8 @@ import { IdleTimeout } from './idle-timeout.js';
 /** Events of a connection to a datanode. `closed` is called exactly once, as the last one. */
 export interface DataEvents {
   /**
-   * Bytes have arrived. Nobody changes them later, except when they are `lent`: then they may change after this
-   * returns. Return false to stop reading until `resume`.
+   * Called with received bytes. They never change unless `lent` is true, in which case they are valid only during the
+   * call. Return false to pause reading until `resume`.
    */
   bytes(chunk: Buffer, lent: boolean): boolean;
   closed(error: Error | null): void;
@@ -24,7 +24,7 @@ export interface DataLink {
    * is already waiting; then wait for `drained` first.
    */
   send(pieces: readonly Uint8Array[]): boolean;
-  /** Done when there is room for more data, or when the connection has ended. */
+  /** Resolves when there is room for more data, or when the connection has ended. */
   drained(): Promise<void>;
   /** Closes the connection at once. `closed` is called after it. */
   destroy(error?: Error): void;
@@ -42,8 +42,8 @@ const MAX_LENT_BYTES = 128 * 1024;
  * connection is read.
  */
 const common = Buffer.allocUnsafeSlow(64 * 1024);
-/** When less than this part of a slab is free, a new one is allocated. Readers may still use the old one. */
-const MIN_ROOM_PART = 8;
+/** When less than 1/MIN_FREE_DIVISOR of a slab is free, a new slab is allocated. Readers may still use the old one. */
+const MIN_FREE_DIVISOR = 8;
 
 /** One TCP connection to a datanode's data port. */
 export class DataSocket implements DataLink {
@@ -88,7 +88,7 @@ export class DataSocket implements DataLink {
     this.handler = handler;
   }
 
-  /** All further bytes pass through `protection`, if there is one. */
+  /** All later bytes pass through `protection`, if there is one. */
   protect(protection: StreamProtection | null): void {
     this.protection = protection;
   }
@@ -150,7 +150,7 @@ export class DataSocket implements DataLink {
     if (this.slabBytes === 0) {
       this.slab = common;
       this.slabAt = 0;
-    } else if (this.slab === common || this.slab.length - this.slabAt < this.slabBytes / MIN_ROOM_PART) {
+    } else if (this.slab === common || this.slab.length - this.slabAt < this.slabBytes / MIN_FREE_DIVISOR) {
       this.slab = Buffer.allocUnsafeSlow(this.slabBytes);
       this.slabAt = 0;
     }
@@ -165,7 +165,7 @@ export class DataSocket implements DataLink {
     return this.handler.bytes(chunk, this.slab === common);
   }
 
-  /** The plain bytes are new memory, so the slab is used again. */
+  /** Decryption allocates new memory, so the slab can be reused. */
   private readProtected(protection: StreamProtection, chunk: Buffer): boolean {
     try {
       const plain = protection.open(chunk);
@@ -186,7 +186,7 @@ export class DataSocket implements DataLink {
 
 /**
  * Connects to the data port of a datanode. Returns the socket or an error. From then on, `events` gets its events.
- * @param timeoutMs how long the caller waits for answers; connecting takes no longer than this either
+ * @param timeoutMs how long the caller waits for responses; connecting takes no longer than this either
  */
 export function dialDatanode(
   host: string,

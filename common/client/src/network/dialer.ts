@@ -62,11 +62,11 @@ export class DatanodeDialer {
   /** Undefined when there is no handshake. */
   private async loginFor(token: TokenProto): Promise<DataLogin | Error | undefined> {
     const { dataTransferQops: qops, requiresEncryption } = this.settings;
-    // A cluster without block tokens has no keys either, so its namenode is not asked.
+    // A cluster without block tokens has no keys either, so its namenode is not queried.
     const hasToken = token.identifier.length > 0;
     const key = hasToken ? await this.encryptionKey() : undefined;
     if (key !== undefined) return encryptedLogin(key);
-    if (requiresEncryption) return new Error('this client has dfs.encrypt.data.transfer, but the namenode has not');
+    if (requiresEncryption) return new Error('this client sets dfs.encrypt.data.transfer, but the namenode does not');
     if (qops.length === 0) return undefined;
     if (hasToken) return blockTokenLogin(token, qops);
     return new Error('this client has dfs.data.transfer.protection, but the namenode issues no block tokens');

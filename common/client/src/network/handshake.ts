@@ -5,7 +5,7 @@ import { TransferReader, writeMessage } from '@rfs/protocol/transfer';
 import type { DataEvents, DataSocket } from './data-socket.js';
 
 /** The messages that a datanode sends during the handshake. */
-class Answers implements DataEvents {
+class Responses implements DataEvents {
   private readonly reader = new TransferReader(undefined, MAX_HANDSHAKE_BYTES);
   private lost: Error | undefined;
   private wake: (() => void) | undefined;
@@ -41,8 +41,8 @@ export async function logIn(
   timeoutMs: number,
   events: DataEvents,
 ): Promise<DataSocket | Error> {
-  const answers = new Answers();
-  const socket = await dial(answers);
+  const responses = new Responses();
+  const socket = await dial(responses);
   if (socket instanceof Error) return socket;
   const writer = new ByteWriter(512);
   writer.int32(HANDSHAKE_MAGIC);
@@ -52,7 +52,7 @@ export async function logIn(
   };
   socket.expect(timeoutMs);
   try {
-    socket.protect(await logInAtDataPort({ send, next: () => answers.next() }, login));
+    socket.protect(await logInAtDataPort({ send, next: () => responses.next() }, login));
   } catch (error) {
     socket.destroy();
     return error as Error;

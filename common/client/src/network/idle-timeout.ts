@@ -36,7 +36,7 @@ export class IdleTimeout {
       this.timer = null;
       const leftMs = this.heardMs + this.limitMs - this.clock.monotonicMs();
       if (leftMs > 0) this.watch(leftMs);
-      else this.lost(new Error(`nothing arrived for ${this.limitMs} ms`));
+      else this.lost(new Error(`no data received for ${this.limitMs} ms`));
     });
   }
 }

@@ -61,8 +61,8 @@ export class BlockReader implements DataEvents {
   }
 
   /**
-   * Asks `node` for the range and waits until it accepts. Throws ReplicaReadError.
-   * @param signal closes the reader, also while it waits for the datanode's answer
+   * Requests the range from `node` and waits until it accepts. Throws ReplicaReadError.
+   * @param signal closes the reader, even while it waits for the datanode's response
    */
   static async open(
     range: BlockRange,
@@ -132,7 +132,7 @@ export class BlockReader implements DataEvents {
       while (this.state === 'streaming' && this.packet());
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
-      this.fail('lost', `not a valid answer of a datanode: ${error.message}`);
+      this.fail('lost', `invalid response from a datanode: ${error.message}`);
     }
     if (this.state === 'failed') this.socket.destroy();
     if (this.waitingBytes > this.range.readAheadBytes && this.state === 'streaming' && !this.paused) {
@@ -162,16 +162,16 @@ export class BlockReader implements DataEvents {
   }
 
   private answered(): void {
-    const answer = this.transfer.nextMessage(BlockOpResponseProto);
-    if (answer === null) return;
-    if (answer.status !== Status.SUCCESS) {
-      const name = Object.keys(Status).find((key) => Status[key as keyof typeof Status] === answer.status);
-      const kind = answer.status === Status.ERROR_ACCESS_TOKEN ? 'token' : 'refused';
-      this.fail(kind, `${name ?? answer.status}: ${answer.message ?? 'no reason given'}`);
+    const response = this.transfer.nextMessage(BlockOpResponseProto);
+    if (response === null) return;
+    if (response.status !== Status.SUCCESS) {
+      const name = Object.keys(Status).find((key) => Status[key as keyof typeof Status] === response.status);
+      const kind = response.status === Status.ERROR_ACCESS_TOKEN ? 'token' : 'refused';
+      this.fail(kind, `${name ?? response.status}: ${response.message ?? 'no reason given'}`);
       return;
     }
-    const info = answer.readOpChecksumInfo;
-    if (info === undefined) throw new MalformedBytes('the answer to a read has no checksum info');
+    const info = response.readOpChecksumInfo;
+    if (info === undefined) throw new MalformedBytes('the response to a read has no checksum info');
     this.checksumType = info.checksum.type;
     this.bytesPerChecksum = info.checksum.bytesPerChecksum;
     this.position = info.chunkOffset;

@@ -63,7 +63,7 @@ export class DatanodeConnections {
     const entry: Idle = {
       socket,
       timer: this.clock.setTimer(this.settings.keepaliveMs, () => socket.destroy()),
-      // A datanode must not send anything unless it is asked, so this connection cannot be used any more.
+      // Unsolicited data from a datanode makes the connection unusable.
       bytes: () => {
         socket.destroy();
         return false;

@@ -13,22 +13,28 @@ const NO_IV = new Uint8Array(0);
 export interface ExpectedFile {
   /** Opening and reading throw FileNotFoundException when the path leads to another inode than this one. */
   readonly fileId?: number | undefined;
-  /** Like `fileId`, with the inode that is found first. Apache's namenode does not tell it, so nothing is checked there. */
+  /**
+   * Like `fileId`, using the inode of the first response. Apache's namenode does not return it, so nothing is checked
+   * there.
+   */
   readonly sameFile?: boolean;
-  /** They throw InvalidPathHandleException when the file has another content version than this one. */
+  /** Opening and reading throw InvalidPathHandleException if the file has a different content version. */
   readonly version?: string | undefined;
   /**
-   * The file may be appended to, but its content may not be replaced or truncated: since it had `version`, and since it was
-   * opened. Apache's namenode does not check that.
+   * Allows appends, but no replacement or truncation of the content, since the file had `version` and since it was
+   * opened. Apache's namenode does not check this.
    */
   readonly allowsAppends?: boolean;
-  /** The assumed length of an unfinished last block. Its datanodes are not asked, and reading fails where it really ends. */
+  /**
+   * The assumed length of an unfinished last block. Its datanodes are not queried, and reading fails where it really
+   * ends.
+   */
   readonly lastBlockBytes?: number;
-  /** Internal blocks that have lost their end are read too, as far as they go. */
+  /** Truncated internal blocks are read too, up to their actual length. */
   readonly readsShortReplicas?: boolean;
 }
 
-/** A block of a file, and the datanodes that have it. */
+/** A block of a file, and the datanodes that store it. */
 export interface FileBlock {
   /** The position of the first byte in the file. */
   readonly offset: number;
@@ -36,13 +42,13 @@ export interface FileBlock {
   readonly located: LocatedBlockProto;
   /** Undefined for a replicated block. */
   readonly policy: ErasureCodingPolicy | undefined;
-  /** The inode that has the block. Apache's namenode does not tell it. */
+  /** The inode that the block belongs to. Apache's namenode does not return it. */
   readonly fileId: number | undefined;
 }
 
 /**
- * The blocks of a file and the datanodes that have them. They are requested while the file is read, always for some
- * blocks ahead. While a file is being written, the datanodes say how much of the last block readers may see.
+ * The blocks of a file and their locations, which are prefetched as the file is read. While a file is being written,
+ * the datanodes report the visible length of its last block.
  */
 export class FileBlocks {
   readonly path: string;
@@ -55,7 +61,7 @@ export class FileBlocks {
   private blocks: FileBlock[] = [];
   private length = 0;
   private closed = false;
-  /** What the first answer said. */
+  /** The values from the first response. */
   private first: Pick<LocatedBlocksProto, 'fileEncryptionInfo' | 'rfsFileId' | 'rfsVersion'> | undefined;
 
   constructor(
@@ -161,30 +167,30 @@ export class FileBlocks {
   }
 
   /**
-   * Stores the blocks of an answer. It does not change the length of the file while the length of the last block is
+   * Stores the blocks of a response. It does not change the length of the file while the length of the last block is
    * unknown.
    */
   private async record(located: LocatedBlocksProto): Promise<LastBlockLength> {
     for (const block of located.blocks) {
-      // The datanodes are asked below how much of the last block is written.
+      // The length of the last block is requested from its datanodes below.
       if (block.offset < located.fileLength) this.insert(toFileBlock(located, block, block.b.numBytes ?? 0));
     }
     const last = located.lastBlock;
     const growing = located.isLastBlockComplete ? undefined : last;
-    let answer: LastBlockLength = { kind: 'known', lengthBytes: 0 };
+    let response: LastBlockLength = { kind: 'known', lengthBytes: 0 };
     // A block group can only be read when it is complete. Apache's namenode also announces an open one as growing.
     if (growing !== undefined && located.ecPolicy === undefined) {
       const { lastBlockBytes: lengthBytes } = this.expected;
-      answer =
+      response =
         lengthBytes === undefined
           ? await visibleLength(growing, this.caller, this.settings, this.clock)
           : { kind: 'known', lengthBytes };
-      if (answer.kind === 'unknown') return answer;
-      this.insert(toFileBlock(located, growing, answer.lengthBytes));
+      if (response.kind === 'unknown') return response;
+      this.insert(toFileBlock(located, growing, response.lengthBytes));
     }
-    this.length = growing === undefined ? located.fileLength : growing.offset + answer.lengthBytes;
+    this.length = growing === undefined ? located.fileLength : growing.offset + response.lengthBytes;
     this.closed = !located.underConstruction;
-    return answer;
+    return response;
   }
 
   private insert(block: FileBlock): void {

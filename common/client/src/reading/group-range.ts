@@ -19,13 +19,13 @@ export async function* groupRange(
     const cell = Math.floor(at / cellSizeBytes);
     const first = cell % dataUnits;
     const inCell = at % cellSizeBytes;
-    const isFrugal = readAheadBytes < cellSizeBytes && allData.every((index) => reader.isHealthy(index));
-    const wholeCells = inCell > 0 || isFrugal ? 0 : Math.floor((to - at) / cellSizeBytes);
-    const units = allData.slice(first, first + Math.max(1, wholeCells));
-    const bytes = Math.min(cellSizeBytes - inCell, to - at, isFrugal ? readAheadBytes : cellSizeBytes);
+    const readsOnDemand = readAheadBytes < cellSizeBytes && allData.every((index) => reader.isHealthy(index));
+    const wholeCells = inCell > 0 || readsOnDemand ? 0 : Math.floor((to - at) / cellSizeBytes);
+    const internalBlocks = allData.slice(first, first + Math.max(1, wholeCells));
+    const bytes = Math.min(cellSizeBytes - inCell, to - at, readsOnDemand ? readAheadBytes : cellSizeBytes);
     const start = Math.floor(cell / dataUnits) * cellSizeBytes + inCell;
-    const stripe = await reader.read(units, start, start + bytes);
-    for (const index of units) yield* stripe.get(index)!;
-    at += units.length * bytes;
+    const stripe = await reader.read(internalBlocks, start, start + bytes);
+    for (const index of internalBlocks) yield* stripe.get(index)!;
+    at += internalBlocks.length * bytes;
   }
 }

@@ -31,7 +31,7 @@ export interface InputStreamOptions {
   readonly verifyChecksum: boolean;
   /** How many verified bytes may wait for the reader; 2 MiB by default. */
   readonly readAheadBytes?: number | undefined;
-  /** For each block, these are tried before a datanode. */
+  /** Local replicas, which are tried before a datanode for each block. */
   readonly localReplicas?: LocalReplicas | undefined;
   /** Fetches the key of a file in an encryption zone. */
   readonly keyOf: ((info: FileEncryptionInfoProto) => Promise<FileKey>) | undefined;
@@ -44,8 +44,8 @@ export interface InputStreamOptions {
 }
 
 /**
- * With more readers than this at the same time, most of them wait for slow consumers. Then blocks are requested in
- * parts.
+ * With more concurrent readers than this, most are waiting for slow consumers, so blocks are requested in smaller
+ * ranges.
  */
 const MANY_READERS = 16;
 
@@ -60,7 +60,7 @@ class Attempts {
   hasFreshToken = false;
 }
 
-/** The file has got other blocks with the same bytes, in another layout. Reading goes on with them. */
+/** The file was converted to another layout with the same content. Reading continues with the new blocks. */
 class FileConverted extends Error {
   readonly position: number;
 
@@ -206,7 +206,7 @@ export class DfsInputStream {
       connections,
       onFailure,
       clock,
-      slowMs: settings.slowUnitMs,
+      slowMs: settings.slowInternalBlockMs,
     };
     return new StripeReader(located, policy!, options, to - offset);
   }
@@ -215,7 +215,7 @@ export class DfsInputStream {
   private async *blockRange(block: FileBlock, from: number, to: number): AsyncGenerator<Uint8Array, void> {
     const { connections, clock } = this.options;
     const attempts = new Attempts();
-    const parts = new ReadSizer(clock);
+    const sizer = new ReadSizer(clock);
     let current = block;
     let at = from;
     connections.readers++;
@@ -234,8 +234,8 @@ export class DfsInputStream {
         const span = this.options.tracer?.active?.child('read block', SpanKind.CLIENT);
         span?.set('rfs.datanodes', `${node.id.ipAddr}:${node.id.xferPort}`);
         try {
-          const partBytes = connections.readers > MANY_READERS ? parts.next() : to - at;
-          reader = await this.ask(current, node.id, at, Math.min(to, at + partBytes), span);
+          const rangeBytes = connections.readers > MANY_READERS ? sizer.next() : to - at;
+          reader = await this.request(current, node.id, at, Math.min(to, at + rangeBytes), span);
           for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
             at += piece.length;
             attempts.rounds = 0;
@@ -260,7 +260,7 @@ export class DfsInputStream {
   }
 
   /**
-   * The bytes that this process itself has of the block, up to the end or a problem. The rest comes from a datanode.
+   * Reads the block from a replica in this process, up to the end or the first error. The rest is read from a datanode.
    */
   private async *localPieces(
     { located, offset }: FileBlock,
@@ -276,7 +276,7 @@ export class DfsInputStream {
     }
   }
 
-  private ask(
+  private request(
     block: FileBlock,
     node: DatanodeIDProto,
     from: number,
@@ -316,8 +316,8 @@ export class DfsInputStream {
     const { settings, clock, random } = this.options;
     attempts.rounds++;
     // Trying a replica with wrong bytes again would not help.
-    const hopeless = block.located.locs.length > 0 && attempts.corrupt.size >= block.located.locs.length;
-    if (hopeless || attempts.rounds >= settings.blockAcquireFailures) throw this.missing(at, block, attempts);
+    const allCorrupt = block.located.locs.length > 0 && attempts.corrupt.size >= block.located.locs.length;
+    if (allCorrupt || attempts.rounds >= settings.blockAcquireFailures) throw this.missing(at, block, attempts);
     const window = settings.retryWindowBaseMs;
     const pauseMs = window * (attempts.rounds - 1) + random.below(Math.max(1, window * attempts.rounds));
     await new Promise<void>((resolve) => {

@@ -7,11 +7,11 @@ import { ReplicaReadError } from './problem.js';
 export interface InternalBlockReaderOptions
   extends Pick<BlockRange, 'clientName' | 'verify' | 'readAheadBytes' | 'span'> {
   readonly connections: DatanodeConnections;
-  /** Is told of each replica that could not be read. */
+  /** Called for each replica that could not be read. */
   readonly onFailure: (replica: LocatedBlockProto, problem: ReplicaReadError) => void;
 }
 
-/** One request to a datanode, and how much of its answer was taken. */
+/** One request to a datanode, and how much of its response was consumed. */
 interface Transfer {
   readonly abort: AbortController;
   readonly reader: Promise<BlockReader>;
@@ -23,9 +23,9 @@ interface Transfer {
 
 /** Reads ranges of one internal block of a block group. Ranges that follow each other come from one request. */
 export class InternalBlockReader {
-  /** The checksums of the replica, once some of it was read. */
+  /** The checksum format of the replica, known after the first read. */
   checksum: ChecksumProto | undefined;
-  /** Those that have not failed. */
+  /** The replicas that have not failed. */
   private readonly replicas: LocatedBlockProto[];
   private readonly plannedEnd: number;
   private readonly options: InternalBlockReaderOptions;
@@ -65,7 +65,7 @@ export class InternalBlockReader {
     this.replicas.length = 0;
   }
 
-  /** Ends the current request. The next read makes another one. */
+  /** Aborts the current request. The next read sends a new one. */
   stop(): void {
     this.transfer?.abort.abort();
     this.transfer = undefined;
@@ -95,7 +95,7 @@ export class InternalBlockReader {
       transfer.rest = bytes === piece.length ? undefined : piece.subarray(bytes);
       transfer.position += bytes;
     }
-    // After its end marker the connection can be used again.
+    // Read the end marker, so that the connection can be reused.
     if (to === transfer.end) await reader.next();
     return pieces;
   }

@@ -7,12 +7,12 @@ import { type LocatedBlockProto, StorageTypeProto } from '@rfs/protocol/messages
  * length and token of the internal block (StripedBlockUtil.parseStripedBlockGroup). An internal block has several
  * replicas while it is being moved.
  */
-export function unitsOf(group: LocatedBlockProto, policy: ErasureCodingPolicy): LocatedBlockProto[][] {
-  const units = Array.from({ length: widthOf(policy) }, (): LocatedBlockProto[] => []);
+export function internalBlocksOf(group: LocatedBlockProto, policy: ErasureCodingPolicy): LocatedBlockProto[][] {
+  const internalBlocks = Array.from({ length: widthOf(policy) }, (): LocatedBlockProto[] => []);
   for (const [at, node] of group.locs.entries()) {
     const index = group.blockIndices?.[at] ?? -1;
     const blockId = internalBlockId(group.b.blockId as BlockId, index);
-    units[index]?.push({
+    internalBlocks[index]?.push({
       b: { ...group.b, blockId, numBytes: internalBlockBytes(policy, group.b.numBytes ?? 0, index) },
       offset: group.offset,
       locs: [node],
@@ -24,5 +24,5 @@ export function unitsOf(group: LocatedBlockProto, policy: ErasureCodingPolicy): 
       blockTokens: [],
     });
   }
-  return units;
+  return internalBlocks;
 }

@@ -5,7 +5,7 @@ import type { StripeReader } from './stripe-reader.js';
 export type ParityResult =
   | { readonly kind: 'consistent' }
   /** These internal blocks could not be read, so nothing is known. */
-  | { readonly kind: 'incomplete'; readonly units: readonly number[] }
+  | { readonly kind: 'incomplete'; readonly blockIndices: readonly number[] }
   /**
    * The internal blocks contradict each other at this position in them, or a little after it. If all others agree without one
    * internal block, that one is the suspect. This is no proof: internal blocks that were reconstructed from a wrong one
@@ -14,8 +14,8 @@ export type ParityResult =
   | { readonly kind: 'mismatch'; readonly offset: number; readonly suspect: number | undefined };
 
 /**
- * Reads all internal blocks of a block group, and checks that the parity is that of the data (DebugAdmin.VerifyECCommand).
- * @param pace is awaited after each part, with the number of bytes that it had
+ * Reads all internal blocks of a block group, and checks that the parity matches the data (DebugAdmin.VerifyECCommand).
+ * @param pace is awaited after each range, with the number of bytes read
  */
 export async function checkParity(
   reader: StripeReader,
@@ -23,15 +23,16 @@ export async function checkParity(
 ): Promise<ParityResult> {
   const { dataUnits } = reader.policy;
   const all = Array.from({ length: widthOf(reader.policy) }, (_, index) => index);
-  for (const { from, to } of reader.parts([0])) {
+  for (const { from, to } of reader.ranges([0])) {
     const stripe = await reader.readStored(from, to);
-    if (stripe.size < all.length) return { kind: 'incomplete', units: all.filter((index) => !stripe.has(index)) };
-    const pick = (units: number[]): Stripe => new Map(units.map((index) => [index, stripe.get(index)!]));
-    const agree = (units: number[]) =>
-      reader.coder.agrees(pick(units.slice(0, dataUnits)), pick(units.slice(dataUnits)), to - from);
+    if (stripe.size < all.length)
+      return { kind: 'incomplete', blockIndices: all.filter((index) => !stripe.has(index)) };
+    const pick = (blockIndices: number[]): Stripe => new Map(blockIndices.map((index) => [index, stripe.get(index)!]));
+    const agree = (blockIndices: number[]) =>
+      reader.coder.agrees(pick(blockIndices.slice(0, dataUnits)), pick(blockIndices.slice(dataUnits)), to - from);
     if (!agree(all)) {
-      const canTell = reader.policy.parityUnits > 1;
-      const suspect = canTell ? all.find((one) => agree(all.filter((index) => index !== one))) : undefined;
+      const canLocate = reader.policy.parityUnits > 1;
+      const suspect = canLocate ? all.find((one) => agree(all.filter((index) => index !== one))) : undefined;
       return { kind: 'mismatch', offset: from, suspect };
     }
     await pace?.(all.length * (to - from));

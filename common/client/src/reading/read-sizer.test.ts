@@ -24,7 +24,7 @@ test('with many readers, a block is requested in parts, each one after the previ
   const cluster = await FakeCluster.start(1);
   t.after(() => cluster.stop());
   const client = cluster.client();
-  const { asked } = cluster.nodes.get('dn1')!;
+  const { requested } = cluster.nodes.get('dn1')!;
   const bytes = Buffer.alloc(300 * KIB, 'what is read');
   const out = await client.create('/f', { blockSizeBytes: bytes.length });
   await out.write(bytes);
@@ -35,15 +35,15 @@ test('with many readers, a block is requested in parts, each one after the previ
     slow.push(file.stream());
     await slow.at(-1)!.next();
   }
-  assert.equal(asked[0], bytes.length);
-  assert.deepEqual(asked.slice(20), new Array(20).fill(128 * KIB));
+  assert.equal(requested[0], bytes.length);
+  assert.deepEqual(requested.slice(20), new Array(20).fill(128 * KIB));
 
   const into = Buffer.alloc(bytes.length);
   assert.equal(await file.read(0, into), bytes.length);
   assert.ok(into.equals(bytes));
-  assert.deepEqual(asked.slice(40), [128 * KIB, 128 * KIB, 44 * KIB]);
+  assert.deepEqual(requested.slice(40), [128 * KIB, 128 * KIB, 44 * KIB]);
 
   for (const stream of slow) await stream.return();
   assert.equal(await file.read(0, into), bytes.length);
-  assert.equal(asked.at(-1), bytes.length);
+  assert.equal(requested.at(-1), bytes.length);
 });

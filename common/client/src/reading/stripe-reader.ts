@@ -4,15 +4,15 @@ import { type ErasureCodingPolicy, internalBlockBytes } from '@rfs/protocol/eras
 import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { type Cell, ErasureCoder, type Stripe } from '../coder/index.js';
 import { InternalBlockReader, type InternalBlockReaderOptions } from './internal-block-reader.js';
-import { unitsOf } from './internal-blocks.js';
+import { internalBlocksOf } from './internal-blocks.js';
 
 export interface StripeReaderOptions extends InternalBlockReaderOptions {
   readonly clock: Clock;
-  /** When an internal block has not delivered its range after this time, other internal blocks are asked too. */
+  /** When an internal block has not delivered its range after this time, other internal blocks are read too. */
   readonly slowMs: number;
 }
 
-const MIN_PART_BYTES = 256 * 1024;
+const MIN_RANGE_BYTES = 256 * 1024;
 
 /** So many internal blocks of a block group could not be read that the others cannot be decoded. */
 export class TooFewInternalBlocksError extends Error {
@@ -29,8 +29,8 @@ export class StripeReader {
   readonly coder: ErasureCoder;
   private readonly groupBytes: number;
   private readonly options: StripeReaderOptions;
-  private readonly units: readonly InternalBlockReader[];
-  /** Internal blocks that others have overtaken. They are only read again when nothing else is left. */
+  private readonly internalBlocks: readonly InternalBlockReader[];
+  /** Internal blocks that were too slow. They are read again only if no others are left. */
   private readonly slow = new Set<number>();
 
   /** @param plannedBytes up to where in the group the caller expects to read */
@@ -44,27 +44,27 @@ export class StripeReader {
     this.coder = new ErasureCoder(policy);
     this.groupBytes = group.b.numBytes ?? 0;
     this.options = options;
-    this.units = unitsOf(group, policy).map(
+    this.internalBlocks = internalBlocksOf(group, policy).map(
       (replicas, index) => new InternalBlockReader(replicas, internalBlockBytes(policy, plannedBytes, index), options),
     );
   }
 
-  /** The checksums of the internal blocks, once one was read. */
+  /** The checksum format of the internal blocks, known after the first read. */
   get checksum(): ChecksumProto | undefined {
-    return this.units.find((unit) => unit.checksum !== undefined)?.checksum;
+    return this.internalBlocks.find((internalBlock) => internalBlock.checksum !== undefined)?.checksum;
   }
 
   /** True when the internal block is read from a datanode, as far as is known. Otherwise it is decoded. */
   isHealthy(index: number): boolean {
-    return this.units[index]!.hasReplica && !this.slow.has(index);
+    return this.internalBlocks[index]!.hasReplica && !this.slow.has(index);
   }
 
   /** Cuts the length of the longest of these internal blocks into ranges of whole cells, to read them one after another. */
-  *parts(units: readonly number[]): Generator<{ from: number; to: number }> {
+  *ranges(internalBlocks: readonly number[]): Generator<{ from: number; to: number }> {
     const { cellSizeBytes } = this.policy;
-    const partBytes = cellSizeBytes * Math.ceil(MIN_PART_BYTES / cellSizeBytes);
-    const end = maxOf(units.map((index) => internalBlockBytes(this.policy, this.groupBytes, index)));
-    for (let from = 0; from < end; from += partBytes) yield { from, to: Math.min(end, from + partBytes) };
+    const rangeBytes = cellSizeBytes * Math.ceil(MIN_RANGE_BYTES / cellSizeBytes);
+    const end = maxOf(internalBlocks.map((index) => internalBlockBytes(this.policy, this.groupBytes, index)));
+    for (let from = 0; from < end; from += rangeBytes) yield { from, to: Math.min(end, from + rangeBytes) };
   }
 
   /** How many bytes an internal block has from `from` to `to`. */
@@ -90,17 +90,17 @@ export class StripeReader {
 
   /** The cells of all internal blocks that can be read, as they are stored. Nothing is decoded. */
   async readStored(from: number, to: number): Promise<Stripe> {
-    const cells = await Promise.all(this.units.map((_, index) => this.readUnit(index, from, to)));
+    const cells = await Promise.all(this.internalBlocks.map((_, index) => this.readInternalBlock(index, from, to)));
     return new Map(cells.flatMap((cell, index) => (cell === undefined ? [] : [[index, cell]])));
   }
 
   close(): void {
-    for (const unit of this.units) unit.close();
+    for (const internalBlock of this.internalBlocks) internalBlock.close();
   }
 
-  private async readUnit(index: number, from: number, to: number): Promise<Cell | undefined> {
+  private async readInternalBlock(index: number, from: number, to: number): Promise<Cell | undefined> {
     const bytes = this.cellBytes(index, from, to);
-    return bytes === 0 ? [] : this.units[index]!.read(from, from + bytes);
+    return bytes === 0 ? [] : this.internalBlocks[index]!.read(from, from + bytes);
   }
 
   /** Reads until it has all wanted cells, or enough cells to decode them. */
@@ -110,7 +110,7 @@ export class StripeReader {
     const running = new Map<number, Promise<void>>();
     const overdue = new Set<number>();
     const start = (index: number): void => {
-      const reading = this.readUnit(index, from, to).then((cell) => {
+      const reading = this.readInternalBlock(index, from, to).then((cell) => {
         running.delete(index);
         overdue.delete(index);
         if (cell !== undefined) cells.set(index, cell);
@@ -119,15 +119,15 @@ export class StripeReader {
     };
     const isEmpty = (index: number) => this.cellBytes(index, from, to) === 0;
     const isIdle = (index: number) => !cells.has(index) && !running.has(index);
-    const isComing = (index: number) => cells.has(index) || (this.isHealthy(index) && !overdue.has(index));
+    const isExpected = (index: number) => cells.has(index) || (this.isHealthy(index) && !overdue.has(index));
     const cost = (index: number) => (isEmpty(index) ? 0 : this.slow.has(index) ? 3 : wanted.includes(index) ? 1 : 2);
     try {
       while (cells.size < dataUnits && !wanted.every((index) => cells.has(index))) {
-        if (wanted.every((index) => isEmpty(index) || isComing(index))) wanted.filter(isIdle).forEach(start);
+        if (wanted.every((index) => isEmpty(index) || isExpected(index))) wanted.filter(isIdle).forEach(start);
         else {
           const lacking = dataUnits - cells.size - running.size + overdue.size;
-          const spares = [...this.units.keys()].filter(
-            (at) => isIdle(at) && (isEmpty(at) || this.units[at]!.hasReplica),
+          const spares = [...this.internalBlocks.keys()].filter(
+            (at) => isIdle(at) && (isEmpty(at) || this.internalBlocks[at]!.hasReplica),
           );
           spares.sort((a, b) => cost(a) - cost(b));
           spares.slice(0, Math.max(0, lacking)).forEach(start);
@@ -139,11 +139,11 @@ export class StripeReader {
       for (const index of overdue) this.slow.add(index);
       return new Map(cells);
     } finally {
-      for (const index of running.keys()) this.units[index]!.stop();
+      for (const index of running.keys()) this.internalBlocks[index]!.stop();
     }
   }
 
-  /** False when none of the reads has ended after `slowMs`. */
+  /** Resolves to false if none of the reads finishes within `slowMs`. */
   private anyInTime(reads: Iterable<Promise<void>>): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const timer = this.options.clock.setTimer(this.options.slowMs, () => resolve(false));

@@ -12,30 +12,31 @@ const TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind
 const SETTINGS = clientSettings(loadConfig(clientOptions, { properties: {} }));
 
 /**
- * The answer of a datanode: a length, that it has no replica, that the replica waits for recovery, or no answer at all.
+ * The response of a datanode: a length, that it has no replica, that the replica waits for recovery, or no response at
+ * all.
  */
-type Answer = number | 'none' | 'waits' | 'down';
+type Reply = number | 'none' | 'waits' | 'down';
 
-async function listen(answer: Answer): Promise<RpcServer> {
+async function listen(response: Reply): Promise<RpcServer> {
   const table = new ProtocolTable().add(protocols.clientDatanode, {
     getReplicaVisibleLength: (call) => {
-      if (answer === 'none') call.fail(failure('ReplicaNotFoundException', 'Replica does not exist'));
-      else call.reply({ length: typeof answer === 'number' ? answer : -1 });
+      if (response === 'none') call.fail(failure('ReplicaNotFoundException', 'Replica does not exist'));
+      else call.reply({ length: typeof response === 'number' ? response : -1 });
     },
   });
   const server = await new Promise<RpcServer | Error>((done) =>
     RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: systemClock }, done),
   );
   assert.ok(server instanceof RpcServer);
-  if (answer === 'down') await close(server);
+  if (response === 'down') await close(server);
   return server;
 }
 
 const close = (server: RpcServer) => new Promise<void>((resolve) => server.close(resolve));
 
-/** The length that a reader gets from the answers of the datanodes; undefined if it stays unknown. */
-async function concluded(answers: readonly Answer[], writtenBytes = 0): Promise<number | undefined> {
-  const servers = await Promise.all(answers.map(listen));
+/** The length that a reader gets from the responses of the datanodes; undefined if it stays unknown. */
+async function concluded(responses: readonly Reply[], writtenBytes = 0): Promise<number | undefined> {
+  const servers = await Promise.all(responses.map(listen));
   const block: LocatedBlockProto = {
     b: { poolId: 'BP-1', blockId: 1, generationStamp: 1001, numBytes: writtenBytes },
     offset: 0,
@@ -49,14 +50,14 @@ async function concluded(answers: readonly Answer[], writtenBytes = 0): Promise<
     storageIDs: [],
     blockTokens: [],
   };
-  const answer = await visibleLength(
+  const response = await visibleLength(
     block,
     { user: 'reader', withToken: () => assert.fail('there is no token') },
     SETTINGS,
     systemClock,
   );
-  await Promise.all(servers.map((server, i) => (answers[i] === 'down' ? undefined : close(server))));
-  return answer.kind === 'known' ? answer.lengthBytes : undefined;
+  await Promise.all(servers.map((server, i) => (responses[i] === 'down' ? undefined : close(server))));
+  return response.kind === 'known' ? response.lengthBytes : undefined;
 }
 
 test('the length of an open block comes from the first datanode that knows it', async () => {

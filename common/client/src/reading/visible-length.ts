@@ -13,7 +13,7 @@ export type LastBlockLength =
   | { readonly kind: 'known'; readonly lengthBytes: number }
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** The answer of one datanode. `none` means that it has no replica; a single such answer does not prove anything. */
+/** The response of one datanode. `none` means that it has no replica, which alone is not conclusive. */
 type ReplicaLength = LastBlockLength | { readonly kind: 'none' };
 
 /** Who calls the RPC port of datanodes. */
@@ -23,13 +23,14 @@ export interface DatanodeCaller {
   withToken(token: TokenProto): Credentials;
 }
 
-/** A datanode that runs answers at once. */
+/** A running datanode responds immediately. */
 const TIMEOUT_MS = 10_000;
 
 /**
- * Asks the datanodes for the length and returns the first answer that has one. The block counts as empty only if every
- * datanode in its pipeline says that it has no replica, and the namenode knows of no bytes. Then its writer has not
- * begun to send it. (DFSInputStream.readBlockLength does the same, but also treats a block without locations as empty.)
+ * Queries the datanodes for a block's visible length and returns the first one reported. The block counts as empty only
+ * if every datanode in its pipeline says that it has no replica, and the namenode knows of no bytes. Then its writer
+ * has not begun to send it. (DFSInputStream.readBlockLength does the same, but also treats a block without locations as
+ * empty.)
  */
 export async function visibleLength(
   block: LocatedBlockProto,
@@ -39,9 +40,9 @@ export async function visibleLength(
 ): Promise<LastBlockLength> {
   const reasons: string[] = [];
   for (const { id } of block.locs) {
-    const answer = await ask(id, block, caller, settings, clock);
-    if (answer.kind === 'known') return answer;
-    if (answer.kind === 'unknown') reasons.push(`${id.ipAddr}:${id.xferPort}: ${answer.reason}`);
+    const response = await request(id, block, caller, settings, clock);
+    if (response.kind === 'known') return response;
+    if (response.kind === 'unknown') reasons.push(`${id.ipAddr}:${id.xferPort}: ${response.reason}`);
   }
   if (block.locs.length === 0) return { kind: 'unknown', reason: 'no datanode is known to have it' };
   if (reasons.length > 0) return { kind: 'unknown', reason: reasons.join('; ') };
@@ -50,7 +51,7 @@ export async function visibleLength(
   return { kind: 'unknown', reason: `no datanode has a replica, but ${writtenBytes} bytes were written` };
 }
 
-async function ask(
+async function request(
   id: DatanodeIDProto,
   block: LocatedBlockProto,
   caller: DatanodeCaller,
@@ -79,15 +80,15 @@ async function ask(
   });
   if (isFailure(client)) return { kind: 'unknown', reason: client.message };
   try {
-    const answer = await callAsync(client, protocols.clientDatanode, 'getReplicaVisibleLength', { block: block.b });
-    if (isFailure(answer)) {
-      return answer.code === 'ReplicaNotFoundException'
+    const response = await callAsync(client, protocols.clientDatanode, 'getReplicaVisibleLength', { block: block.b });
+    if (isFailure(response)) {
+      return response.code === 'ReplicaNotFoundException'
         ? { kind: 'none' }
-        : { kind: 'unknown', reason: answer.message };
+        : { kind: 'unknown', reason: response.message };
     }
-    // Apache's datanodes answer -1 for a replica that they had before a restart.
-    if (answer.length < 0) return { kind: 'unknown', reason: 'its replica waits for recovery' };
-    return { kind: 'known', lengthBytes: answer.length };
+    // Apache's datanodes return -1 for a replica that they had before a restart.
+    if (response.length < 0) return { kind: 'unknown', reason: 'its replica waits for recovery' };
+    return { kind: 'known', lengthBytes: response.length };
   } finally {
     client.close();
   }

@@ -34,7 +34,7 @@ export interface ClientSettings {
   readonly checksumCombineMode: 'MD5MD5CRC' | 'COMPOSITE_CRC';
   readonly readPrefetchBytes: number;
   readonly blockAcquireFailures: number;
-  readonly slowUnitMs: number;
+  readonly slowInternalBlockMs: number;
   readonly retryWindowBaseMs: number;
   readonly lastBlockLengthRetries: number;
   readonly lastBlockLengthRetryMs: number;
@@ -85,7 +85,7 @@ export function clientSettings(config: Config): ClientSettings {
     checksumCombineMode: config.get(o.checksumCombineMode),
     readPrefetchBytes: config.get(o.readPrefetchBytes) ?? PREFETCHED_BLOCKS * config.get(o.blockSizeBytes),
     blockAcquireFailures: config.get(o.blockAcquireFailures),
-    slowUnitMs: config.get(o.slowUnitMs),
+    slowInternalBlockMs: config.get(o.slowInternalBlockMs),
     retryWindowBaseMs: config.get(o.retryWindowBaseMs),
     lastBlockLengthRetries: config.get(o.lastBlockLengthRetries),
     lastBlockLengthRetryMs: config.get(o.lastBlockLengthRetryMs),
@@ -105,7 +105,7 @@ export function clientSettings(config: Config): ClientSettings {
   };
 }
 
-/** The same settings, but with packets of at least `minBytes` and accordingly fewer packets in flight. */
+/** Returns the settings with packets of at least `minBytes`, and accordingly fewer packets in flight. */
 export function withPackets(settings: ClientSettings, minBytes: number): ClientSettings {
   const { writePacketBytes, maximumPacketsInFlight } = settings;
   if (writePacketBytes >= minBytes) return settings;

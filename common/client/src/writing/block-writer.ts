@@ -10,7 +10,7 @@ export interface WriterOptions extends StreamerOptions {
 }
 
 export interface SyncOptions {
-  /** Tells the namenode the new length, so that everybody sees it. */
+  /** Reports the new length to the namenode, so that all clients see it. */
   readonly updateLength?: boolean;
   /** The next data begins a new block. */
   readonly endBlock?: boolean;
@@ -20,7 +20,7 @@ export interface SyncOptions {
 
 /** Turns the bytes of a file into blocks on datanodes. */
 export interface BlockWriter {
-  /** The caller may reuse the memory of `bytes` when the promise is done. */
+  /** The caller may reuse the memory of `bytes` when the promise resolves. */
   write(bytes: Uint8Array): Promise<void>;
   /** @param sync true when the data must be on the disks, and not only in the memory of the datanodes */
   flush(sync: boolean, options: SyncOptions): Promise<void>;

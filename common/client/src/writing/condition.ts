@@ -1,4 +1,4 @@
-/** Wakes all that wait for a change. They check by themselves what has changed. */
+/** A condition variable. `signal` wakes all waiters, which must recheck their condition. */
 export class Condition {
   private waiting: (() => void)[] = [];
 

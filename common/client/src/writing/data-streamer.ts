@@ -32,7 +32,7 @@ export class DataStreamer implements PipelineEvents {
   private problem: PipelineFailure | undefined;
   /** How often the pipeline was recovered since the last acknowledgement. */
   private recoveries = 0;
-  /** True while the namenode has not been told to keep the latest block. */
+  /** True until the latest block has been persisted with an fsync call to the namenode. */
   private unpersisted = false;
   private flushed = false;
   private failure: FailureError | undefined;
@@ -54,7 +54,7 @@ export class DataStreamer implements PipelineEvents {
     this.run().catch((error: unknown) => this.fail(error as Error));
   }
 
-  /** Adds a packet. Done when there is room for another one. Throws if writing has failed. */
+  /** Adds a packet. Resolves when there is room for another one. Throws if writing has failed. */
   async enqueue(packet: OutPacket): Promise<void> {
     this.check();
     this.queue.push(packet);
@@ -66,7 +66,7 @@ export class DataStreamer implements PipelineEvents {
     }
   }
 
-  /** Done when all packets so far are acknowledged. */
+  /** Resolves when all packets so far are acknowledged. */
   async waitForAll(): Promise<void> {
     this.check();
     while (this.queue.length + this.unacknowledged.length > 0) {
@@ -75,7 +75,7 @@ export class DataStreamer implements PipelineEvents {
     }
   }
 
-  /** Tells the namenode to keep the file's blocks and, with `updateLength`, the current length. */
+  /** Requests the namenode to persist the file's blocks and, with `updateLength`, the current length. */
   async persist(updateLength: boolean, signal: AbortSignal | undefined): Promise<void> {
     this.flushed = true;
     if (!this.unpersisted && !updateLength) return;
@@ -217,7 +217,7 @@ export class DataStreamer implements PipelineEvents {
     const { settings } = this.options;
     if (!problem.restarting && ++this.recoveries > settings.pipelineRecoveryRetries) {
       const text = `Failing write. Tried pipeline recovery ${settings.pipelineRecoveryRetries} times without success.`;
-      throw new FailureError(failure('IOException', `${text} The last time: ${problem.message}`));
+      throw new FailureError(failure('IOException', `${text} Last error: ${problem.message}`));
     }
     const block = this.block!;
     const closing = block.stage === Stage.PIPELINE_CLOSE;

@@ -2,14 +2,14 @@ import { FailureError } from '@rfs/base/failure';
 import { type ErasureCodingPolicy, NO_DATANODE } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { DatanodeInfoProto, ExtendedBlockProto, LocatedBlockProto } from '@rfs/protocol/messages';
-import { unitsOf } from '../reading/index.js';
+import { internalBlocksOf } from '../reading/index.js';
 import { nameOf } from './block-in-progress.js';
 import { type InternalBlockPackets, InternalBlockWriter } from './internal-block-writer.js';
 import type { StreamerOptions } from './options.js';
 
 /**
- * Writes one block group. It goes on while at most `parityUnits` internal blocks have failed. After each failure the
- * others get a new generation stamp, so that the replica of the failed internal block is stale
+ * Writes one block group. Writing continues while at most `parityUnits` internal blocks have failed. After each
+ * failure, the remaining internal blocks get a new generation stamp, so that the failed one's replica becomes stale
  * (DFSStripedOutputStream.checkStreamerFailures).
  */
 export class GroupWriter {
@@ -17,8 +17,8 @@ export class GroupWriter {
   block: ExtendedBlockProto;
   private readonly policy: ErasureCodingPolicy;
   private readonly options: StreamerOptions;
-  /** By index. Undefined where the namenode has found no datanode. */
-  private readonly units: readonly (InternalBlockWriter | undefined)[];
+  /** The writers by internal block index. Undefined where the namenode allocated no datanode. */
+  private readonly internalBlocks: readonly (InternalBlockWriter | undefined)[];
   /** How many failed internal blocks the namenode knows of. */
   private reportedFailures = 0;
 
@@ -31,8 +31,10 @@ export class GroupWriter {
     this.block = { ...located.b, numBytes: 0 };
     this.policy = policy;
     this.options = options;
-    const units = unitsOf({ ...located, b: this.block }, policy);
-    this.units = units.map(([replica]) => replica && new InternalBlockWriter(replica, options, packets));
+    const internalBlocks = internalBlocksOf({ ...located, b: this.block }, policy);
+    this.internalBlocks = internalBlocks.map(
+      ([replica]) => replica && new InternalBlockWriter(replica, options, packets),
+    );
   }
 
   get failedNodes(): DatanodeInfoProto[] {
@@ -41,61 +43,67 @@ export class GroupWriter {
 
   /** Writes a stripe with `dataBytes` bytes of the file. `cells` has one for each internal block. */
   async write(cells: readonly Uint8Array[], dataBytes: number): Promise<void> {
-    await this.each((unit, index) => unit.write(cells[index]!));
+    await this.each((internalBlock, index) => internalBlock.write(cells[index]!));
     this.block = { ...this.block, numBytes: (this.block.numBytes ?? 0) + dataBytes };
     await this.recover();
   }
 
   /** Finalizes the internal blocks. One that fails at this point has all its bytes, so its replica need not become stale. */
   async finalize(): Promise<void> {
-    await this.each((unit) => unit.drain());
+    await this.each((internalBlock) => internalBlock.drain());
     await this.recover();
-    await this.each((unit) => unit.finalize());
-    this.requireEnoughUnits();
+    await this.each((internalBlock) => internalBlock.finalize());
+    this.requireEnoughWriters();
   }
 
   abort(): void {
-    for (const unit of this.units) unit?.abort('the writer was stopped');
+    for (const internalBlock of this.internalBlocks) internalBlock?.abort('the writer was stopped');
   }
 
   private get failed(): InternalBlockWriter[] {
-    return this.units.filter((unit): unit is InternalBlockWriter => unit?.problem !== undefined);
+    return this.internalBlocks.filter(
+      (internalBlock): internalBlock is InternalBlockWriter => internalBlock?.problem !== undefined,
+    );
   }
 
-  private async each(action: (unit: InternalBlockWriter, index: number) => Promise<void>): Promise<void> {
-    await Promise.all(this.units.map((unit, index) => unit && action(unit, index)));
+  private async each(action: (internalBlock: InternalBlockWriter, index: number) => Promise<void>): Promise<void> {
+    await Promise.all(this.internalBlocks.map((internalBlock, index) => internalBlock && action(internalBlock, index)));
   }
 
   private async recover(): Promise<void> {
     const { namenodes, clientName } = this.options;
-    this.requireEnoughUnits();
+    this.requireEnoughWriters();
     while (this.failed.length > this.reportedFailures) {
-      await this.each((unit) => unit.drain());
+      await this.each((internalBlock) => internalBlock.drain());
       this.reportedFailures = this.failed.length;
       const oldBlock = this.block;
       const { block: fresh } = await namenodes.call('updateBlockForPipeline', { block: oldBlock, clientName });
       const { generationStamp } = fresh.b;
-      // The answer need not have locations. Only its tokens allow the new stamp.
+      // The response may lack locations. Its tokens are needed because only they allow the new generation stamp.
       const tokenOf = (index: number) =>
         fresh.blockTokens[fresh.blockIndices?.indexOf(index) ?? -1] ?? fresh.blockToken;
-      await this.each((unit, index) => unit.restamp(generationStamp, tokenOf(index)));
-      this.requireEnoughUnits();
+      await this.each((internalBlock, index) => internalBlock.restamp(generationStamp, tokenOf(index)));
+      this.requireEnoughWriters();
       this.block = { ...oldBlock, generationStamp };
-      const writing = this.units.map((unit) => (unit?.isWriting ? unit.located : undefined));
+      const writing = this.internalBlocks.map((internalBlock) =>
+        internalBlock?.isWriting ? internalBlock.located : undefined,
+      );
       await namenodes.call('updatePipeline', {
         clientName,
         oldBlock,
         newBlock: this.block,
-        newNodes: writing.map((unit) => unit?.locs[0]?.id ?? NO_DATANODE),
-        storageIDs: writing.map((unit) => unit?.storageIDs[0] ?? ''),
+        newNodes: writing.map((internalBlock) => internalBlock?.locs[0]?.id ?? NO_DATANODE),
+        storageIDs: writing.map((internalBlock) => internalBlock?.storageIDs[0] ?? ''),
       });
     }
   }
 
-  private requireEnoughUnits(): void {
-    const problems = this.units.flatMap((unit, index) => {
-      if (unit === undefined) return [`no datanode for internal block ${index}`];
-      return unit.problem === undefined ? [] : [`${nameOf(unit.located.locs[0]!)}: ${unit.problem}`];
+  private requireEnoughWriters(): void {
+    const problems = this.internalBlocks.flatMap((internalBlock, index) => {
+      if (internalBlock === undefined) return [`no datanode for internal block ${index}`];
+      return internalBlock.problem === undefined
+        ? []
+        : [`${nameOf(internalBlock.located.locs[0]!)}: ${internalBlock.problem}`];
     });
     const { parityUnits } = this.policy;
     if (problems.length <= parityUnits) return;

@@ -14,18 +14,18 @@ import { Pipeline, type PipelineEvents, type PipelineFailure } from './pipeline.
 export interface InternalBlockPackets {
   readonly shape: PacketShape;
   readonly memory: PacketMemory;
-  /** For each internal block. */
+  /** The maximum number of unacknowledged packets per internal block. */
   readonly maxInFlight: number;
 }
 
 /**
  * Writes one internal block of a block group to its datanode (StripedDataStreamer). An internal block that fails is
- * given up, because parity makes up for it: its methods then do nothing. An internal block that gets no bytes has no
- * replica.
+ * abandoned, because it can be reconstructed from the others. The methods then do nothing. An internal block that gets
+ * no bytes has no replica.
  */
 export class InternalBlockWriter implements PipelineEvents {
   readonly located: LocatedBlockProto;
-  /** Why the internal block was given up. */
+  /** Why the internal block was abandoned. */
   problem: string | undefined;
   private readonly options: StreamerOptions;
   private readonly packets: InternalBlockPackets;
@@ -48,7 +48,7 @@ export class InternalBlockWriter implements PipelineEvents {
     return this.pipeline !== undefined;
   }
 
-  /** Sends the next cell. The caller may reuse its memory when the promise is done. */
+  /** Sends the next cell. The caller may reuse its memory when the promise resolves. */
   async write(cell: Uint8Array): Promise<void> {
     if (cell.length > 0 && this.block.sentBytes === 0) await this.connect(Stage.PIPELINE_SETUP_CREATE, 0);
     const { shape, memory, maxInFlight } = this.packets;
@@ -80,7 +80,7 @@ export class InternalBlockWriter implements PipelineEvents {
     this.block.current = { ...this.block.current, generationStamp };
   }
 
-  /** Has the datanode finalize the replica. All packets must be acknowledged. */
+  /** Requests the datanode to finalize the replica. All packets must be acknowledged. */
   async finalize(): Promise<void> {
     if (!this.isWriting) return;
     const last = new OutPacket(this.packets.memory.take(), this.packets.shape, this.block.sentBytes, 0, true);
@@ -89,7 +89,7 @@ export class InternalBlockWriter implements PipelineEvents {
     await this.drain();
   }
 
-  /** Gives the internal block up. */
+  /** Abandons the internal block. */
   abort(problem: string): void {
     this.problem ??= problem;
     this.disconnect();

@@ -9,7 +9,7 @@ import {
 } from '@rfs/protocol/messages';
 import type { StreamerOptions } from './options.js';
 
-/** Asks for the next block. Repeats this while the previous block has not been reported yet. */
+/** Requests the next block. Retries while the previous block has not been reported yet. */
 export async function addBlock(
   options: StreamerOptions,
   previous: ExtendedBlockProto | undefined,
@@ -23,15 +23,15 @@ export async function addBlock(
   let pauseMs = settings.locateDelayMs;
   for (let retries = settings.locateRetries; ; retries--) {
     const request = { src, clientName, previous, excludeNodes, fileId, favoredNodes, flags };
-    const answer = await namenodes.attempt('addBlock', request);
-    if (!isFailure(answer)) return answer.block;
-    if (answer.code !== 'NotReplicatedYetException' || retries <= 0) throw new FailureError(answer);
+    const response = await namenodes.attempt('addBlock', request);
+    if (!isFailure(response)) return response.block;
+    if (response.code !== 'NotReplicatedYetException' || retries <= 0) throw new FailureError(response);
     await pause(options, pauseMs);
     pauseMs = Math.min(pauseMs * 2, settings.locateMaximumDelayMs);
   }
 }
 
-/** Asks the namenode to close the file. Repeats this while the last block has not been reported yet. */
+/** Requests the namenode to close the file. Retries while the last block has not been reported yet. */
 export async function completeFile(options: StreamerOptions, last: ExtendedBlockProto | undefined): Promise<void> {
   const { path: src, clientName, fileId, namenodes } = options;
   await untilReplicated(options, last, async () => {
@@ -40,7 +40,7 @@ export async function completeFile(options: StreamerOptions, last: ExtendedBlock
   });
 }
 
-/** Repeats a call that closes the file, until it returns something: the last block has been reported then. */
+/** Retries a call that closes the file until it returns a result, which means that the last block has been reported. */
 export async function untilReplicated<T>(
   options: StreamerOptions,
   last: ExtendedBlockProto | undefined,

@@ -11,15 +11,15 @@ import { ReplicatedWriter } from './replicated-writer.js';
 import { StripedWriter } from './striped-writer.js';
 
 export interface OutputStreamOptions extends WriterOptions {
-  /** The block size that the client asked for, if the namenode may have chosen a smaller one. */
-  readonly askedBlockSizeBytes?: number | undefined;
+  /** The block size that the client requested, if the namenode may have chosen a smaller one. */
+  readonly requestedBlockSizeBytes?: number | undefined;
   /** The length of a file that is appended to. */
   readonly initialBytes?: number;
   /** Undefined for a replicated file. */
   readonly policy?: ErasureCodingPolicy | undefined;
   /** For a file in an encryption zone: encrypts its next bytes. */
   readonly encrypt?: ((bytes: Uint8Array) => Uint8Array) | undefined;
-  /** The key with which it does so. */
+  /** The key that `encrypt` uses. */
   readonly fileKey?: FileKey | undefined;
   /**
    * Called once when writing has ended: the file is closed, still open at the namenode, or taken over by another
@@ -33,7 +33,7 @@ const ENCRYPTED_PIECE_BYTES = 256 * 1024;
 
 /** A file that is being written. The methods must not run at the same time: wait for each promise. */
 export class DfsOutputStream {
-  /** After an abort or a failed close: is done when the namenode was asked to close the file. It never rejects. */
+  /** Set after an abort or a failed close. Resolves when the request to close the file is done, and never rejects. */
   released: Promise<void> | undefined;
   /** False while the stream has done nothing with the file's blocks. */
   isUsed = false;
@@ -63,7 +63,7 @@ export class DfsOutputStream {
   }
 
   /**
-   * Writes the bytes. The caller may reuse their memory when the promise is done. May also throw the error of an
+   * Writes the bytes. The caller may reuse their memory when the promise resolves. May also throw the error of an
    * earlier write.
    */
   async write(bytes: Uint8Array): Promise<void> {
@@ -91,7 +91,7 @@ export class DfsOutputStream {
     await this.writer.flush(true, options);
   }
 
-  /** Completes the file. When the promise is done, the file is stored safely. Calling it again does nothing. */
+  /** Completes the file. When the promise resolves, the file is stored safely. Calling it again does nothing. */
   async close(): Promise<void> {
     if (this.isLost) this.writer.check();
     if (this.state !== 'open') return;
@@ -106,7 +106,7 @@ export class DfsOutputStream {
   async publish(publication: Publication): Promise<string> {
     this.beginOperation();
     const { options } = this;
-    const { namenodes, path, fileId, clientName, askedBlockSizeBytes: blockSize } = options;
+    const { namenodes, path, fileId, clientName, requestedBlockSizeBytes: blockSize } = options;
     return this.finish((last) => {
       const staged = { path, fileId, version: this.versionWith(last), open: { clientName, last, blockSize } };
       return untilReplicated(options, last, () => publishFile(namenodes, staged, publication));
@@ -120,7 +120,7 @@ export class DfsOutputStream {
     this.end('left open');
   }
 
-  /** The namenode has given the file to another client. */
+  /** Called when the lease is lost, because the namenode has given the file to another client. */
   leaseLost(reason: HdfsFailure): void {
     this.writer.fail(new FailureError(reason));
     this.end('lost');

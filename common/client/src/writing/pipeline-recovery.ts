@@ -25,7 +25,7 @@ export class PipelineRecovery {
 
   /**
    * Gets a new block after `previous`, and its pipeline. When the pipeline cannot be set up, abandons the block and
-   * asks for another one without the datanode that failed, up to dfs.client.block.write.retries times.
+   * requests another one without the datanode that failed, up to dfs.client.block.write.retries times.
    */
   async newBlock(
     previous: ExtendedBlockProto | undefined,
@@ -40,7 +40,7 @@ export class PipelineRecovery {
       );
       block.current.numBytes = 0;
       const { nodes } = block.targets;
-      if (nodes.length === 0) throw fault(`the namenode gave no datanodes for a block of ${path}`);
+      if (nodes.length === 0) throw fault(`the namenode returned no datanodes for a block of ${path}`);
       const pipeline = await block.connect(this.options, this.events, Stage.PIPELINE_SETUP_CREATE, 0);
       if (pipeline instanceof Pipeline) return { block, pipeline };
       const bad = nodes[pipeline.badIndex]!;
@@ -130,8 +130,8 @@ export class PipelineRecovery {
   }
 
   /**
-   * Copies the acknowledged part of the block to a new datanode and adds it to the pipeline. Returns the reason if that
-   * failed.
+   * Copies the acknowledged prefix of the block to a new datanode and adds it to the pipeline. Returns the reason if
+   * that failed.
    */
   private async addDatanode(block: BlockInProgress): Promise<string | undefined> {
     const { path: src, fileId, clientName, namenodes, settings, dialer } = this.options;
@@ -139,7 +139,7 @@ export class PipelineRecovery {
     const excludes = [...block.failed];
     let reason = 'no more good datanodes being available to try';
     for (let tried = 0; tried < REPLACEMENT_TRIES; tried++) {
-      const answer = await namenodes.attempt('getAdditionalDatanode', {
+      const response = await namenodes.attempt('getAdditionalDatanode', {
         src,
         blk: block.current,
         existings: [...existing.nodes],
@@ -149,8 +149,8 @@ export class PipelineRecovery {
         existingStorageUuids: [...existing.storageIds],
         fileId,
       });
-      if (isFailure(answer)) return answer.message;
-      const targets = targetsOf(answer.block);
+      if (isFailure(response)) return response.message;
+      const targets = targetsOf(response.block);
       const known = new Set(existing.nodes.map(({ id }) => id.datanodeUuid));
       const added = targets.nodes.findIndex(({ id }) => !known.has(id.datanodeUuid));
       if (added < 0 || targets.nodes.length !== existing.nodes.length + 1) return reason;
@@ -161,7 +161,7 @@ export class PipelineRecovery {
         storageTypes: [targets.storageTypes[added]!],
         storageIds: [targets.storageIds[added]!],
       };
-      const { blockToken } = answer.block;
+      const { blockToken } = response.block;
       const problem = await transferReplica(from, one, block.current, blockToken, clientName, settings, dialer);
       if (problem === undefined) {
         block.targets = targets;

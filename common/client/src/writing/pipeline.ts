@@ -27,9 +27,7 @@ import type { LocalReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import type { OutPacket } from './out-packet.js';
 
-/**
- * Each further datanode in a pipeline allows this much more time for an answer (HdfsConstants.READ_TIMEOUT_EXTENSION).
- */
+/** The additional timeout for each datanode in a pipeline (HdfsConstants.READ_TIMEOUT_EXTENSION). */
 const READ_TIMEOUT_EXTENSION_MS = 5000;
 
 /** The datanodes of a pipeline, nearest first, with the storages that the namenode chose on them. */
@@ -77,7 +75,7 @@ export class Pipeline implements DataEvents {
   private readonly events: PipelineEvents;
   private readonly transfer = new TransferReader();
   private socket!: DataLink;
-  private onAnswer: ((answer: BlockOpResponseProto | string) => void) | undefined;
+  private onResponse: ((response: BlockOpResponseProto | string) => void) | undefined;
   /** True after all datanodes have accepted. From then on, problems are reported as events. */
   private established = false;
   private over = false;
@@ -105,11 +103,11 @@ export class Pipeline implements DataEvents {
     }
     pipeline.socket = socket;
     socket.expect(settings.socketTimeoutMs + READ_TIMEOUT_EXTENSION_MS * nodes.length);
-    const answer = await new Promise<BlockOpResponseProto | string>((resolve) => {
-      pipeline.onAnswer = resolve;
+    const response = await new Promise<BlockOpResponseProto | string>((resolve) => {
+      pipeline.onResponse = resolve;
       socket.send([pipeline.request()]);
     });
-    const problem = pipeline.classify(answer);
+    const problem = pipeline.classify(response);
     if (problem === undefined) return pipeline;
     setup.span?.end(problem.message);
     pipeline.close();
@@ -138,11 +136,11 @@ export class Pipeline implements DataEvents {
   bytes(chunk: Buffer, lent: boolean): boolean {
     try {
       this.transfer.push(chunk, lent);
-      if (this.onAnswer !== undefined) {
-        const answer = this.transfer.nextMessage(BlockOpResponseProto);
-        if (answer === null) return true;
-        this.established = answer.status === Status.SUCCESS;
-        this.answer(answer);
+      if (this.onResponse !== undefined) {
+        const response = this.transfer.nextMessage(BlockOpResponseProto);
+        if (response === null) return true;
+        this.established = response.status === Status.SUCCESS;
+        this.respond(response);
       }
       for (let ack = this.transfer.nextMessage(PipelineAckProto); ack !== null && !this.over; ) {
         this.handleAck(ack);
@@ -150,8 +148,8 @@ export class Pipeline implements DataEvents {
       }
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
-      const message = `not a valid answer of a datanode: ${error.message}`;
-      this.answer(message);
+      const message = `invalid response from a datanode: ${error.message}`;
+      this.respond(message);
       this.break({ badIndex: 0, restarting: false, message });
     }
     return true;
@@ -159,14 +157,14 @@ export class Pipeline implements DataEvents {
 
   closed(error: Error | null): void {
     const message = error?.message ?? 'the datanode closed the connection';
-    this.answer(message);
+    this.respond(message);
     this.break({ badIndex: 0, restarting: false, message });
   }
 
-  private answer(answer: BlockOpResponseProto | string): void {
-    const { onAnswer } = this;
-    this.onAnswer = undefined;
-    onAnswer?.(answer);
+  private respond(response: BlockOpResponseProto | string): void {
+    const { onResponse } = this;
+    this.onResponse = undefined;
+    onResponse?.(response);
   }
 
   private handleAck(ack: PipelineAckProto): void {
@@ -175,7 +173,7 @@ export class Pipeline implements DataEvents {
       const status = statusOfFlag(flags[index]!);
       if (status === Status.SUCCESS) continue;
       const restarting = status === Status.OOB_RESTART;
-      const message = restarting ? 'it is restarting' : `it answered ${statusName(status)}`;
+      const message = restarting ? 'it is restarting' : `it responded with ${statusName(status)}`;
       this.break({ badIndex: index, restarting, message });
       return;
     }
@@ -190,14 +188,14 @@ export class Pipeline implements DataEvents {
     if (this.established) this.events.broken(problem);
   }
 
-  private classify(answer: BlockOpResponseProto | string): PipelineFailure | undefined {
-    if (typeof answer === 'string') return { badIndex: 0, restarting: false, message: answer };
-    if (answer.status === Status.SUCCESS) return undefined;
+  private classify(response: BlockOpResponseProto | string): PipelineFailure | undefined {
+    if (typeof response === 'string') return { badIndex: 0, restarting: false, message: response };
+    if (response.status === Status.SUCCESS) return undefined;
     const { nodes } = this.setup.targets;
-    const link = answer.firstBadLink ?? '';
+    const link = response.firstBadLink ?? '';
     const index = link === '' ? 0 : nodes.findIndex(({ id }) => `${id.ipAddr}:${id.xferPort}` === link);
-    const message = `${statusName(answer.status)} ${answer.message ?? ''}`.trim();
-    return { badIndex: Math.max(0, index), restarting: answer.status === Status.OOB_RESTART, message };
+    const message = `${statusName(response.status)} ${response.message ?? ''}`.trim();
+    return { badIndex: Math.max(0, index), restarting: response.status === Status.OOB_RESTART, message };
   }
 
   private request(): Uint8Array {
@@ -236,13 +234,13 @@ export class Pipeline implements DataEvents {
 /** Why a new datanode of a pipeline did not get its copy. */
 export interface TransferFailure {
   readonly message: string;
-  /** True when the sending datanode did not answer. False when it reported that the new one failed. */
+  /** True when the sending datanode did not respond. False when it reported that the new one failed. */
   readonly senderIsUnresponsive: boolean;
 }
 
 /**
- * Asks the datanode `from` to copy a block that is being written to a new datanode of its pipeline. Returns the problem
- * if it failed, otherwise undefined.
+ * Requests the datanode `from` to copy a block that is being written to a new datanode of its pipeline. Returns the
+ * problem if it failed, otherwise undefined.
  */
 export async function transferReplica(
   from: DatanodeInfoProto,
@@ -265,23 +263,23 @@ export async function transferReplica(
   const outcome = new Promise<TransferFailure | undefined>((resolve) => {
     done = resolve;
   });
-  const told = (message: string): void => done({ message, senderIsUnresponsive: false });
+  const failWith = (message: string): void => done({ message, senderIsUnresponsive: false });
   const unresponsive = (error: Error): TransferFailure => ({ message: error.message, senderIsUnresponsive: true });
   const socket = await dialer.dial(from.id, token, {
     bytes: (chunk, lent) => {
       try {
         transfer.push(chunk, lent);
-        const answer = transfer.nextMessage(BlockOpResponseProto);
-        if (answer?.status === Status.SUCCESS) done(undefined);
-        else if (answer !== null) told(statusName(answer.status));
+        const response = transfer.nextMessage(BlockOpResponseProto);
+        if (response?.status === Status.SUCCESS) done(undefined);
+        else if (response !== null) failWith(statusName(response.status));
       } catch (error) {
         if (!(error instanceof MalformedBytes)) throw error;
-        told(error.message);
+        failWith(error.message);
       }
       return true;
     },
     // HDFS's datanodes close the connection when they have no replica to copy.
-    closed: (error) => (error === null ? told('the datanode closed the connection') : done(unresponsive(error))),
+    closed: (error) => (error === null ? failWith('the datanode closed the connection') : done(unresponsive(error))),
   });
   if (socket instanceof Error) return unresponsive(socket);
   // Allows enough time for at least half a megabyte per second. DataStreamer.computeTransferReadTimeout does the same,

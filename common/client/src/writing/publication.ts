@@ -6,14 +6,14 @@ import type { NamenodeCalls } from '../namenodes/index.js';
 
 /** Where a staged file goes, and on which condition. */
 export interface Publication {
-  /** A path by names, in the encryption zone of the staged file. */
+  /** The target path, not an inode path. It must be in the encryption zone of the staged file. */
   readonly target: string;
   /**
    * - `CREATE_NEW`: a rename. Throws FileAlreadyExistsException if the target exists.
    * - `REPLACE_FILE`: a rename that replaces the target.
-   * - `REPLACE_CONTENT`: the target gets the content, and keeps its inode id, owner, ACL and attributes. It must be closed.
-   *   The staged file must have its replication or erasure coding policy, and no larger block size. Throws
-   *   SnapshotException if a snapshot has caught the staged file: write another one then.
+   * - `REPLACE_CONTENT`: the target gets the content, and keeps its inode id, owner, ACL and attributes. It must be
+   *   closed. The staged file must have its replication or erasure coding policy, and no larger block size. Throws
+   *   SnapshotException if a snapshot contains the staged file; write a new staged file in that case.
    */
   readonly mode: keyof typeof RfsPublishModeProto;
   /** The content version that the target must have. Otherwise the call throws InvalidPathHandleException. */
@@ -27,7 +27,7 @@ interface StagedFile {
   readonly fileId: number;
   /** Its content version. */
   readonly version: string;
-  /** What closes the file, if it is open. */
+  /** The arguments that close the file, if it is open. */
   readonly open?: Pick<RequestOf<'rfsPublish'>, 'clientName' | 'last' | 'blockSize'>;
 }
 
@@ -47,18 +47,18 @@ export async function publishFile(
   let src = path;
   try {
     for (let moves = 0; moves < MAX_MOVES; moves++) {
-      const answer = await namenodes.call('rfsPublish', { ...request, src, xAttrs: xattrs?.(version) ?? [] });
-      if (answer.besideTarget === undefined) return answer.version;
+      const response = await namenodes.call('rfsPublish', { ...request, src, xAttrs: xattrs?.(version) ?? [] });
+      if (response.besideTarget === undefined) return response.version;
       if (mode !== 'REPLACE_CONTENT') {
         await namenodes.call('rename2', { src, dst, overwriteDest: mode === 'REPLACE_FILE', rfsIfVersion: ifVersion });
         return version;
       }
-      await namenodes.call('rename2', { src, dst: answer.besideTarget, overwriteDest: false });
-      src = answer.besideTarget;
+      await namenodes.call('rename2', { src, dst: response.besideTarget, overwriteDest: false });
+      src = response.besideTarget;
     }
     throw new FailureError(failure('RetriableException', `${dst} is being moved to another nameservice`));
   } catch (error) {
-    // The caller knows the staged file by its first name. The first error is the one to report.
+    // Restore the staged file's original name, which the caller knows. The original error is reported.
     if (src !== path) await namenodes.attempt('rename2', { src, dst: path, overwriteDest: false });
     throw error;
   }

@@ -18,8 +18,8 @@ export class ReplicatedWriter implements BlockWriter {
   /** Bytes written to the current block, whether flushed or not. */
   private bytesInBlock = 0;
   /**
-   * Bytes of the current block that a flush has sent. If they end within a chunk, that part is sent again with the
-   * following data.
+   * Bytes of the current block that a flush has sent. If they end within a chunk, that partial chunk is sent again with
+   * the following data.
    */
   private flushedInBlock = 0;
   /** An hsync reaches only the current block. So after the first one, each block is synced when it ends. */
@@ -49,7 +49,7 @@ export class ReplicatedWriter implements BlockWriter {
   }
 
   async finish(): Promise<ExtendedBlockProto | undefined> {
-    if (this.hasNews) await this.sendCurrent();
+    if (this.hasUnflushedBytes) await this.sendCurrent();
     if (this.bytesInBlock > 0) await this.endBlock();
     await this.streamer.waitForAll();
     return this.streamer.lastBlock;
@@ -68,21 +68,21 @@ export class ReplicatedWriter implements BlockWriter {
   }
 
   /** True when the current packet has bytes that were not sent by a flush. */
-  private get hasNews(): boolean {
+  private get hasUnflushedBytes(): boolean {
     return this.current !== undefined && this.current.endInBlock > this.flushedInBlock;
   }
 
   async flush(sync: boolean, { updateLength = false, endBlock = false, signal }: SyncOptions): Promise<void> {
-    const news = this.hasNews;
+    const hasUnflushed = this.hasUnflushedBytes;
     this.syncsBlocks ||= sync;
     if (endBlock && this.bytesInBlock > 0) {
-      if (news) await this.sendCurrent();
+      if (hasUnflushed) await this.sendCurrent();
       await this.endBlock();
-    } else if (news || (sync && this.bytesInBlock > 0)) {
-      // There is no new data, but the old data may not be on disk yet. An empty packet asks for the sync.
-      const packet = news ? this.current! : this.packetAt(this.bytesInBlock, 0, false);
+    } else if (hasUnflushed || (sync && this.bytesInBlock > 0)) {
+      // There is no new data, but the old data may not be on disk yet. An empty packet requests the sync.
+      const packet = hasUnflushed ? this.current! : this.packetAt(this.bytesInBlock, 0, false);
       packet.sync = sync;
-      const kept = news ? this.partialChunk(packet) : undefined;
+      const kept = hasUnflushed ? this.partialChunk(packet) : undefined;
       this.current = undefined;
       await this.send(packet);
       this.flushedInBlock = this.bytesInBlock;

@@ -55,7 +55,10 @@ export class StripedWriter implements BlockWriter {
     }
   }
 
-  /** The parity of a stripe is only known when the stripe is full. So nothing can be flushed (HDFS-7661), but a group can end. */
+  /**
+   * The parity of a stripe is only known when the stripe is full. So nothing can be flushed (HDFS-7661), but the block
+   * group can be ended.
+   */
   async flush(_sync: boolean, { endBlock = false }: SyncOptions): Promise<void> {
     if (endBlock) await this.guarded(() => this.sendRest());
   }

@@ -48,10 +48,10 @@ class AdminTable<Value> {
 
 const positive = (text: string): number | undefined => (/^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined);
 
-/** The calls per second of each throttled user. */
+/** The limit of each throttled user, in calls per second. */
 export const THROTTLES = new AdminTable('rfs.throttle.', positive);
 
-/** The requests by the uuid of their datanode, so a request stays with a datanode whose address changes. */
+/** The requested admin states by datanode UUID, so that a state stays with a datanode whose address changes. */
 export const DATANODE_REQUESTS = new AdminTable<DatanodeRequest>('rfs.datanode.', (text) => {
   if (text === 'decommissioned') return text;
   return text === 'null' ? null : positive(text);

@@ -1,6 +1,6 @@
 /**
- * A text that is different for other content. Each change of a file gives it another length, last block or generation stamp.
- * The modification time would not do, because users can set it.
+ * An opaque version that changes with a file's content. Each modification changes the length, the last block or the
+ * generation stamp. The modification time is not suitable, because users can set it.
  */
 export function contentVersionOf(
   inodeId: number,
@@ -10,7 +10,7 @@ export function contentVersionOf(
   return last === undefined ? `${inodeId}` : `${inodeId}.${lengthBytes}.${last.id}.${last.stamp}`;
 }
 
-/** The arguments from which `contentVersionOf` has made a version. The numbers of any other text are NaN or meaningless. */
+/** Parses a version made by `contentVersionOf`. For any other text, the numbers are NaN or meaningless. */
 export function parseContentVersion(version: string) {
   const [inodeId, lengthBytes = 0, lastBlockId] = version.split('.', 3).map(Number);
   return { inodeId, lengthBytes, lastBlockId };

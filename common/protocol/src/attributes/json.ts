@@ -1,4 +1,4 @@
-/** The fields of the JSON object in the value of an extended attribute. Any other value has none. */
+/** Parses the value of an extended attribute as a JSON object. A missing value or invalid JSON yields no fields. */
 export function fieldsOf(value: Uint8Array | undefined): Record<string, unknown> {
   try {
     return { ...JSON.parse(Buffer.from(value ?? []).toString()) };

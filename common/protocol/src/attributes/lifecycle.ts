@@ -2,22 +2,22 @@ import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.j
 import { fieldsOf } from './json.js';
 
 /**
- * The lifecycle rules of a directory. A client sees this attribute only if it asks for it by name. So a tool that copies
+ * The attribute with a directory's lifecycle rules. It is returned only when requested by name, so a tool that copies
  * all attributes never makes the files of a backup expire.
  */
 export const LIFECYCLE_XATTR = { namespace: Namespace.SYSTEM, name: 'rfs.lifecycle' } as const;
 
-/** What happens to some of the files below a directory. It has at least one of the two times. */
+/** An expiration rule for files below a directory. At least one of its two durations is set. */
 export interface LifecycleRule {
   readonly id: string;
   readonly isEnabled: boolean;
-  /** The start of the paths that it applies to, relative to the directory. */
+  /** The path prefix that the rule applies to, relative to the directory. */
   readonly prefix: string;
   readonly largerThanBytes?: number | undefined;
   readonly smallerThanBytes?: number | undefined;
-  /** Files expire when they were not modified for this time. */
+  /** Files expire after they have been unmodified for this long. */
   readonly expireAfterMs?: number | undefined;
-  /** Uploads are removed when they have got no part for this time. */
+  /** Multipart uploads are aborted when they have received no part for this long. */
   readonly abortUploadsAfterMs?: number | undefined;
 }
 

@@ -1,17 +1,17 @@
-// The gateways write new content under a hidden name, and publish it when it is whole. Hadoop's jobs skip names with a
-// leading dot.
+// The gateways write new content under a hidden name, and publish it when it is complete. Hadoop's jobs skip names with
+// a leading dot.
 
-/** The start of the names of S3's unfinished uploads. */
+/** The name prefix of unfinished S3 uploads. */
 export const STAGING_PREFIX = '.s3-staging-';
 export const MOUNT_STAGING_PREFIX = '.rfs-mount-staging-';
 export const FLIGHT_STAGING_PREFIX = '.flight-staging-';
-/** What all three prefixes contain. */
+/** The substring that all three staging prefixes share. */
 export const STAGING_INFIX = '-staging-';
 /** The user attribute of the directory of a multipart upload. Its JSON has the `key` that the upload is for. */
 export const UPLOAD_ATTRIBUTE = 's3.upload';
-/** The user attribute that describes an S3 object. A directory has it if it was put as one. */
+/** The user attribute that describes an S3 object. A directory has it if it was created by PutObject. */
 export const OBJECT_ATTRIBUTE = 's3.object';
-/** The user attribute of a directory that is no S3 object when it is empty. */
+/** The user attribute that marks an implicit directory, which is not listed as an S3 object when it is empty. */
 export const IMPLICIT_ATTRIBUTE = 's3.implicit';
 
 /** True for the name of a staged file or an upload of any gateway. */

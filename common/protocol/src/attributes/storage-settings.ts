@@ -1,13 +1,13 @@
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.js';
 import { fieldsOf } from './json.js';
 
-/** The storage settings of an inode. As with a storage policy, whoever may write to it may set them. */
+/** The attribute with an inode's storage settings. As with a storage policy, setting it requires write permission. */
 export const STORAGE_XATTR = { namespace: Namespace.USER, name: 'rfs.storage' } as const;
 
 export const COMPRESSIONS = ['lz4', 'none'] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
 
-/** How the replicas at and below an inode lie on disk. A field that is left out is inherited. */
+/** How the replicas at and below an inode are stored on disk. An omitted field is inherited. */
 export interface StorageSettings {
   readonly compression?: Compression;
   readonly dedup?: boolean;

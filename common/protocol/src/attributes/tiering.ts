@@ -3,13 +3,22 @@ import { fieldsOf } from './json.js';
 
 /** A request to move the replicas at and below an inode to their storage types (XATTR_SATISFY_STORAGE_POLICY). */
 export const SATISFY_XATTR = { namespace: Namespace.USER, name: 'hdfs.sps' } as const;
-/** The tiering rule of a directory. The leader carries it out as the superuser, so only superusers may set it. */
+/**
+ * The attribute with a directory's tiering rule. The leader applies the rule as the superuser, so only superusers may
+ * set it.
+ */
 export const RULE_XATTR = { namespace: Namespace.TRUSTED, name: 'rfs.tiering' } as const;
 
-/** Has the copies that conversions write. After the swap, a copy has the former blocks of its file. */
+/**
+ * The directory for the copies that erasure coding conversions write. After the swap, a copy has the former blocks of
+ * its file.
+ */
 export const CONVERSIONS_DIRECTORY = '/system/conversions';
 
-/** What the files below a directory get when they have not been modified for `afterMs`. At least one of the two. */
+/**
+ * The policies that the files below a directory get after they have been unmodified for `afterMs`. At least one policy
+ * is set.
+ */
 export interface TieringRule {
   readonly afterMs: number;
   readonly storagePolicy?: string | undefined;

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import { type BlockId, idToText } from '@rfs/base/ids';
 import {
   groupId,
+  indexInGroup,
   internalBlockBytes,
   internalBlockId,
   isStriped,
   owningBlockId,
   storedBytes,
-  unitIndex,
-  usedDataUnits,
+  usedDataBlocks,
 } from './block-groups.js';
 import { SYSTEM_POLICIES } from './policies.js';
 
@@ -19,8 +19,8 @@ test('groups and internal blocks have the ids that Apache HDFS gives them', () =
   assert.equal(idToText(groupId(1)), '-9223372036854775792');
   assert.equal(idToText(internalBlockId(groupId(2), 4)), '-9223372036854775772');
   for (let index = 0; index < 16; index++) {
-    const unit = internalBlockId(groupId(7), index);
-    assert.deepEqual([owningBlockId(unit), unitIndex(unit)], [groupId(7), index]);
+    const internalBlock = internalBlockId(groupId(7), index);
+    assert.deepEqual([owningBlockId(internalBlock), indexInGroup(internalBlock)], [groupId(7), index]);
   }
   assert.equal(owningBlockId(1073741825 as BlockId), 1073741825);
 });
@@ -37,7 +37,7 @@ test('the lengths of the internal blocks are those of dealing out the bytes one 
       storedBytes(policy, length),
       expected.reduce((sum, bytes) => sum + bytes),
     );
-    assert.equal(usedDataUnits(policy, length), dealt.filter((bytes) => bytes > 0).length);
+    assert.equal(usedDataBlocks(policy, length), dealt.filter((bytes) => bytes > 0).length);
     (dealt[Math.floor(length / 4) % 3] as number)++;
   }
 });

@@ -3,16 +3,16 @@ import type { DatanodeIDProto } from '../messages/index.js';
 import type { ErasureCodingPolicy } from './policies.js';
 
 /**
- * A block of a striped file is a block group. Its bytes are cut into cells, which go round-robin to the data units. Each
- * stripe of cells has one more cell in each parity unit. An internal block is HDFS's internal block: an ordinary
- * replica for the datanode that stores it. Its index counts the data units first (StripedBlockUtil, HDFS-7285).
+ * A block of a striped file is a block group. Its bytes are split into cells, which go round-robin to the internal data
+ * blocks. Each stripe of cells has one more cell in each internal parity block. For the datanode that stores it, an
+ * internal block is an ordinary replica. Data blocks have the lowest indexes (StripedBlockUtil, HDFS-7285).
  */
 
 /** A group reserves this many ids, so no policy has more internal blocks (HdfsServerConstants.MAX_BLOCKS_IN_GROUP). */
-export const MAX_UNITS = 16;
+export const MAX_INTERNAL_BLOCKS = 16;
 
 /**
- * In a list with one datanode for each internal block, this stands for none. Its storage id is empty
+ * The placeholder for a missing datanode in a list with one entry per internal block. Its storage id is empty
  * (DatanodeID.EMPTY_DATANODE_ID).
  */
 export const NO_DATANODE: DatanodeIDProto = {
@@ -36,7 +36,7 @@ export function isSameLayout(a: Redundancy, b: Redundancy): boolean {
   return isStriped(a) && isStriped(b) ? a.id === b.id : isStriped(a) === isStriped(b);
 }
 
-/** The number of datanodes that hold a part of the block. */
+/** The number of datanodes that store a replica or an internal block of a fully redundant block. */
 export function widthOf(redundancy: Redundancy): number {
   return isStriped(redundancy) ? redundancy.dataUnits + redundancy.parityUnits : redundancy;
 }
@@ -48,12 +48,12 @@ export function isStripedId(id: BlockId): boolean {
 
 /** The id of the group with this number, counted from 1 (SequentialBlockGroupIdGenerator). */
 export function groupId(groupNumber: number): BlockId {
-  return -(groupNumber * MAX_UNITS + 1) as BlockId;
+  return -(groupNumber * MAX_INTERNAL_BLOCKS + 1) as BlockId;
 }
 
 /** The number of the group with this id, or with an internal block of this id. */
 export function groupNumberOf(id: BlockId): number {
-  return Math.floor((-id - 1) / MAX_UNITS);
+  return Math.floor((-id - 1) / MAX_INTERNAL_BLOCKS);
 }
 
 /**
@@ -65,13 +65,13 @@ export function internalBlockId(group: BlockId, index: number): BlockId {
 }
 
 /** The index of the internal block with this id in its group. */
-export function unitIndex(unit: BlockId): number {
-  return (-unit - 1) % MAX_UNITS;
+export function indexInGroup(internalBlock: BlockId): number {
+  return (-internalBlock - 1) % MAX_INTERNAL_BLOCKS;
 }
 
 /** The id by which the namespace knows a replica: that of its group for an internal block, and its own otherwise. */
 export function owningBlockId(replica: BlockId): BlockId {
-  return isStripedId(replica) ? ((replica + unitIndex(replica)) as BlockId) : replica;
+  return isStripedId(replica) ? ((replica + indexInGroup(replica)) as BlockId) : replica;
 }
 
 /** The length of one internal block of a group of `groupBytes` (StripedBlockUtil.getInternalBlockLength). */
@@ -82,17 +82,17 @@ export function internalBlockBytes(
 ): number {
   const { dataUnits, cellSizeBytes } = policy;
   const lastStripeBytes = groupBytes % (dataUnits * cellSizeBytes);
-  // A parity unit is as long as the first data unit.
+  // A parity block is as long as the first data block.
   const cellStart = index < dataUnits ? index * cellSizeBytes : 0;
   const lastCellBytes = Math.min(Math.max(lastStripeBytes - cellStart, 0), cellSizeBytes);
   return (groupBytes - lastStripeBytes) / dataUnits + lastCellBytes;
 }
 
 /**
- * The number of data units that are not empty, which is the number of internal blocks that a reader needs. A group that
- * is shorter than a stripe has no replicas of its empty data units (BlockInfoStriped.getRealDataBlockNum).
+ * The number of internal data blocks that are not empty, which is the number of internal blocks that a reader needs. A
+ * group that is shorter than a stripe has no replicas of its empty data blocks (BlockInfoStriped.getRealDataBlockNum).
  */
-export function usedDataUnits(policy: ErasureCodingPolicy, groupBytes: number): number {
+export function usedDataBlocks(policy: ErasureCodingPolicy, groupBytes: number): number {
   return Math.min(policy.dataUnits, Math.ceil(groupBytes / policy.cellSizeBytes));
 }
 
@@ -103,9 +103,10 @@ export function storedBytes(redundancy: Redundancy, lengthBytes: number): number
 }
 
 /**
- * The number of stripes that lease recovery keeps of a group: those that can be decoded and are known to be whole. Cells
- * of full length do not prove that, as StripedBlockUtil.getSafeLength assumes, because the last, partial stripe has them
- * too. The proof is a full last data cell, a byte of a later stripe, or a length that the writer has told the namenode.
+ * The number of stripes that lease recovery keeps of a group: those that can be decoded and are known to be complete.
+ * Cells of full length do not prove that, as StripedBlockUtil.getSafeLength assumes, because the last, partial stripe
+ * has them too. The proof is a full last data cell, a byte of a later stripe, or a length that the writer has reported
+ * to the namenode.
  * @param replicas one replica of each internal block that has one
  * @param ackedBytes the length of the group at the namenode
  */
@@ -117,7 +118,7 @@ export function safeStripes(
   const cells = replicas.map(({ lengthBytes }) => Math.floor(lengthBytes / cellSizeBytes)).sort((a, b) => b - a);
   let whole = Math.floor(ackedBytes / (dataUnits * cellSizeBytes));
   for (const { blockId, lengthBytes } of replicas) {
-    const provingBytes = unitIndex(blockId) === dataUnits - 1 ? lengthBytes : lengthBytes - 1;
+    const provingBytes = indexInGroup(blockId) === dataUnits - 1 ? lengthBytes : lengthBytes - 1;
     whole = Math.max(whole, Math.floor(provingBytes / cellSizeBytes));
   }
   return Math.min(whole, cells[dataUnits - 1] ?? 0);

@@ -49,7 +49,7 @@ export function policyMessage(policy: ErasureCodingPolicy): ErasureCodingPolicyP
 /** The ids of user-defined policies start here (ErasureCodeConstants.USER_DEFINED_POLICY_START_ID). */
 export const FIRST_USER_POLICY_ID = 64;
 
-/** A policy with the name that follows from its numbers, such as RS-6-3-1024k (composePolicyName). */
+/** A policy with the name that is derived from its parameters, such as RS-6-3-1024k (composePolicyName). */
 export function namedPolicy(policy: Omit<ErasureCodingPolicy, 'name'>): ErasureCodingPolicy {
   const { id, codec, dataUnits, parityUnits, cellSizeBytes } = policy;
   const name = `${codec.toUpperCase()}-${dataUnits}-${parityUnits}-${cellSizeBytes / 1024}k`;

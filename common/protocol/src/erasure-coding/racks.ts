@@ -1,18 +1,21 @@
 import { isStriped, type Redundancy, widthOf } from './block-groups.js';
 
-/** How many replicas or internal blocks of a whole block may be lost. */
+/** The number of replicas or internal blocks that a fully redundant block can lose and remain readable. */
 function spareOf(redundancy: Redundancy): number {
   return isStriped(redundancy) ? redundancy.parityUnits : redundancy - 1;
 }
 
-/** How often each rack is in the list. */
+/** Counts the occurrences of each rack. */
 export function countByRack<Rack>(racks: Iterable<Rack>): Map<Rack, number> {
   const counts = new Map<Rack, number>();
   for (const rack of racks) counts.set(rack, (counts.get(rack) ?? 0) + 1);
   return counts;
 }
 
-/** True when a whole block can still be read after the loss of any rack. `racks` has the rack of each of its holders. */
+/**
+ * True if a fully redundant block remains readable after the loss of any rack. `racks` has the rack of each of its
+ * replicas.
+ */
 export function survivesRackLoss<Rack>(redundancy: Redundancy, racks: Iterable<Rack>): boolean {
   return [...countByRack(racks).values()].every((count) => count <= spareOf(redundancy));
 }

@@ -9,14 +9,14 @@ const codeOfClass = new Map<string, ExceptionCode>();
 for (const code of Object.keys(exceptionTable) as ExceptionCode[])
   codeOfClass.set(exceptionTable[code].javaClass, code);
 
-/** A refusal with a message for people. Where scripts read the message, it has HDFS's own wording. */
+/** Creates a refusal with a human-readable message. Messages that scripts parse have HDFS's wording. */
 export function failure<Code extends ExceptionCode>(code: Code, message: string, subcode?: Subcode): HdfsFailure<Code> {
   return new Failure(code, message, subcode);
 }
 
-/** The refusal for a call that has met a bug of this program. */
+/** The refusal for a call that has triggered a bug in rfs. */
 export function defectRefusal(error: Error): HdfsFailure<'IOException'> {
-  return failure('IOException', `This server could not answer because of a bug: ${error.message}`);
+  return failure('IOException', `The request failed because of an internal server error: ${error.message}`);
 }
 
 /**
@@ -46,7 +46,7 @@ export function causeOf(wrapped: Failure): HdfsFailure | undefined {
   return failure(code, colon < 0 ? '' : wrapped.message.slice(colon + 2));
 }
 
-/** The row of the table for a code. A code that is not in the table is a bug of ours and counts as IOException. */
+/** The row of the exception table for a code. An unknown code is a bug in rfs, and is treated as IOException. */
 export function rowOf(code: string): ExceptionRow {
   return Object.hasOwn(exceptionTable, code) ? exceptionTable[code as ExceptionCode] : exceptionTable.IOException;
 }

@@ -1,23 +1,23 @@
 /**
- * The refusals that rfs tells apart although they have the same Java class. Hadoop's clients decide by the class whether
- * they retry, so it cannot say more. A subcode travels beside it, in a field that they ignore.
+ * Subcodes distinguish refusals that have the same Java class. Hadoop's clients decide by the class whether to retry,
+ * so the class cannot be more specific. The subcode is sent in an additional field, which they ignore.
  */
 const SUBCODES = [
   /** The nameservice does not own the path, or a procedure has frozen it. */
   'NOT_HERE',
-  /** Entries have changed their nameservice while the parts of an answer were read. */
+  /** Entries moved to another nameservice while the partial results of a call were read. */
   'OWNERS_CHANGED',
-  /** The nameservice was restored, and has forgotten a decision of its federation. */
+  /** The nameservice was restored from a backup, and lacks a decision of its federation. */
   'OUTDATED_NAMESERVICE',
-  /** No leader of a nameservice has answered. */
+  /** No leader of a nameservice has responded. */
   'UNREACHABLE_NAMESERVICE',
-  /** A copy between two nameservices must begin again. */
+  /** A copy between two nameservices must be restarted. */
   'COPY_LOST',
   /** The operation cannot be done across nameservices. */
   'NEEDS_ONE_NAMESERVICE',
-  /** The refusal of FSNamesystem.newSafemodeException, to which the name of the host is still to be added. */
+  /** The refusal of FSNamesystem.newSafemodeException, before the host name has been added. */
   'SAFE_MODE',
-  /** A caller that has logged in with a delegation token may not get or renew one. */
+  /** A caller that authenticated with a delegation token may not obtain or renew one. */
   'TOKEN_LOGIN',
   /** A follower with a slow link to the leader has redirected the client. It serves the client's next attempt. */
   'SLOW_FOLLOWER',

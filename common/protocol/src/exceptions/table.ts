@@ -4,7 +4,7 @@
  * - `active`: an observer refused, so it tries the active namenode (ObserverReadProxyProvider)
  * - `again`: it repeats the same call on the same server after a pause, with the same call id
  * - `caller`: the calling code has its own retry loop for it (DFSOutputStream, DFSInputStream, the lease code)
- * - `never`: it does not retry; the exception is the answer
+ * - `never`: it does not retry; the exception is the final result
  */
 export type RetryMeaning = 'failover' | 'active' | 'again' | 'caller' | 'never';
 
@@ -19,17 +19,17 @@ export interface ExceptionRow {
   readonly retry: RetryMeaning;
 }
 
-/** An IOException, like most of them: WebHDFS answers 403. */
+/** An IOException, like most exceptions. WebHDFS responds with status 403. */
 function io(javaClass: string, retry: RetryMeaning = 'never'): ExceptionRow {
   return { javaClass, httpStatus: 403, retry };
 }
 
-/** A RuntimeException about bad arguments or unsupported operations: WebHDFS answers 400. */
+/** A RuntimeException about bad arguments or unsupported operations. WebHDFS responds with status 400. */
 function argument(javaClass: string): ExceptionRow {
   return { javaClass, httpStatus: 400, retry: 'never' };
 }
 
-/** Any other RuntimeException: WebHDFS answers 500. */
+/** Any other RuntimeException. WebHDFS responds with status 500. */
 function runtime(javaClass: string): ExceptionRow {
   return { javaClass, httpStatus: 500, retry: 'never' };
 }

@@ -1,10 +1,10 @@
 /**
  * Who may call a route.
- * - `anybody`: no login is needed. The answer tells nothing about files, users or settings.
- * - `user`: any user. The handler checks what they may see and do.
+ * - `anybody`: no authentication is required. The response reveals nothing about files, users or settings.
+ * - `user`: any authenticated user. The handler checks permissions.
  * - `instrumentation`: any user, or only administrators (hadoop.security.instrumentation.requires.admin).
- * - `metrics`: the same, unless rfs.http.metrics.anonymous is set.
- * - `handler`: the handler logs the caller in itself, because it writes refusals in a form of its own.
+ * - `metrics`: like `instrumentation`, unless rfs.http.metrics.anonymous is set.
+ * - `handler`: the handler authenticates the caller itself, because it has its own error format.
  */
 export type Access = 'anybody' | 'user' | 'instrumentation' | 'metrics' | 'handler';
 
@@ -23,7 +23,10 @@ const CORE_ROUTES: RouteAccess = {
   handler: '/webhdfs/v1 /webhdfs/v1/* /kms/v1/*',
 };
 
-/** The access to every route of every daemon, and to those of optional features. A server with another route does not start. */
+/**
+ * The access level of every route of every daemon, including the routes of optional features. A server with an unlisted
+ * route refuses to start.
+ */
 export function accessByRoute(additional: readonly RouteAccess[]): ReadonlyMap<string, Access> {
   return new Map(
     [...additional, CORE_ROUTES]

@@ -22,27 +22,27 @@ import { SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
 import { authorizationOf, bearerOf, cookieOf, namedUser, type Parameters, parametersOf } from './credentials.js';
 import type { OidcProvider } from './oidc.js';
 
-/** A caller who was accepted. */
+/** An authenticated caller. */
 export interface Login {
   readonly identity: Identity;
-  /** The delegation token that they have shown, as text. It must never be logged. */
+  /** The delegation token that the caller presented, as text. It must never be logged. */
   readonly token: string | undefined;
 }
 
-/** Checks the token of a Negotiate header (RFC 4559). `answer` proves to the client who the server is. */
+/** Checks the token of a Negotiate header (RFC 4559). `replyToken` proves to the client who the server is. */
 export type Negotiate = (
   token: Uint8Array,
-) => Promise<{ readonly user: string; readonly principal: string; readonly answer: Uint8Array } | Failure>;
+) => Promise<{ readonly user: string; readonly principal: string; readonly replyToken: Uint8Array } | Failure>;
 
-/** The ways into a secure cluster. A cluster certificate always works. */
+/** The authentication methods of a secure cluster. A cluster certificate is always accepted. */
 export interface LoginWays {
-  /** The user of members that name none: the one that runs the daemon. */
+  /** The user who runs the daemon. It is the default for a cluster member that specifies no user. */
   readonly owner: string;
   readonly clock: Clock;
-  /** Only namenodes have these two. */
+  /** Only namenodes verify tokens and sessions. */
   readonly tokens?: TokenAuthority | undefined;
   readonly cookies?: SignedCookies | undefined;
-  /** The other daemons have this instead of `tokens`. */
+  /** Daemons other than namenodes check revocations instead of `tokens`. */
   readonly revocations?: Revocations | undefined;
   readonly negotiate?: Negotiate | undefined;
   readonly oidc?: OidcProvider | undefined;
@@ -52,9 +52,9 @@ export interface LoginWays {
 export interface AuthenticatorOptions {
   /** The user of requests without a name, in an insecure cluster (hadoop.http.staticuser.user). */
   readonly staticUser: string;
-  /** Decides who may act for others (hadoop.proxyuser.*). Without it nobody may. */
+  /** Authorizes proxy users (hadoop.proxyuser.*). Without it, impersonation is refused. */
   readonly authorize?: Authorize | undefined;
-  /** Addresses of HTTP proxies whose X-Forwarded-For header is believed (hadoop.proxyservers). */
+  /** Addresses of HTTP proxies whose X-Forwarded-For header is trusted (hadoop.proxyservers). */
   readonly proxyServers?: ReadonlySet<string>;
   /** Who may read instrumentation. Without it every user may. */
   readonly isAdministrator?: ((identity: Identity) => Promise<boolean | Failure>) | undefined;
@@ -63,15 +63,18 @@ export interface AuthenticatorOptions {
   readonly ways?: LoginWays | undefined;
 }
 
-/** What a credential has proven. */
+/** The identity that a credential has established. */
 type Proven = Omit<Identity, 'clientAddress'> & { readonly token?: string };
 
-/** HDFS's protection against requests from other sites (RestCsrfPreventionFilter): their pages cannot send this header. */
+/**
+ * HDFS's protection against cross-site request forgery (RestCsrfPreventionFilter). Pages of other sites cannot send
+ * this header.
+ */
 export const CSRF_HEADER = 'x-xsrf-header';
-/** A stateless token is given out again for this long, so that a datanode can use one connection for many requests. */
+/** A stateless token is reused for this long, so that a datanode can use one connection for many requests. */
 const TOKEN_REUSE_MS = 10_000;
 const MAX_REUSED_TOKENS = 10_000;
-/** How often a long answer is checked for the end of its login. */
+/** The interval at which the login of a long-running response is checked for expiry and revocation. */
 const RECHECK_MS = 10_000;
 
 const logins = new WeakMap<IncomingMessage, Login>();
@@ -83,7 +86,7 @@ export function loginOf(request: { readonly raw: IncomingMessage }): Login {
   return login;
 }
 
-/** Decides who sends an HTTP request. Every route of every daemon gets its caller from here. */
+/** Authenticates HTTP requests. Every route of every daemon gets its caller from this class. */
 export class HttpAuthenticator {
   readonly options: AuthenticatorOptions;
   private readonly issued = new LruCache<string, { readonly text: string; readonly untilMs: number }>(
@@ -95,8 +98,8 @@ export class HttpAuthenticator {
   }
 
   /**
-   * Finds the caller, and checks that they may act for the user in `doas`. It may add a challenge or a cookie to the
-   * headers of `response`. AuthenticationException means that another login may help.
+   * Authenticates the caller, and authorizes impersonation of the user in `doas`. May add a challenge or a cookie to
+   * the headers of `response`. AuthenticationException means that other credentials may succeed.
    */
   async login(
     request: IncomingMessage,
@@ -119,7 +122,10 @@ export class HttpAuthenticator {
     return login;
   }
 
-  /** Breaks a long answer off, such as a stream of events, when its token ends or the tokens of its user are revoked. */
+  /**
+   * Aborts a long-running response, such as an event stream, when its token expires or the tokens of its user are
+   * revoked.
+   */
   endWithLogin({ identity: { user, realUser = user }, token }: Login, response: ServerResponse): void {
     const { tokens, clock } = this.options.ways ?? {};
     if (tokens === undefined || clock === undefined || response.destroyed) return;
@@ -141,8 +147,8 @@ export class HttpAuthenticator {
   }
 
   /**
-   * The token with which another daemon acts for a caller; undefined in an insecure cluster. A caller who came with a token
-   * gets no other one, because the new one would outlive it.
+   * The token with which another daemon acts for a caller; undefined in an insecure cluster. A caller who authenticated
+   * with a token gets no new one, because the new token would outlive the original.
    */
   tokenFor({ identity: { user, realUser, groups }, token }: Login): string | undefined | Failure {
     const { ways } = this.options;
@@ -179,7 +185,7 @@ export class HttpAuthenticator {
     return result;
   }
 
-  /** The first credential that a request has decides. A bad one never leads to the next. */
+  /** Verifies the first credential of a request. If that one is invalid, the others are not tried. */
   private async prove(
     ways: LoginWays,
     request: IncomingMessage,
@@ -189,7 +195,7 @@ export class HttpAuthenticator {
     const { headers } = request;
     const bearer = bearerOf(headers, parameters);
     if (bearer !== undefined) return this.verifyBearer(ways, request, bearer);
-    // A browser adds the other credentials by itself, also to the requests of other sites.
+    // A browser sends the remaining credentials automatically, even with cross-site requests.
     const isChange = !['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '');
     if (isChange && isFromBrowser(request) && headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
     const negotiation = authorizationOf(headers, 'negotiate');
@@ -233,7 +239,7 @@ export function sessionOf(cookies: SignedCookies, { user, principal, authMethod,
   return cookies.sign(SESSION_COOKIE, groups === undefined ? fields : { ...fields, g: groups.join() });
 }
 
-/** A revocation ends older cookies too. Otherwise their holder would just get a new token. */
+/** A revocation also invalidates older cookies. Otherwise their owner could obtain a new token. */
 async function sessionIn(ways: LoginWays, cookie: string | undefined): Promise<Proven | undefined | Failure> {
   const { cookies } = ways;
   const session = cookies?.verify(SESSION_COOKIE, cookie);
@@ -265,7 +271,7 @@ function named(parameters: Parameters, otherwise: string, authMethod: AuthMethod
 async function verifyToken(tokens: TokenAuthority | undefined, text: string): Promise<Proven | Failure> {
   if (tokens === undefined) return unauthenticated('Only namenodes can check a delegation token');
   const token = tokenFromUrlString(text);
-  if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; has it been cut off?');
+  if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; it may be truncated');
   const valid = await new Promise<ValidToken | Failure>((done) => tokens.verify(token.identifier, done));
   if (isFailure(valid)) return valid;
   if (!isSamePassword(valid.password, token.password))
@@ -277,14 +283,17 @@ async function negotiate(ways: LoginWays, text: string, response: ServerResponse
   if (ways.negotiate === undefined) return unauthenticated('This port has no Kerberos principal');
   const accepted = await ways.negotiate(Buffer.from(text, 'base64'));
   if (isFailure(accepted)) return accepted.code === 'RetriableException' ? accepted : unauthenticated(accepted.message);
-  const { user, principal, answer } = accepted;
+  const { user, principal, replyToken } = accepted;
   const proven: Proven = { user, realUser: undefined, authMethod: 'KERBEROS', principal };
-  if (answer.length > 0) response.setHeader('WWW-Authenticate', `Negotiate ${Buffer.from(answer).toString('base64')}`);
+  if (replyToken.length > 0)
+    response.setHeader('WWW-Authenticate', `Negotiate ${Buffer.from(replyToken).toString('base64')}`);
   ways.cookies?.set(response, SESSION_COOKIE, sessionOf(ways.cookies, proven));
   return proven;
 }
 
-/** There is only one challenge, because Hadoop's client looks only at the last. It shows the reason phrase. */
+/**
+ * Sends a single challenge, because Hadoop's client reads only the last one. That client displays the reason phrase.
+ */
 function challenge(response: ServerResponse, ways: LoginWays): void {
   response.setHeader('WWW-Authenticate', ways.negotiate === undefined ? 'Bearer' : 'Negotiate');
   response.statusMessage = 'Authentication required';

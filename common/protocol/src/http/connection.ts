@@ -8,21 +8,21 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 type Caller = { readonly user: string; readonly realUser?: string | undefined };
 
-/** The connections whose client has shown a certificate of the cluster. */
+/** The connections whose client has presented a certificate of the cluster. */
 const members = new WeakSet<object>();
 
-/** A socket, or a stream that stands for one. */
+/** The socket of a request, or the stream that wraps it. */
 function socketOf({ socket }: IncomingMessage): Socket {
   return (socket as { readonly base?: Socket }).base ?? socket;
 }
 
 /** Counts the connections of a server, each as anonymous until {@link noteLogin}. */
 export function limitConnections(server: Server): void {
-  // A stream that stands for a socket is no further connection.
+  // A stream that wraps a socket is not an additional connection.
   server.on('connection', (socket) => 'base' in socket || acceptedConnections.addSocket(socket));
 }
 
-/** The sender of this request has proven who they are, so no stranger can push their connection out. */
+/** Marks the request's connection as authenticated, so that unauthenticated clients cannot displace it. */
 export function noteLogin(request: IncomingMessage, { user, realUser = user }: Caller): void {
   acceptedConnections.logIn(socketOf(request), realUser);
 }
@@ -35,14 +35,17 @@ export function isFromMember(request: IncomingMessage): boolean {
   return members.has(socketOf(request));
 }
 
-/** A TLS port that passes its connections to a server without TLS. So both kinds have the same routes and limits. */
+/**
+ * A TLS port that passes its decrypted connections to a plain HTTP server, so that both have the same routes and
+ * limits.
+ */
 export class TlsPort {
   readonly server: TlsServer;
   private readonly unwatch: readonly (() => void)[];
   /** The connections whose handshake has not finished, by the client's address and port. */
   private readonly handshakes = new Map<string, Socket>();
 
-  /** @param cluster with it, clients are asked for a certificate of this cluster, but need not have one */
+  /** @param cluster if set, clients are asked for a certificate of this cluster, which is optional */
   constructor(
     protocol: 'http/1.1' | 'h2',
     serve: (socket: Socket) => void,

@@ -6,9 +6,11 @@ import { isOverTls } from './connection.js';
 
 /** The signed cookie of a login, with the name and the format of Hadoop's AuthenticationFilter. */
 export const SESSION_COOKIE = 'hadoop.auth';
-/** The cookie of a browser that has logged in with a delegation token. It is the token, so it ends with the token. */
+/**
+ * The cookie of a browser that has logged in with a delegation token. It contains the token, and so expires with it.
+ */
 export const TOKEN_COOKIE = 'rfs.token';
-/** Browsers drop longer cookies without a word. */
+/** Browsers silently drop longer cookies. */
 export const MAX_COOKIE_BYTES = 4000;
 
 export interface CookieOptions {
@@ -16,11 +18,11 @@ export interface CookieOptions {
   /** How long a login is valid. */
   readonly validityMs: number;
   readonly domain: string | undefined;
-  /** The key of an interval of `validityMs` since 1970. All namenodes must have the same. */
+  /** The signing key for an interval of `validityMs`, counted from 1970. It must be the same on all namenodes. */
   readonly keyOf: (interval: number) => Uint8Array;
 }
 
-/** Cookies that only the namenodes can make: `name=value&...&e=EXPIRY&s=SIGNATURE` (Hadoop's Signer). */
+/** Signed cookies that only namenodes can create: `name=value&...&e=EXPIRY&s=SIGNATURE` (Hadoop's Signer). */
 export class SignedCookies {
   private readonly options: CookieOptions;
 
@@ -28,7 +30,7 @@ export class SignedCookies {
     this.options = options;
   }
 
-  /** The signature covers the cookie's name, so that one kind of cookie cannot be shown as another. */
+  /** The signature covers the cookie's name, so that one kind of cookie cannot be presented as another. */
   sign(name: string, fields: Readonly<Record<string, string>>, validityMs = this.options.validityMs): string {
     const expiryMs = this.options.clock.nowMs() + validityMs;
     const pairs = Object.entries({ ...fields, e: String(Math.floor(expiryMs)) });
@@ -44,12 +46,12 @@ export class SignedCookies {
     return isSamePassword(given, right) ? new URLSearchParams(text) : undefined;
   }
 
-  /** When the cookie of a login was made. */
+  /** The time at which a login cookie was issued. */
   issuedMsOf(fields: URLSearchParams): number {
     return Number(fields.get('e')) - this.options.validityMs;
   }
 
-  /** Sets a cookie until the browser ends, or removes it. Scripts cannot read it, and other sites cannot use it. */
+  /** Sets a session cookie, or removes it. Scripts cannot read the cookie, and other sites cannot use it. */
   set(response: ServerResponse, name: string, value: string | undefined): void {
     const { domain } = this.options;
     const attributes = [

@@ -16,20 +16,20 @@ export function parametersOf(url: string): Parameters {
   return (name) => find(name) ?? (isFsck && name === 'user.name' ? find('ugi')?.split(',')[0] || undefined : undefined);
 }
 
-/** Who a request says it is, without proof: `user.name`, who may act for `doas` (JspHelper.getUGI). */
+/** The unauthenticated user that a request claims: `user.name`, who may act for `doas` (JspHelper.getUGI). */
 export function namedUser(parameters: Parameters, otherwise: string): NamedUser {
   const name = parameters('user.name') ?? otherwise;
   const user = parameters('doas') ?? name;
   return { user, realUser: user === name ? undefined : name };
 }
 
-/** The text after a scheme in the header Authorization. */
+/** The credentials that follow a scheme in the Authorization header. */
 export function authorizationOf({ authorization = '' }: IncomingHttpHeaders, scheme: string): string | undefined {
   const [given = '', value] = authorization.split(/ +/);
   return given.toLowerCase() === scheme ? value || undefined : undefined;
 }
 
-/** The delegation token or JWT that a request shows. */
+/** The delegation token or JWT of a request. */
 export function bearerOf(headers: IncomingHttpHeaders, parameters: Parameters): string | undefined {
   return parameters('delegation') ?? authorizationOf(headers, 'bearer');
 }
@@ -40,7 +40,10 @@ export function cookieOf({ cookie = '' }: IncomingHttpHeaders, name: string): st
   return found?.slice(name.length + 1).replace(/^"(.*)"$/, '$1') || undefined;
 }
 
-/** A URL for a log or an error text. Names can be percent-encoded, so the values of such parameters are hidden too. */
+/**
+ * Redacts the secrets in a URL, for a log or an error message. Parameters whose names are percent-encoded are redacted
+ * too.
+ */
 export function withoutSecrets(url = ''): string {
   return url.replace(/([?&](?:delegation|token|code|[^=&?]*%[^=&]*)=)[^&]*/gi, '$1<redacted>');
 }

@@ -4,7 +4,7 @@ import type { Clock } from '@rfs/base/env';
 import type { HandedConnection } from '@rfs/base/threads';
 import type { TlsPort } from './connection.js';
 
-/** An HTTP server in a worker thread. The main thread has its ports. */
+/** An HTTP server in a worker thread. The main thread listens on its ports and hands connections over. */
 export interface HandedServer {
   /** Serves a connection of the kind `http` or `https`. */
   readonly accept: (connection: HandedConnection) => void;
@@ -21,7 +21,7 @@ export class HandedConnections {
   constructor(server: Server, tls: TlsPort | undefined) {
     this.server = server;
     this.tls = tls;
-    // The server starts its time limits at this event, also for the connections that it is given.
+    // The server enables its timeouts at this event. They also apply to connections that are handed over.
     server.emit('listening');
   }
 
@@ -32,7 +32,10 @@ export class HandedConnections {
     (tls?.server ?? this.server).emit('connection', socket);
   };
 
-  /** Breaks handshakes off. Resolves when the other connections are closed: by the server, or by force after `drainMs`. */
+  /**
+   * Aborts pending handshakes. Resolves when the other connections are closed: by the server, or forcibly after
+   * `drainMs`.
+   */
   async close(clock: Clock, drainMs: number): Promise<void> {
     const deadline = clock.setTimer(drainMs, () => {
       for (const socket of this.sockets) socket.destroy();

@@ -1,4 +1,4 @@
-// What the HTTP ports of all daemons share: the server, TLS, and who calls.
+// What the HTTP ports of all daemons share: the server, TLS and authentication.
 
 export type { RouteAccess } from './access.js';
 export { accessByRoute } from './access.js';
@@ -22,7 +22,7 @@ export {
 } from './credentials.js';
 export { loginOnDevice } from './device-flow.js';
 export { HandedConnections, type HandedServer } from './handed.js';
-export type { LoginMethods, TokenAnswer } from './login-routes.js';
+export type { LoginMethods, TokenResponse } from './login-routes.js';
 export { refuse } from './refusals.js';
 export {
   type HttpPlugin,

@@ -14,14 +14,14 @@ import { cookieOf, type NamedUser } from './credentials.js';
 import type { OidcProvider, PendingLogin } from './oidc.js';
 import { refuse } from './refusals.js';
 
-/** The answer of /auth/methods: how one can log in. */
+/** The response of /auth/methods: the available login methods. */
 export interface LoginMethods {
   readonly kerberos: boolean;
-  /** Why the last login of this browser at the provider has failed. It is told once. */
+  /** The reason why this browser's last login at the provider failed. It is reported once. */
   readonly refusal?: string | undefined;
   readonly oidc?: {
     readonly issuer: string;
-    /** Whether the console has a client at the provider. */
+    /** Whether the console is registered as a client of the provider. */
     readonly browser: boolean;
     readonly deviceClientId: string | undefined;
     readonly scopes: string;
@@ -29,14 +29,14 @@ export interface LoginMethods {
   };
 }
 
-/** The answer of /auth/token: the caller, and a token with which a gateway can act for them for a short time. */
-export interface TokenAnswer extends NamedUser {
+/** The response of /auth/token: the caller, and a short-lived token with which a gateway can act for the caller. */
+export interface TokenResponse extends NamedUser {
   readonly token: string;
 }
 
 const REFUSAL_COOKIE = 'rfs.refusal';
 const PENDING_COOKIE = 'rfs.login';
-/** The time that a user has at the provider's pages. */
+/** The time limit for a login on the provider's pages. */
 const PENDING_MS = 900_000;
 const CALLBACK = '/auth/oidc/callback';
 const MAX_BODY_BYTES = 32_768;
@@ -68,7 +68,7 @@ export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthen
     const { user, realUser } = login.identity;
     return isFailure(token)
       ? refuse(reply, token)
-      : reply.send({ user, realUser, token: token as string } satisfies TokenAnswer);
+      : reply.send({ user, realUser, token: token as string } satisfies TokenResponse);
   });
   scope.post<{ Body?: { token?: unknown } }>('/auth/session', { bodyLimit: MAX_BODY_BYTES }, async (request, reply) => {
     if (request.headers[CSRF_HEADER] === undefined) return refuse(reply, missingCsrfHeader());
@@ -107,7 +107,7 @@ function addCodeFlow(
   scope.get(CALLBACK, async (request, reply) => {
     const fields = cookies.verify(PENDING_COOKIE, cookieOf(request.headers, PENDING_COOKIE));
     cookies.set(reply.raw, PENDING_COOKIE, undefined);
-    if (fields === undefined) return showRefusal(cookies, reply, unauthenticated('The login has taken too long'));
+    if (fields === undefined) return showRefusal(cookies, reply, unauthenticated('The login timed out'));
     const pending = Object.fromEntries(fields) as PendingLogin;
     const found = authenticator.counted('OIDC', request.raw, await oidc.finish(pending, queryOf(request)));
     if (isFailure(found)) return showRefusal(cookies, reply, found);
@@ -126,13 +126,19 @@ function beginSession(cookies: SignedCookies, reply: FastifyReply, name: string,
   return undefined;
 }
 
-/** The login page shows the text. If it were in the URL, a link could put any words on that page. */
+/**
+ * Passes the reason to the login page in a signed cookie. If it were in the URL, a link could put arbitrary text on
+ * that page.
+ */
 function showRefusal(cookies: SignedCookies, reply: FastifyReply, { message }: Failure): FastifyReply {
   cookies.set(reply.raw, REFUSAL_COOKIE, cookies.sign(REFUSAL_COOKIE, { message }, PENDING_MS));
   return reply.redirect('/');
 }
 
-/** Only a path of this server may follow a login. Browsers take `//host` and `/\host` for other sites. */
+/**
+ * Restricts the redirect after a login to a path on this server. Browsers interpret `//host` and `/\host` as other
+ * sites.
+ */
 function localPath(wanted: unknown): string {
   return typeof wanted === 'string' && /^\/(?![/\\])[\x21-\x7e]{0,1000}$/.test(wanted) ? wanted : '/';
 }

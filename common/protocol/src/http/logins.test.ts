@@ -18,9 +18,9 @@ function cookieIn({ headers }: Answer): string {
 }
 
 test('a name without proof is asked to log in, also at an encoded path', async (t) => {
-  const { ask, failed } = await openClosed(t);
+  const { request, failed } = await openClosed(t);
   for (const path of [`${ME}?user.name=hdfs`, '/%6amx', '/metrics']) {
-    const { status, headers, body } = await ask(path);
+    const { status, headers, body } = await request(path);
     assert.deepEqual([status, headers['www-authenticate']], [401, 'Bearer']);
     assert.match(body.RemoteException.message, /rfs token create/);
   }
@@ -28,23 +28,24 @@ test('a name without proof is asked to log in, also at an encoded path', async (
 });
 
 test('a delegation token names the user, who can neither choose another nor get a new token', async (t) => {
-  const { ask, failed, cancelled } = await openClosed(t);
+  const { request, failed, cancelled } = await openClosed(t);
   const token = tokenOf('ann');
   const ann = { user: 'ann', authMethod: 'TOKEN', clientAddress: '127.0.0.1' };
-  assert.deepEqual((await ask(`${ME}?user.name=hdfs&Delegation=${token}`)).body, ann);
-  assert.deepEqual((await ask(ME, bearer(token))).body, ann);
-  assert.equal((await ask(`${ME}?doas=hdfs`, bearer(token))).status, 403);
-  assert.equal((await ask('/auth/token', bearer(token))).body.token, token);
+  assert.deepEqual((await request(`${ME}?user.name=hdfs&Delegation=${token}`)).body, ann);
+  assert.deepEqual((await request(ME, bearer(token))).body, ann);
+  assert.equal((await request(`${ME}?doas=hdfs`, bearer(token))).status, 403);
+  assert.equal((await request('/auth/token', bearer(token))).body.token, token);
   cancelled.add('ann');
   const bad = [token, tokenOf('bob', Buffer.from('the wrong password')), tokenOf('bob', Buffer.of()), 'AAA'];
-  for (const each of bad) assert.match((await ask(ME, bearer(each))).body.RemoteException.exception, /InvalidToken/);
+  for (const each of bad)
+    assert.match((await request(ME, bearer(each))).body.RemoteException.exception, /InvalidToken/);
   assert.equal(failed.length, bad.length);
 });
 
 test('a JWT needs the signature of the provider, its issuer, our audience and an expiry', async (t) => {
   const { settings, good, sign } = await startProvider(t);
-  const { ask, failed } = await openClosed(t, settings);
-  assert.equal((await ask(ME, bearer(await sign()))).body.authMethod, 'OIDC');
+  const { request, failed } = await openClosed(t, settings);
+  assert.equal((await request(ME, bearer(await sign()))).body.authMethod, 'OIDC');
   const bad: [string, RegExp][] = [
     [await sign({ exp: undefined }), /"exp"/],
     [await sign({ exp: good.exp - 700 }), /"exp"/],
@@ -55,11 +56,11 @@ test('a JWT needs the signature of the provider, its issuer, our audience and an
     [await sign({}, (await generateKeyPair('ES256')).privateKey), /signature/],
     [new UnsecuredJWT(good).encode(), /"alg"/],
     [await new SignJWT(good).setProtectedHeader({ alg: 'HS256' }).sign(Buffer.alloc(32)), /"alg"/],
-    [await sign({ preferred_username: 'a\tb' }), /no user name/],
+    [await sign({ preferred_username: 'a\tb' }), /not a user name/],
     ['a.b', /Invalid/],
   ];
   for (const [jwt, reason] of bad) {
-    const { status, body } = await ask(ME, bearer(jwt));
+    const { status, body } = await request(ME, bearer(jwt));
     assert.equal(status, 401);
     assert.match(body.RemoteException.message, reason);
     assert.ok(!JSON.stringify(failed.at(-1)).includes(jwt));
@@ -71,64 +72,67 @@ test('claims make nobody a superuser or a proxy user, unless that is allowed', a
   const { settings, sign } = await startProvider(t);
   const claims = { ...settings, 'rfs.oidc.groups-claim': 'realm.roles' };
   const member = bearer(await sign({ realm: { roles: ['staff', 'supergroup'] } }));
-  const { ask } = await openClosed(t, claims);
-  assert.deepEqual((await ask(ME, member)).body.groups, ['staff']);
-  assert.deepEqual((await ask(ME, bearer(await sign()))).body.groups, []);
-  assert.equal((await ask(ME, bearer(await sign({ realm: { roles: ['a,supergroup'] } })))).status, 401);
-  assert.equal((await ask(`${ME}?doas=bob`, member)).status, 403);
+  const { request } = await openClosed(t, claims);
+  assert.deepEqual((await request(ME, member)).body.groups, ['staff']);
+  assert.deepEqual((await request(ME, bearer(await sign()))).body.groups, []);
+  assert.equal((await request(ME, bearer(await sign({ realm: { roles: ['a,supergroup'] } })))).status, 401);
+  assert.equal((await request(`${ME}?doas=bob`, member)).status, 403);
   for (const name of ['hdfs', 'boss']) {
-    assert.equal((await ask(ME, bearer(await sign({ preferred_username: name })))).status, 401);
+    assert.equal((await request(ME, bearer(await sign({ preferred_username: name })))).status, 401);
   }
   const trusting = await openClosed(t, { ...claims, 'rfs.oidc.allow-superusers': 'true' });
-  assert.deepEqual((await trusting.ask(ME, member)).body.groups, ['staff', 'supergroup']);
-  const { user, realUser, groups } = (await trusting.ask(`${ME}?doas=bob`, member)).body;
+  assert.deepEqual((await trusting.request(ME, member)).body.groups, ['staff', 'supergroup']);
+  const { user, realUser, groups } = (await trusting.request(`${ME}?doas=bob`, member)).body;
   assert.deepEqual([user, realUser, groups], ['bob', 'ann', undefined]);
 });
 
-test('a provider that is away is no failed login', async (t) => {
-  const { ask, failed } = await openClosed(t, { 'rfs.oidc.issuer': 'http://127.0.0.1:2', 'rfs.oidc.audiences': 'rfs' });
-  assert.equal((await ask(ME, bearer('a.b.c'))).status, 503);
+test('a provider that is unavailable is no failed login', async (t) => {
+  const { request, failed } = await openClosed(t, {
+    'rfs.oidc.issuer': 'http://127.0.0.1:2',
+    'rfs.oidc.audiences': 'rfs',
+  });
+  assert.equal((await request(ME, bearer('a.b.c'))).status, 503);
   assert.deepEqual(failed, []);
 });
 
 test('the signed cookie cannot be changed, expires, and changes nothing for other sites', async (t) => {
   const { settings, sign } = await startProvider(t);
-  const { ask, clock } = await openClosed(t, { ...settings, 'rfs.oidc.groups-claim': 'groups' });
+  const { request, clock } = await openClosed(t, { ...settings, 'rfs.oidc.groups-claim': 'groups' });
   const token = await sign({ groups: ['r&d', 'x=y'] });
-  assert.equal((await ask('/auth/session', {}, POST, { token })).status, 400);
-  const begun = await ask('/auth/session', CHANGE, POST, { token });
+  assert.equal((await request('/auth/session', {}, POST, { token })).status, 400);
+  const begun = await request('/auth/session', CHANGE, POST, { token });
   assert.match(String(begun.headers['set-cookie']), /hadoop\.auth="u=ann&.*"; Path=\/; HttpOnly; SameSite=Lax/);
   const cookie = cookieIn(begun);
-  assert.deepEqual((await ask(ME, { cookie })).body.groups, ['r&d', 'x=y']);
-  assert.equal((await ask(ME, { cookie: cookie.replace('u=ann', 'u=bob') })).status, 401);
-  assert.equal((await ask(ME, { cookie: cookie.replace('&e=', '&e=1') })).status, 401);
-  assert.equal((await ask(ME, { cookie, ...BROWSER }, POST)).status, 400);
-  assert.equal((await ask(ME, { cookie, ...CHANGE, origin: 'https://evil.example' }, POST)).status, 403);
-  assert.equal((await ask(ME, { cookie, ...BROWSER, ...CHANGE }, POST)).status, 200);
+  assert.deepEqual((await request(ME, { cookie })).body.groups, ['r&d', 'x=y']);
+  assert.equal((await request(ME, { cookie: cookie.replace('u=ann', 'u=bob') })).status, 401);
+  assert.equal((await request(ME, { cookie: cookie.replace('&e=', '&e=1') })).status, 401);
+  assert.equal((await request(ME, { cookie, ...BROWSER }, POST)).status, 400);
+  assert.equal((await request(ME, { cookie, ...CHANGE, origin: 'https://evil.example' }, POST)).status, 403);
+  assert.equal((await request(ME, { cookie, ...BROWSER, ...CHANGE }, POST)).status, 200);
   clock.advance(36_000_000);
-  assert.equal((await ask(ME, { cookie })).status, 401);
+  assert.equal((await request(ME, { cookie })).status, 401);
 });
 
 test('the session of a pasted token ends with the token', async (t) => {
-  const { ask, cancelled } = await openClosed(t);
-  const cookie = cookieIn(await ask('/auth/session', CHANGE, POST, { token: ` ${tokenOf('ann')}\n` }));
-  assert.equal((await ask(ME, { cookie })).body.authMethod, 'TOKEN');
+  const { request, cancelled } = await openClosed(t);
+  const cookie = cookieIn(await request('/auth/session', CHANGE, POST, { token: ` ${tokenOf('ann')}\n` }));
+  assert.equal((await request(ME, { cookie })).body.authMethod, 'TOKEN');
   cancelled.add('ann');
-  const ended = await ask(ME, { cookie });
+  const ended = await request(ME, { cookie });
   assert.deepEqual([ended.status, cookieIn(ended)], [401, 'rfs.token=']);
 });
 
 test('a revocation ends the older cookies and JWTs of a user, with which they could get a new token', async (t) => {
   const { settings, sign } = await startProvider(t);
-  const { ask, clock, revokedAtMs } = await openClosed(t, settings);
+  const { request, clock, revokedAtMs } = await openClosed(t, settings);
   const logIn = async () => {
     const token = await sign({ iat: Math.floor(clock.nowMs() / 1000) });
-    return [bearer(token), { cookie: cookieIn(await ask('/auth/session', CHANGE, POST, { token })) }];
+    return [bearer(token), { cookie: cookieIn(await request('/auth/session', CHANGE, POST, { token })) }];
   };
   const old = [...(await logIn()), bearer(await sign())];
   revokedAtMs.set('ann', clock.nowMs());
   clock.advance(2000);
-  const statuses = [...old, ...(await logIn())].map(async (headers) => (await ask('/auth/token', headers)).status);
+  const statuses = [...old, ...(await logIn())].map(async (headers) => (await request('/auth/token', headers)).status);
   assert.deepEqual(await Promise.all(statuses), [401, 401, 401, 200, 200]);
 });
 
@@ -145,12 +149,12 @@ test('a stream ends with its token, and with a revocation', async (t) => {
 });
 
 test('instrumentation can be kept for administrators', async (t) => {
-  const { ask } = await openClosed(t, {
+  const { request } = await openClosed(t, {
     'hadoop.security.instrumentation.requires.admin': 'true',
     'dfs.cluster.administrators': 'nobody ops',
   });
   const statuses = ['ann', 'bob', 'boss', 'hdfs'].map(
-    async (user) => (await ask('/jmx', bearer(tokenOf(user)))).status,
+    async (user) => (await request('/jmx', bearer(tokenOf(user)))).status,
   );
   assert.deepEqual(await Promise.all(statuses), [403, 200, 200, 200]);
 });

@@ -25,7 +25,7 @@ export interface OidcUser {
   readonly groups: readonly string[] | undefined;
 }
 
-/** What a browser must keep between the start of a login and the provider's answer. */
+/** The state that a browser must keep between the start of a login and the provider's response. */
 export type PendingLogin = Readonly<Record<'verifier' | 'state' | 'nonce' | 'redirectUri', string>>;
 
 interface Discovered {
@@ -36,15 +36,18 @@ interface Discovered {
 /** Only public-key algorithms. With `none` or HMAC, a caller could sign a token themselves. */
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
 const CLOCK_TOLERANCE_S = 30;
-/** A token that does not say when it was issued counts as older than any revocation. */
+/** A token without an issue time is treated as older than any revocation. */
 const OLDEST_S = 1;
 const TIMEOUT_S = 5;
-/** A provider that has not answered is not asked again for this long. */
+/** After a failed request, the provider is not contacted again for this long. */
 const RETRY_MS = 2000;
 const MAX_GROUPS = 200;
 const GROUP_NAME = /^[^\p{Cc},]{1,128}$/u;
 
-/** The OpenID Connect provider of a cluster. It is first asked, and the libraries are loaded, when somebody logs in. */
+/**
+ * The OpenID Connect provider of a cluster. The libraries are loaded, and the provider is contacted, at the first
+ * login.
+ */
 export class OidcProvider {
   readonly settings: OidcSettings;
   private readonly superusers: SuperuserRule;
@@ -60,7 +63,10 @@ export class OidcProvider {
     this.clock = clock;
   }
 
-  /** Checks a bearer token: its signature, issuer, audience, expiry and age. RetriableException while the provider is away. */
+  /**
+   * Checks a bearer token: its signature, issuer, audience, expiry and age. Fails with RetriableException while the
+   * provider is unreachable.
+   */
   async verify(
     jwt: string,
     isRevoked: (user: string, issuedMs: number) => Promise<boolean | Failure>,
@@ -83,8 +89,8 @@ export class OidcProvider {
       if (revoked !== true) return revoked || found;
       return refused(`the tokens of ${found.user} were revoked, and this one is not newer. Log in again`);
     } catch (error) {
-      const isOurs = error instanceof errors.JOSEError && error.code !== 'ERR_JOSE_GENERIC';
-      if (!isOurs || error instanceof errors.JWKSTimeout) return this.unreachable(error);
+      const isTokenError = error instanceof errors.JOSEError && error.code !== 'ERR_JOSE_GENERIC';
+      if (!isTokenError || error instanceof errors.JWKSTimeout) return this.unreachable(error);
       const audiences = this.settings.audiences.join(' or ');
       return refused(`${error.message}. Get a new token of ${this.settings.issuer} for the audience ${audiences}`);
     }
@@ -107,7 +113,10 @@ export class OidcProvider {
     return { url, pending: { verifier, state, nonce, redirectUri } };
   }
 
-  /** Ends that flow. `query` is that of the URL to which the provider has sent the browser back. */
+  /**
+   * Completes the authorization code flow. `query` is the query of the URL to which the provider redirected the
+   * browser.
+   */
   async finish({ verifier, state, nonce, redirectUri }: PendingLogin, query: string): Promise<OidcUser | Failure> {
     const provider = await this.discover();
     if (isFailure(provider)) return provider;
@@ -126,7 +135,7 @@ export class OidcProvider {
     const { userClaim, groupsClaim, userPattern, allowsSuperusers } = this.settings;
     const user = claimOf(claims, userClaim);
     if (typeof user !== 'string' || !userPattern.test(user)) {
-      return refused(`the claim ${userClaim} is missing or is no user name; see rfs.oidc.user-claim`);
+      return refused(`the claim ${userClaim} is missing or is not a user name; see rfs.oidc.user-claim`);
     }
     if (userClaim === 'email' && claimOf(claims, 'email_verified') !== true)
       return refused('the email is not verified');
@@ -159,7 +168,7 @@ export class OidcProvider {
   private unreachable(error: unknown): Failure {
     const { message, cause } = error as Error;
     const reason = cause instanceof Error ? cause.message : message;
-    return failure('RetriableException', `The OIDC provider ${this.settings.issuer} cannot be asked: ${reason}`);
+    return failure('RetriableException', `The OIDC provider ${this.settings.issuer} is unavailable: ${reason}`);
   }
 }
 

@@ -67,7 +67,12 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   const where = ports ?? { http: { host: '127.0.0.1', port: 0 } };
   const server = await openHttpServer({ ...where, authenticator, logger: silentLogger, plugins: [plugin] });
   t.after(() => server.close());
-  const ask = async (path: string, headers: OutgoingHttpHeaders = {}, options: RequestOptions = {}, body?: object) => {
+  const query = async (
+    path: string,
+    headers: OutgoingHttpHeaders = {},
+    options: RequestOptions = {},
+    body?: object,
+  ) => {
     const send = where.http === undefined ? requestOverTls : request;
     const type = body && { 'content-type': 'application/json' };
     const all = {
@@ -78,11 +83,11 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
       agent: false,
       ...options,
     };
-    const [answer] = await once(send(all).end(body && JSON.stringify(body)), 'response');
-    const text = (await answer.toArray()).join('');
-    return { status: answer.statusCode, headers: answer.headers, body: text && JSON.parse(text) } as Answer;
+    const [response] = await once(send(all).end(body && JSON.stringify(body)), 'response');
+    const text = (await response.toArray()).join('');
+    return { status: response.statusCode, headers: response.headers, body: text && JSON.parse(text) } as Answer;
   };
-  return { ask, clock, failed, cancelled, revokedAtMs, port: server.port };
+  return { request: query, clock, failed, cancelled, revokedAtMs, port: server.port };
 }
 
 /** A provider that only publishes its key. `sign` makes a good token for ann, with other claims if they are given. */

@@ -38,8 +38,11 @@ export interface HttpServerOptions extends HttpPorts {
   readonly plugins?: readonly HttpPlugin[];
   /** Who may call the routes of optional features. */
   readonly routeAccess?: readonly RouteAccess[];
-  /** Lets a request with a login wait for its user's turn. A failure refuses it. Routes with their own login do not pass here. */
-  readonly awaitTurn?: (identity: Identity) => Promise<Failure | undefined>;
+  /**
+   * Delays an authenticated request until the call queue admits its user. A failure refuses the request. Routes that
+   * authenticate on their own bypass this step.
+   */
+  readonly awaitAdmission?: (identity: Identity) => Promise<Failure | undefined>;
 }
 
 /** The open ports. The number of a port that is not open is 0. */
@@ -48,7 +51,7 @@ export interface HttpServer {
   readonly httpsPort: number;
   /** The port that the cluster's own programs use: the plain one if there is one (DFSUtil.getHttpClientScheme). */
   readonly port: number;
-  /** Accepts no more connections, lets running requests end, and closes idle connections. */
+  /** Stops accepting connections, lets running requests finish, and closes idle connections. */
   close(): Promise<void>;
 }
 
@@ -77,7 +80,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
     await app.ready();
     // The TLS port passes its connections to this server too.
     app.server.on('connection', (socket) => 'base' in socket || watchPeer(socket));
-    // The server starts its time limits at this event, also for the connections that it is given.
+    // The server enables its timeouts at this event. They also apply to connections from the TLS port.
     if (http === undefined) app.server.emit('listening');
     else httpPort = await open(app.server, http);
     if (tls !== undefined && https !== undefined) httpsPort = await open(tls.server, https);
@@ -132,7 +135,7 @@ async function createApp(logger: Logger): Promise<FastifyInstance> {
   const { default: fastify } = await import('fastify');
   const app = fastify({
     forceCloseConnections: 'idle',
-    // Requests that arrive on open connections while the server closes are still answered. Then the connection ends.
+    // Requests that arrive on open connections during shutdown are still served. The connection is then closed.
     return503OnClosing: false,
     http: { maxHeaderSize: MAX_HEADER_BYTES },
     routerOptions: { maxParamLength: MAX_HEADER_BYTES },
@@ -150,7 +153,7 @@ async function createApp(logger: Logger): Promise<FastifyInstance> {
 }
 
 async function admit(
-  { authenticator, awaitTurn }: HttpServerOptions,
+  { authenticator, awaitAdmission }: HttpServerOptions,
   access: Access,
   request: FastifyRequest,
   reply: FastifyReply,
@@ -160,7 +163,7 @@ async function admit(
   authenticator.endWithLogin(login, reply.raw);
   const { isAdministrator } = authenticator.options;
   const isAllowed = access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity));
-  if (isAllowed === true) return awaitTurn?.(login.identity);
+  if (isAllowed === true) return awaitAdmission?.(login.identity);
   if (isFailure(isAllowed)) return isAllowed;
   const text = `User ${login.identity.user} is unauthorized to access this page; see dfs.cluster.administrators`;
   return failure('AccessControlException', text);

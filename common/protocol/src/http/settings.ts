@@ -28,7 +28,7 @@ import { OidcProvider, type OidcSettings } from './oidc.js';
 import type { HttpPorts } from './server.js';
 import { spnegoOf } from './spnego.js';
 
-/** What a daemon has for logins. */
+/** The dependencies of a daemon's HTTP authentication. */
 export interface AuthenticatorDeps {
   /** The user that runs the daemon. */
   readonly user: string;
@@ -37,17 +37,19 @@ export interface AuthenticatorDeps {
   readonly clock: Clock;
   readonly failedLogins: Pick<FailedLogins, 'record'>;
   readonly groups: Pick<GroupMapping, 'resolve'>;
-  /** Replaces the SPNEGO of the settings. Worker threads use that of the main thread, which knows all replays. */
+  /**
+   * Replaces the configured SPNEGO check. Worker threads delegate it to the main thread, which has the replay cache.
+   */
   readonly negotiate?: Negotiate | undefined;
-  /** All daemons but namenodes have this. */
+  /** Set in all daemons except namenodes. */
   readonly revocations?: Revocations | undefined;
-  /** Only namenodes have the rest. */
+  /** The remaining fields are set only in namenodes. */
   readonly authorize?: Authorize;
   readonly tokens?: TokenAuthority;
   readonly cookieKeyOf?: (interval: number) => Uint8Array;
 }
 
-/** The authenticator that the settings ask for. */
+/** Creates the configured authenticator. */
 export function openAuthenticator(config: Config, deps: AuthenticatorDeps): HttpAuthenticator {
   const rule = superuserRule(config, deps.user);
   const groupsOf = (user: string) =>
@@ -118,8 +120,8 @@ export function serverCertificate(config: Config): CertificateWatcher {
 }
 
 /**
- * The ports that dfs.http.policy asks for. A keystore follows its files until `lifecycle` closes. Throws
- * StartRefused.
+ * The ports that dfs.http.policy selects. A keystore is reloaded when its files change, until `lifecycle` closes.
+ * Throws StartRefused.
  */
 export function httpPortsOf(
   config: Config,

@@ -4,7 +4,7 @@ import { failure } from '../exceptions/index.js';
 import { acceptorFromKeytab, authToLocalFrom, usesKerberos, withHost } from '../kerberos/index.js';
 import { type Negotiate, unauthenticated } from './authenticator.js';
 
-/** Tickets are checked one after the other. More than so many must try again later. */
+/** Tickets are verified sequentially. Requests beyond this backlog must be retried later. */
 const MAX_WAITING = 1000;
 
 /**
@@ -32,14 +32,14 @@ export function spnegoOf(config: Config, host: string): Negotiate | undefined {
     waiting++;
     const context = acceptor.accept();
     try {
-      const answer = await context.step(token);
-      if (isFailure(answer)) return answer;
+      const replyToken = await context.step(token);
+      if (isFailure(replyToken)) return replyToken;
       // Kerberos needs one round. Only NTLM needs more.
       if (!context.established) return unauthenticated('The client has offered no Kerberos ticket; run kinit');
       if (!context.service.startsWith('HTTP/'))
         return unauthenticated(`The ticket is for ${context.service}, not HTTP/`);
       const user = userOf(context.client);
-      return isFailure(user) ? user : { user, principal: context.client, answer };
+      return isFailure(user) ? user : { user, principal: context.client, replyToken };
     } finally {
       waiting--;
       context.dispose();

@@ -29,7 +29,7 @@ async function open(t: TestContext) {
 }
 
 test('only a certificate of the cluster is believed, also in a resumed session', async (t) => {
-  const { ask, watcher } = await open(t);
+  const { request, watcher } = await open(t);
   const { ca } = watcher.options;
   const stranger = { ...(await newCluster(t)).watcher.options, ca };
   for (const [options, status] of [
@@ -39,14 +39,14 @@ test('only a certificate of the cluster is believed, also in a resumed session',
   ] as const) {
     // An agent keeps the session of its first connection for the second.
     const agent = new Agent(options);
-    for (const _ of [1, 2]) assert.equal((await ask(ME, {}, { agent })).status, status);
+    for (const _ of [1, 2]) assert.equal((await request(ME, {}, { agent })).status, status);
   }
-  const { user, authMethod } = (await ask(ME, {}, watcher.options)).body;
+  const { user, authMethod } = (await request(ME, {}, watcher.options)).body;
   assert.deepEqual([user, authMethod], ['ann', 'CERTIFICATE']);
 });
 
 test('a new certificate and a new CA are used without a restart', async (t) => {
-  const { ask, watcher, member } = await open(t);
+  const { request, watcher, member } = await open(t);
   const old = watcher.options;
   await (await CertificateAuthority.open((await newCluster(t)).directory, systemClock)).issue(member, ['127.0.0.1']);
   const clock = new VirtualClock();
@@ -55,8 +55,8 @@ test('a new certificate and a new CA are used without a restart', async (t) => {
     watcher.onChange(changed);
     clock.advance(2000);
   });
-  assert.equal((await ask(ME, {}, watcher.options)).status, 200);
-  assert.equal((await ask(ME, {}, { ...old, ca: watcher.options.ca })).status, 401);
+  assert.equal((await request(ME, {}, watcher.options)).status, 200);
+  assert.equal((await request(ME, {}, { ...old, ca: watcher.options.ca })).status, 401);
 });
 
 test('a trust store may be JKS or PEM', async (t) => {
@@ -72,7 +72,7 @@ test('a trust store may be JKS or PEM', async (t) => {
 });
 
 test('an HTTPS connection counts as anonymous after its handshake too, until a request has a login', async (t) => {
-  const { ask, watcher } = await open(t);
+  const { request, watcher } = await open(t);
   const { anonymous } = acceptedConnections;
   const [added, removed] = [t.mock.method(anonymous, 'add'), t.mock.method(anonymous, 'remove')];
   const counted = () =>
@@ -83,6 +83,6 @@ test('an HTTPS connection counts as anonymous after its handshake too, until a r
   ] as const) {
     const agent = new Agent({ ...options, keepAlive: true });
     t.after(() => agent.destroy());
-    assert.deepEqual([(await ask(ME, {}, { agent })).status, counted().length], [status, 1]);
+    assert.deepEqual([(await request(ME, {}, { agent })).status, counted().length], [status, 1]);
   }
 });

@@ -24,7 +24,7 @@ export interface GssContext {
    * runs in another thread. Only one step may run at a time.
    */
   step(token?: Uint8Array): Promise<Buffer | HdfsFailure>;
-  /** Signs a message, and encrypts it if asked. The other side must unwrap messages in the same order. */
+  /** Signs a message, and encrypts it if `encrypt` is set. The other side must unwrap messages in the same order. */
   wrap(message: Uint8Array, encrypt: boolean): Buffer | HdfsFailure;
   /** Fails for a token that was changed, repeated or reordered, or that is not encrypted although it must be. */
   unwrap(token: Uint8Array, mustBeEncrypted: boolean): Buffer | HdfsFailure;
@@ -34,7 +34,7 @@ export interface GssContext {
 
 /** What differs between client and server. */
 export interface Role {
-  /** The beginning of error messages. */
+  /** The prefix of error messages. */
   readonly what: string;
   readonly queue: StepQueue;
   step(handle: Out<Handle | null>, input: Bytes, output: Bytes): Promise<Status>;
@@ -47,8 +47,8 @@ const WINDOWS_MECHANISM = '2a864882f712010202';
 const ANONYMOUS_FLAG = 64;
 
 /**
- * Runs steps one after the other. They use the thread pool that also syncs files, so a burst of logins or a silent KDC
- * must not get all its threads.
+ * Runs steps sequentially. They use the thread pool that also syncs files, so a burst of logins or an unresponsive KDC
+ * must not occupy all its threads.
  */
 export class StepQueue {
   private last: Promise<unknown> = Promise.resolve();
@@ -77,7 +77,7 @@ export class NativeContext implements GssContext {
   }
 
   async step(token: Uint8Array = new Uint8Array(0)): Promise<Buffer | HdfsFailure> {
-    if (this.stepping || this.established) return kerberosFailure(this.role.what, 'a token came out of turn');
+    if (this.stepping || this.established) return kerberosFailure(this.role.what, 'received an unexpected token');
     this.stepping = true;
     const input = bytesOf(Buffer.from(token));
     try {

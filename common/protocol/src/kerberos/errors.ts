@@ -1,6 +1,6 @@
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 
-/** The next step for the errors that operators meet, by the words of MIT's library. */
+/** Advice for common errors, matched by the message of MIT's library. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [
     /clock skew|not yet valid/i,
@@ -13,11 +13,11 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /integrity check failed|preauthentication failed|password incorrect/i,
-    "The keytab has old keys, which are not the KDC's any more: export it again",
+    'The keytab has outdated keys: export it again',
   ],
   [
     /isn't for us|wrong principal/i,
-    'The client asked for another principal than the server has: both need the same setting and the same host name',
+    "The client requested a principal that differs from the server's: both need the same setting and the same host name",
   ],
   [
     /server.* not found in kerberos database/i,
@@ -29,7 +29,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/expired|no (kerberos )?credentials|credential not found|credentials cache/i, 'Get a ticket with kinit'],
 ];
 
-/** An error of Kerberos: what failed, the library's words for the cause, and the next step if one is known. */
+/** A Kerberos error: the failed operation, the library's message, and the next step if one is known. */
 export function kerberosFailure(what: string, cause: string): HdfsFailure {
   const advice = ADVICE.find(([pattern]) => pattern.test(cause))?.[1];
   return failure('SaslException', `${what}: ${cause}${advice === undefined ? '' : `. ${advice}`}`);

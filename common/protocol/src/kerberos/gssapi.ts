@@ -140,7 +140,7 @@ export class Gssapi {
     return bytes.toString('hex');
   }
 
-  /** The library's own words for an error. */
+  /** The library's message for an error. */
   textOf({ major, minor }: Status): string {
     const [detail, general] = [this.statusText(minor, MINOR_CODE), this.statusText(major, MAJOR_CODE)];
     return minor === 0 || /^(Success|Unknown (error|code).*|)$/.test(detail) ? general : detail;

@@ -8,7 +8,7 @@ import { bytesOf, COMPLETE, Gssapi, type Handle, type Out } from './gssapi.js';
 /** Kerberos itself, for SASL, or inside SPNEGO (RFC 4178), for HTTP. */
 export type Mechanism = keyof typeof MECHANISMS;
 
-/** A client's proof of who it is. */
+/** A client's Kerberos credentials. */
 export interface KerberosLogin {
   readonly principal: string;
   /** Begins to authenticate to the principal `service`, which must authenticate too. */
@@ -66,8 +66,8 @@ export function acceptorFromKeytab(principal: string, keytab: string): KerberosA
 }
 
 /**
- * Logs in from a keytab. The KDC is not asked before the first connection. The tickets are in memory, and the library
- * gets new ones when half of their lifetime is over. Throws StartRefused if the keytab has no key of the principal.
+ * Logs in from a keytab. The KDC is not contacted before the first connection. The tickets are in memory, and the
+ * library renews them after half of their lifetime. Throws StartRefused if the keytab has no key of the principal.
  */
 export function loginFromKeytab(principal: string, keytab: string): KerberosLogin {
   const gss = Gssapi.load();
@@ -77,7 +77,7 @@ export function loginFromKeytab(principal: string, keytab: string): KerberosLogi
   return loginOf(gss, principal, storeOf({ client_keytab: `FILE:${keytab}`, ccache }));
 }
 
-/** Uses the tickets of `kinit`. They are read for each connection, so a later `kinit` counts. */
+/** Uses the ticket cache of `kinit`. It is read for each connection, so a later `kinit` takes effect. */
 export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
   const gss = Gssapi.load();
   const name: Out<Handle | null> = [null];

@@ -64,7 +64,7 @@ function shortName(principal: string, rules: readonly Rule[], isStrict: boolean)
   return isStrict ? refusal(`No rules applied to ${principal}. Add one to ${options.authToLocal.key}`) : principal;
 }
 
-/** The rules, or the text from the first wrong one on. */
+/** Parses the rules. On error, returns the text from the first invalid rule on. */
 function parseRules(text: string, realm: string | undefined): Rule[] | string {
   const rules: Rule[] = [];
   for (let at = 0; at < text.trimEnd().length; at = RULE.lastIndex) {
@@ -82,8 +82,10 @@ function ruleOf(match: RegExpExecArray, realm: string | undefined): Rule | undef
   const [, count, format = '', filter = '.*', from, to = '', global = ''] = match;
   if (count === undefined) return (parts) => (parts[0] === realm ? parts[1] : undefined);
   const [accepted, replaced] = [filter, from ?? ''].map((source) => types.pattern().parse(source));
-  const refersToMissingPart = [...format.matchAll(/\$(\d*)/g)].some(([, n]) => n === '' || Number(n) > Number(count));
-  if (accepted === undefined || replaced === undefined || refersToMissingPart) return undefined;
+  const refersToMissingComponent = [...format.matchAll(/\$(\d*)/g)].some(
+    ([, n]) => n === '' || Number(n) > Number(count),
+  );
+  if (accepted === undefined || replaced === undefined || refersToMissingComponent) return undefined;
   const pattern = new RegExp(from ?? '', global);
   const replacement = to.replace(/\\(.)|\$0/g, (_, quoted) =>
     quoted === undefined ? '$&' : quoted.replace('$', '$$$$'),

@@ -6,7 +6,7 @@ import { defaultRealm } from './login.js';
 import { withHost } from './names.js';
 
 export type DaemonKind = 'namenode' | 'datanode';
-/** A journal node of Apache is only called when its cluster moves in or back. */
+/** Apache's journal nodes are called only during a migration or a rollback. */
 export type ServerKind = DaemonKind | 'journalnode';
 
 const SETTINGS = {
@@ -45,7 +45,7 @@ export function isDatanodePrincipal(config: Config, principal: string): boolean 
 
 /** A server as a client sees it. */
 export interface DialledServer {
-  /** What the server may be. */
+  /** The kinds of daemon that the server may be. */
   readonly kinds: readonly ServerKind[];
   /** The name that was dialled, and the numeric address. */
   readonly host: string;
@@ -54,7 +54,7 @@ export interface DialledServer {
 
 /**
  * The principal to authenticate to, if the `service/host` that a server advertises is the one that the configuration
- * expects (SaslRpcClient.getServerPrincipal). Otherwise anybody with any key of the realm could play the server.
+ * expects (SaslRpcClient.getServerPrincipal). Otherwise anyone with any key of the realm could impersonate the server.
  */
 export async function checkServerPrincipal(
   config: Config,

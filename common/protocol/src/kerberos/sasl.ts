@@ -33,7 +33,7 @@ export class GssSaslServer {
       const choice = orSaslError(context.unwrap(response, false));
       const authorizationId = choice.subarray(4).toString();
       if (authorizationId !== '' && authorizationId !== context.client) {
-        throw new SaslError(`GSSAPI: ${context.client} asks to be authorized as somebody else`);
+        throw new SaslError(`GSSAPI: ${context.client} requested authorization as another user`);
       }
       // The Go client repeats the whole offer, and means its strongest quality.
       this.qop = strongest(choice, qops);
@@ -42,7 +42,7 @@ export class GssSaslServer {
     }
     if (!context.established) {
       const next = orSaslError(await context.step(response));
-      // A client that has not asked for mutual authentication gets the offer at once.
+      // A client that has not requested mutual authentication gets the offer immediately.
       if (next.length > 0 || !context.established) return next;
     }
     this.hasOffered = true;

@@ -55,7 +55,7 @@ test('the status says why a changed setting is not used, but is silent about tho
     changes.map(({ errorMessage }) => errorMessage?.split('. ')[0]),
     [
       'This setting has no effect in rfs',
-      'This key is not known',
+      'This key is unknown',
       'This value needs a restart of the daemon, unless one of the -refresh commands reads it',
       'rfs does not need this setting',
     ],

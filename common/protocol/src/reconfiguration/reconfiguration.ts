@@ -23,8 +23,8 @@ interface ReconfigurationDeps {
   readonly clock: Clock;
   readonly log: Logger;
   /**
-   * By key, the work for a setting that needs more than a new value. It runs in every reconfiguration, and resolves to
-   * true if it has changed something. If it rejects, the old value stays.
+   * By key, the action for a setting that needs more than a new value. It runs in every reconfiguration, and resolves
+   * to true if it changed something. If it rejects, the old value is kept.
    */
   readonly steps: Readonly<Record<string, (newer: Config) => Promise<boolean>>>;
 }
@@ -62,7 +62,7 @@ export class Reconfiguration {
     this.running = this.apply(newer).then((changes) => {
       this.last = { startTime, endTime: clock.nowMs(), changes };
       this.running = undefined;
-      log.info('read the settings again', { changes });
+      log.info('reloaded the settings', { changes });
     });
     return undefined;
   }
@@ -89,7 +89,10 @@ export class Reconfiguration {
     return [...applied, ...this.unused(newer)];
   }
 
-  /** The other changes. Those for the other kind of daemon are left out, because both read the same files. */
+  /**
+   * The changes that are not applied. Settings of the other kind of daemon are omitted, because both read the same
+   * files.
+   */
   private unused(newer: Config): Change[] {
     const { config, options } = this.deps;
     const has = (table: OptionTable, name: string): boolean => Object.values(table).some(({ key }) => key === name);
@@ -100,7 +103,7 @@ export class Reconfiguration {
       const [reason] = [...missing].find(([, keys]) => keys.includes(name)) ?? [];
       if (reason !== undefined) return `This setting has no effect in rfs. ${reason.replace(/\.$/, '')}`;
       if (needless.includes(name)) return 'rfs does not need this setting';
-      if (misspelt.has(name)) return `This key is not known. A similar one is ${misspelt.get(name)}`;
+      if (misspelt.has(name)) return `This key is unknown. A similar key is ${misspelt.get(name)}`;
       return 'This value needs a restart of the daemon, unless one of the -refresh commands reads it';
     };
     return config

@@ -13,7 +13,7 @@ export const AUTH_NONE = 0;
 export const AUTH_SASL = 223;
 
 /**
- * Call ids below zero belong to the connection itself (RpcConstants, Server.AuthProtocol). This one is for answers to
+ * Call ids below zero belong to the connection itself (RpcConstants, Server.AuthProtocol). This one is for responses to
  * frames that could not be read (Server.Connection).
  */
 export const CALL_ID_NONE = -1;

@@ -24,10 +24,10 @@ import type { TokenProto } from '../messages/index.js';
 import { QOP_OF_PROTECTION, type Qop } from '../sasl/index.js';
 import { DELEGATION_TOKEN_KIND, type DelegationToken, delegationTokenOf, readTokenFile } from '../tokens/index.js';
 
-/** The ways in which a process can prove who it is. */
+/** The credentials with which a process can authenticate. */
 export interface Proofs {
   readonly tokens?: readonly TokenProto[];
-  /** A token that is shown to any server, whatever its service is. */
+  /** A token that is presented to any server, regardless of its service. */
   readonly onlyToken?: TokenProto;
   /** The credentials of the daemon that was given `onlyToken`. */
   readonly holder?: Credentials;
@@ -36,11 +36,11 @@ export interface Proofs {
 }
 
 /**
- * What a process can show to servers, and what it demands of them (UserGroupInformation). A client uses the first that
- * it has: the cluster's certificate, a token for the server, a Kerberos ticket.
+ * A process's credentials, and the protection that it requires of servers (UserGroupInformation). A client uses the
+ * first of these that it has: the cluster's certificate, a token for the server, a Kerberos ticket.
  */
 export class Credentials {
-  /** Has the principals of the servers. */
+  /** The configuration with the principals of the servers. */
   readonly config: Config;
   readonly tokens: readonly TokenProto[];
   readonly certificate: CertificateWatcher | undefined;
@@ -61,8 +61,9 @@ export class Credentials {
   }
 
   /**
-   * Those of a command: token files, or else rfs.tls.directory, and the ticket cache. Who names a token wants the rights of
-   * its owner, also in a shell that has the certificate of the cluster. Throws ConfigError and StartRefused.
+   * The credentials of a command: token files, or else rfs.tls.directory, and the ticket cache. A token takes
+   * precedence, so that the command has the rights of the token's owner even in a shell with the cluster's certificate.
+   * Throws ConfigError and StartRefused.
    */
   static ofClient(config: Config): Credentials {
     let login: KerberosLogin | HdfsFailure | undefined;
@@ -78,7 +79,7 @@ export class Credentials {
     });
   }
 
-  /** Those of a daemon on `host`: its keytab and rfs.tls.directory. Throws StartRefused. */
+  /** The credentials of a daemon on `host`: its keytab and rfs.tls.directory. Throws StartRefused. */
   static ofDaemon(config: Config, kind: DaemonKind, host: string, certificate = certificateOf(config)): Credentials {
     const keytab = usesKerberos(config) ? daemonKeytab(config, kind, host) : undefined;
     return keytab === undefined
@@ -86,18 +87,20 @@ export class Credentials {
       : Credentials.ofKeytab(config, keytab.principal, keytab.path, certificate);
   }
 
-  /** Those of a program that logs in from a keytab. Throws StartRefused. */
+  /** The credentials of a program that logs in from a keytab. Throws StartRefused. */
   static ofKeytab(config: Config, principal: string, keytab: string, certificate?: CertificateWatcher): Credentials {
     const login = loginFromKeytab(principal, keytab);
     return new Credentials(config, { certificate, kerberos: () => login });
   }
 
-  /** The same demands, but only this token as a proof. For calls on behalf of the token's owner. */
+  /**
+   * Credentials with the same requirements, but with only this token. Used for calls on behalf of the token's owner.
+   */
   withToken(token: TokenProto): Credentials {
     return new Credentials(this.config, { onlyToken: token, holder: this });
   }
 
-  /** For credentials from `withToken`: those of the daemon itself. A KMS does not have to know the token. */
+  /** For credentials from `withToken`, the daemon's own credentials. A KMS may not recognize the token. */
   get holder(): Credentials | undefined {
     return this.proofs.holder;
   }
@@ -121,9 +124,12 @@ export class Credentials {
     return ownerIsPrincipal ? this.shortName(owner) : owner;
   }
 
-  /** The user name of a principal. Without a rule it stays whole, so that it is never taken for another user. */
+  /**
+   * The user name of a principal. If no rule matches, the full principal is returned, so that it is never mistaken for
+   * another user.
+   */
   shortName(principal: string): string {
-    // Who has only a token needs no Kerberos library, which the rules would load.
+    // A client with only a token does not need the Kerberos library, which the rules would load.
     if (!/[/@]/.test(principal)) return principal;
     this.authToLocal ??= authToLocalFrom(this.config);
     const name = this.authToLocal(principal);

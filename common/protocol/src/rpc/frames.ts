@@ -10,7 +10,10 @@ export interface FrameSink {
 }
 
 const FIRST_PIECE_BYTES = 65536;
-/** When this share of a frame has arrived, it gets all its memory. Copying a larger part would hold up the event loop. */
+/**
+ * When this fraction of a frame has arrived, memory for the whole frame is allocated. Copying more would block the
+ * event loop.
+ */
 const COPIED_SHARE = 1 / 64;
 
 /**

@@ -9,12 +9,12 @@ import { CLIENT_ID_BYTES } from './constants.js';
  */
 export class ClientIdentity {
   readonly clientId: Uint8Array;
-  /** NO_STATE_ID until the first answer comes. */
+  /** NO_STATE_ID until the first response comes. */
   stateId = NO_STATE_ID;
   private lastCallId = -1;
   private readonly tracksState: boolean;
 
-  /** Without `tracksState` no call has a state id, so any namenode answers a read from the newest state. */
+  /** Without `tracksState`, calls have no state id, so every namenode serves reads from the newest state. */
   constructor(random: Random, tracksState = true) {
     this.tracksState = tracksState;
     this.clientId = random.bytes(CLIENT_ID_BYTES);
@@ -27,7 +27,7 @@ export class ClientIdentity {
   }
 
   /**
-   * Remembers the state id of an answer. Hadoop's client ignores the id of a refusal, so it may later read an older
+   * Remembers the state id of a response. Hadoop's client ignores the id of a refusal, so it may later read an older
    * state.
    */
   saw(stateId: number): void {

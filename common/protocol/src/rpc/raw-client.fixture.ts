@@ -95,8 +95,8 @@ export class Raw {
     return this;
   }
 
-  /** The next answer, or null once the connection has ended. */
-  async answer(): Promise<Answer | null> {
+  /** The next response, or null once the connection has ended. */
+  async respond(): Promise<Answer | null> {
     for (;;) {
       if (this.received.length >= 4 && this.received.length >= 4 + this.received.readUInt32BE(0)) {
         const end = 4 + this.received.readUInt32BE(0);

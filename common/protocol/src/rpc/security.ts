@@ -46,7 +46,7 @@ export interface RpcSecurityDeps {
   readonly failedLogins: Pick<FailedLogins, 'record'>;
 }
 
-/** The options of an RpcServer that hadoop.security.authentication asks for. Throws StartRefused and ConfigError. */
+/** The options of an RpcServer that implement hadoop.security.authentication. Throws StartRefused and ConfigError. */
 export function rpcSecurity(
   config: Config,
   { kind, host, credentials, tokens, acls, failedLogins }: RpcSecurityDeps,

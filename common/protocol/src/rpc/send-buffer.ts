@@ -7,8 +7,8 @@ const EAGER_BYTES = 131072;
 
 /**
  * Collects the data that is sent on a wire. Messages are encoded directly into `writer`, and `flush` sends all of them
- * in one write. While a write is running, the next messages go into another writer. `pendingBytes` shows when the other
- * side does not read.
+ * in one write. While a write is running, the next messages go into another writer. `pendingBytes` grows while the peer
+ * does not read.
  */
 export class SendBuffer {
   /** Turns what was written into what is sent. */

@@ -35,7 +35,7 @@ async function cluster(t: TestContext) {
     await new Promise<void>((done) => server.close(done));
     rmSync(directory, { recursive: true });
   });
-  const ask = async (own?: CertificateWatcher): Promise<string | undefined> => {
+  const request = async (own?: CertificateWatcher): Promise<string | undefined> => {
     const identity = new ClientIdentity(seededRandom(1));
     const options = { host: '127.0.0.1', port: server.port, user: 'ann@guest', protocol: protocols.client, identity };
     const client = await new Promise<RpcClient | HdfsFailure>((resolve) =>
@@ -50,23 +50,23 @@ async function cluster(t: TestContext) {
     );
     if (isFailure(client))
       return /TLS has failed.*valid certificate of the CA/.test(client.message) ? 'distrusted' : 'refused';
-    const answer = await callAsync(client, protocols.client, 'getLinkTarget', { path: '/' });
+    const response = await callAsync(client, protocols.client, 'getLinkTarget', { path: '/' });
     client.close();
-    return isFailure(answer) ? 'refused' : answer.targetPath;
+    return isFailure(response) ? 'refused' : response.targetPath;
   };
-  return { directory, issue, ask, server, certificate, clock };
+  return { directory, issue, request, server, certificate, clock };
 }
 
 test('only a valid certificate of the cluster makes a caller a member', async (t) => {
-  const { issue, ask, directory } = await cluster(t);
-  assert.equal(await ask(await issue('ours', 'member')), 'ann@guest by CERTIFICATE');
-  assert.equal(await ask(), 'mapped by SIMPLE');
-  assert.equal(await ask(await issue('ours', 'expired', 0.5)), 'refused');
+  const { issue, request, directory } = await cluster(t);
+  assert.equal(await request(await issue('ours', 'member')), 'ann@guest by CERTIFICATE');
+  assert.equal(await request(), 'mapped by SIMPLE');
+  assert.equal(await request(await issue('ours', 'expired', 0.5)), 'refused');
   const stranger = await issue('theirs', 'stranger');
-  assert.equal(await ask(stranger), 'distrusted');
+  assert.equal(await request(stranger), 'distrusted');
   // This one believes the server, so it is the server that refuses.
   writeFileSync(join(directory, 'stranger', 'ca.crt'), (await issue('ours', 'member')).options.ca as Buffer);
-  assert.equal(await ask(clusterCertificate(join(directory, 'stranger'))), 'refused');
+  assert.equal(await request(clusterCertificate(join(directory, 'stranger'))), 'refused');
 });
 
 test('a process refuses its own certificate when it has expired, or is not from its CA', async (t) => {
@@ -74,7 +74,7 @@ test('a process refuses its own certificate when it has expired, or is not from 
   const open = (member: string) => () => validClusterCertificate(join(directory, member), systemClock.nowMs());
   assert.doesNotThrow(open('server'));
   const { options } = await issue('ours', 'expired', 0.5);
-  assert.throws(open('expired'), /tls.crt has expired on .*rfs cert/);
+  assert.throws(open('expired'), /tls.crt expired on .*rfs cert/);
   await issue('theirs', 'stranger');
   writeFileSync(join(directory, 'stranger', 'ca.crt'), options.ca as Buffer);
   assert.throws(open('stranger'), /tls.crt is not from the CA in .*ca.crt/);
@@ -89,7 +89,7 @@ test('TLS without a certificate is closed, and leaves no connection behind', asy
 });
 
 test('a renewed certificate is used without a restart, and a damaged one is not', async (t) => {
-  const { issue, ask, directory, certificate, clock } = await cluster(t);
+  const { issue, request, directory, certificate, clock } = await cluster(t);
   const log = new EventTarget();
   const tell = (level: string) => () => log.dispatchEvent(new Event(level));
   certificate.start(clock, { info: tell('info'), warn: tell('warn') });
@@ -101,11 +101,11 @@ test('a renewed certificate is used without a restart, and a damaged one is not'
   };
   writeFileSync(join(directory, 'server', 'tls.key'), 'half');
   await poll('warn');
-  assert.equal(await ask(await issue('ours', 'member')), 'ann@guest by CERTIFICATE');
+  assert.equal(await request(await issue('ours', 'member')), 'ann@guest by CERTIFICATE');
   await issue('next', 'server');
   await poll('info');
   assert.deepEqual(
-    [await ask(await issue('ours', 'old')), await ask(await issue('next', 'new'))],
+    [await request(await issue('ours', 'old')), await request(await issue('next', 'new'))],
     ['distrusted', 'ann@guest by CERTIFICATE'],
   );
 });

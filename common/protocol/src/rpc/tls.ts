@@ -14,7 +14,7 @@ export interface MemberTls {
 }
 
 const minVersion = 'TLSv1.3';
-/** Every member is as good as any other, and many are dialled by a numeric address. */
+/** Host names are not verified: all members are equally trusted, and many are addressed by IP address. */
 const checkServerIdentity = (): undefined => undefined;
 
 /** Mutual TLS with certificates of the cluster's own CA. */
@@ -47,7 +47,7 @@ export function preSharedKeyTls(psk: Uint8Array): MemberTls {
   };
 }
 
-/** The other side answers, but TLS with it is not possible. */
+/** The peer responds, but the TLS handshake fails. */
 export class TlsFailed extends Error {}
 
 /** Replaces an error of OpenSSL with its cause and the next step. Other errors stay as they are. */
@@ -63,7 +63,7 @@ export function explainTlsError(error: NodeJS.ErrnoException, { advice }: Member
 /** The first byte of a TLS connection (ContentType.handshake). Hadoop RPC begins with "h". */
 export const TLS_HANDSHAKE = 0x16;
 
-/** Lets one port take connections with and without TLS. */
+/** Lets one port accept connections with and without TLS. */
 export class TlsAcceptor {
   private readonly server: tls.Server;
   private readonly isRequired: boolean;

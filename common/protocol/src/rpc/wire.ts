@@ -41,7 +41,7 @@ export interface Listening {
   readonly host: string;
   /** 0 means any free port. */
   readonly port: number;
-  /** The most connections that may wait to be accepted. */
+  /** The maximum number of connections that may wait to be accepted. */
   readonly backlog: number;
   /** Switches Nagle's algorithm off. */
   readonly noDelay: boolean;
@@ -93,15 +93,15 @@ export function dial({ tls, unref, ...target }: Dialling, events: WireEvents, op
   return wire;
 }
 
-/** Runs `action` after all input of this turn of the event loop was handled. */
-export function atEndOfTurn(action: () => void): void {
+/** Runs `action` after all input of this event-loop iteration has been handled. */
+export function atEndOfIteration(action: () => void): void {
   setImmediate(action);
 }
 
 /**
  * A libuv handle. Node passes it between its own sockets through the `handle` option, but does not declare it in its
  * types. It is needed because `onread` is only available for outgoing sockets
- * (docs/explanation/decisions/datanodes/receive-into-own-memory.md).
+ * (docs/explanation/decisions/datanodes/data-path.md).
  */
 interface WithHandle {
   readonly _handle: object;

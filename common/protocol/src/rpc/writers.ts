@@ -14,7 +14,7 @@ let large = 0;
 /**
  * An empty writer. All connections share the free ones, so idle connections need no memory.
  *
- * PERF: new memory for each long answer would make V8 collect garbage of the whole heap every few thousand answers.
+ * PERF: new memory for each long response would make V8 collect garbage of the whole heap every few thousand responses.
  */
 export function acquireWriter(): ByteWriter {
   const writer = free.pop();

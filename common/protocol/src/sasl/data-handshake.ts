@@ -6,7 +6,7 @@ import {
   type DataTransferEncryptorMessageProto as Message,
   DataTransferEncryptorMessageProto_DataTransferEncryptorStatus as Status,
 } from '../messages/index.js';
-import { answerDigestChallenge, type DigestCredentials, DigestServer } from './digest-md5.js';
+import { type DigestCredentials, DigestServer, respondToDigestChallenge } from './digest-md5.js';
 import { isWeaker, parseQop, type Qop, SaslError, type SecurityLayer } from './layer.js';
 import { aesCounterStream, type CounterKey, type StreamProtection, WrappedStream } from './stream-protection.js';
 
@@ -27,7 +27,7 @@ export interface HandshakeChannel {
   next(): Promise<Message>;
 }
 
-/** The datanode refuses a login. A client can get over `key` and `token` with a new one from a namenode. */
+/** The datanode refuses a login. A client can recover from `key` and `token` by fetching a new one from a namenode. */
 export class HandshakeRefused extends Error {
   override readonly name = 'HandshakeRefused';
   readonly needs: 'key' | 'token' | undefined;
@@ -41,7 +41,7 @@ export class HandshakeRefused extends Error {
 /** How a client logs in at a data port. */
 export interface DataLogin extends DigestCredentials {
   readonly qops: readonly Qop[];
-  /** Asks for the quality that the block token names. */
+  /** Requests the quality of protection that the block token specifies. */
   readonly handshakeSecret?: Message['handshakeSecret'];
 }
 
@@ -83,11 +83,11 @@ async function receive(channel: HandshakeChannel): Promise<Message & { payload: 
  */
 export async function logInAtDataPort(channel: HandshakeChannel, login: DataLogin): Promise<StreamProtection | null> {
   channel.send({ ...success(new Uint8Array(0)), handshakeSecret: login.handshakeSecret });
-  const answer = answerDigestChallenge((await receive(channel)).payload, login, { ...SERVICE, qops: login.qops });
-  const isPrivate = answer.qop === 'auth-conf';
-  channel.send(success(answer.response, isPrivate ? [{ suite: AES }] : []));
+  const response = respondToDigestChallenge((await receive(channel)).payload, login, { ...SERVICE, qops: login.qops });
+  const isPrivate = response.qop === 'auth-conf';
+  channel.send(success(response.response, isPrivate ? [{ suite: AES }] : []));
   const { payload, cipherOption: ciphers } = await receive(channel);
-  const layer = answer.finish(payload);
+  const layer = response.finish(payload);
   const [chosen] = ciphers;
   if (layer === null) return null;
   if (!isPrivate || chosen === undefined) return new WrappedStream(layer, isPrivate);
@@ -103,7 +103,7 @@ function unwrapKey(layer: SecurityLayer, wrapped: Uint8Array | undefined, iv: Ui
   return { key, iv };
 }
 
-/** What a datanode asks of its clients. */
+/** The protection that a datanode requires of its clients. */
 export interface DataPortPolicy {
   readonly qops: readonly Qop[];
   readonly aesKeyBytes: number;
@@ -115,11 +115,14 @@ export interface DataPortPolicy {
   lookUp(username: string): { readonly password: Uint8Array; readonly qop?: Qop | undefined };
 }
 
-/** A client asks for a quality before it has proven anything, so its verified token must confirm that. Throws SaslError. */
+/**
+ * A client requests a quality of protection before it has authenticated, so its verified token must confirm the
+ * request. Throws SaslError.
+ */
 function checkQop(negotiated: Qop, requested: Qop | undefined, signed: Qop | undefined): void {
   if (requested !== undefined && requested !== signed) {
     throw new SaslError(
-      `The client asks for the protection ${requested}, but its block token names ${signed ?? 'none'}`,
+      `The client requests the protection ${requested}, but its block token specifies ${signed ?? 'none'}`,
     );
   }
   if (signed !== undefined && isWeaker(negotiated, signed)) {
@@ -128,8 +131,8 @@ function checkQop(negotiated: Qop, requested: Qop | undefined, signed: Qop | und
 }
 
 /**
- * The datanode's side of the handshake (SaslDataTransferServer). Resolves and rejects like {@link logInAtDataPort}, after
- * it has told the client why it is refused.
+ * The datanode's side of the handshake (SaslDataTransferServer). Resolves and rejects like {@link logInAtDataPort},
+ * after sending the reason for a refusal to the client.
  */
 export async function acceptAtDataPort(
   channel: HandshakeChannel,

@@ -93,7 +93,7 @@ export class DigestLayer implements SecurityLayer {
     const plain = body.subarray(0, paddingFits ? macAt - padding : macAt);
     const { mac, trailer } = this.incoming.sign(plain);
     if (!timingSafeEqual(mac, body.subarray(macAt)) || !paddingFits || !trailer.equals(wrapped.subarray(length))) {
-      throw new SaslError('DIGEST-MD5: a message was changed, repeated or left out on its way');
+      throw new SaslError('DIGEST-MD5: a message was modified, replayed or dropped in transit');
     }
     return plain;
   }

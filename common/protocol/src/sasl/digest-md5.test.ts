@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  answerDigestChallenge,
   type DigestOptions,
   DigestServer,
   digestCredentials,
   QOP_OF_PROTECTION,
   QOPS,
+  respondToDigestChallenge,
   SaslError,
 } from './index.js';
 import { rc4 } from './rc4.js';
@@ -17,9 +17,9 @@ const service = { protocol: 'hdfs', serverName: '0' };
 
 function login(options: Pick<DigestOptions, 'qops' | 'ciphers'>) {
   const server = new DigestServer({ ...service, qops: QOPS });
-  const answer = answerDigestChallenge(server.challenge, alice, { ...service, ...options });
-  const { rspauth, layer } = server.readResponse(answer.response).verify(alice.password);
-  const client = answer.finish(rspauth);
+  const response = respondToDigestChallenge(server.challenge, alice, { ...service, ...options });
+  const { rspauth, layer } = server.readResponse(response.response).verify(alice.password);
+  const client = response.finish(rspauth);
   assert.ok(client !== null && layer !== null);
   return { client, server: layer };
 }
@@ -28,12 +28,12 @@ test('the example of RFC 2831', () => {
   const names = { protocol: 'imap', serverName: 'elwood.innosoft.com', qops: ['auth'] } as const;
   const server = new DigestServer({ ...names, nonce: 'OA6MG9tEQGm2hh' });
   const chris = { username: 'chris', password: 'secret' };
-  const answer = answerDigestChallenge(server.challenge, chris, { ...names, nonce: 'OA6MHXh6VqTrRk' });
-  assert.match(answer.response.toString(), /response=d388dad90d4bbd760a152321f2143af7,/);
-  const { rspauth } = server.readResponse(answer.response).verify('secret');
+  const response = respondToDigestChallenge(server.challenge, chris, { ...names, nonce: 'OA6MHXh6VqTrRk' });
+  assert.match(response.response.toString(), /response=d388dad90d4bbd760a152321f2143af7,/);
+  const { rspauth } = server.readResponse(response.response).verify('secret');
   assert.equal(rspauth.toString(), 'rspauth=ea40f60335c427b5527b84dbabcdfffd');
-  assert.equal(answer.finish(rspauth), null);
-  assert.throws(() => answer.finish(Buffer.from(`rspauth=${'0'.repeat(32)}`)), SaslError);
+  assert.equal(response.finish(rspauth), null);
+  assert.throws(() => response.finish(Buffer.from(`rspauth=${'0'.repeat(32)}`)), SaslError);
 });
 
 test('RC4 gives the key stream of RFC 6229', () => {
@@ -68,13 +68,13 @@ for (const options of [
 
 test('a wrong password, a replay and a weaker protection are refused', () => {
   const strict = { ...service, qops: [QOP_OF_PROTECTION.privacy], nonce: 'n' } as const;
-  const { response } = answerDigestChallenge(new DigestServer(strict).challenge, alice, strict);
+  const { response } = respondToDigestChallenge(new DigestServer(strict).challenge, alice, strict);
   assert.throws(() => new DigestServer(strict).readResponse(response).verify('other'), /Mismatched response/);
   assert.throws(() => new DigestServer({ ...strict, nonce: 'm' }).readResponse(response), /another challenge/);
   const weak = { ...strict, qops: ['auth'] } as const;
   const { challenge } = new DigestServer(weak);
-  assert.throws(() => answerDigestChallenge(challenge, alice, strict), /No common protection layer/);
-  const downgraded = answerDigestChallenge(challenge, alice, weak).response;
+  assert.throws(() => respondToDigestChallenge(challenge, alice, strict), /No common protection layer/);
+  const downgraded = respondToDigestChallenge(challenge, alice, weak).response;
   assert.throws(() => new DigestServer(strict).readResponse(downgraded), /protection other than auth-conf/);
 });
 

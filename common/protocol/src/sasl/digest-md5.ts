@@ -96,7 +96,7 @@ export class DigestServer {
     );
   }
 
-  /** Reads the response to the challenge. The caller then looks up the password, at leisure. Throws SaslError. */
+  /** Reads the response to the challenge. The caller can then look up the password asynchronously. Throws SaslError. */
   readResponse(message: Uint8Array): DigestResponse {
     if (this.answered) throw new SaslError('DIGEST-MD5: a second response to one challenge');
     this.answered = true;
@@ -136,8 +136,8 @@ export class DigestServer {
   }
 }
 
-/** A client's answer to a challenge. */
-export interface DigestAnswer {
+/** A client's response to a challenge. */
+export interface ChallengeResponse {
   /** The message for the server. */
   readonly response: Buffer;
   readonly qop: Qop;
@@ -146,11 +146,11 @@ export interface DigestAnswer {
 }
 
 /** The client's side of one DIGEST-MD5 login. Throws SaslError, also if the server offers none of `options.qops`. */
-export function answerDigestChallenge(
+export function respondToDigestChallenge(
   message: Uint8Array,
   credentials: DigestCredentials,
   options: DigestOptions,
-): DigestAnswer {
+): ChallengeResponse {
   const challenge = new Directives(message);
   const offered = challenge.list('qop') ?? ['auth'];
   const qop = QOPS.find((one) => options.qops.includes(one) && offered.includes(one));

@@ -43,7 +43,7 @@ export class Directives {
     return this.values.get(name)?.split(/[\s,]+/);
   }
 
-  /** The longest wrapped message that the sender takes. Throws SaslError. */
+  /** The longest wrapped message that the sender accepts. Throws SaslError. */
   get bufferBytes(): number {
     const bytes = Number(this.values.get('maxbuf') ?? DEFAULT_BUFFER_BYTES);
     if (!Number.isInteger(bytes) || bytes < MIN_BUFFER_BYTES) throw new SaslError('DIGEST-MD5: maxbuf is not usable');

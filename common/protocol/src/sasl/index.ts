@@ -12,13 +12,13 @@ export {
 } from './data-handshake.js';
 export type { DigestCipher } from './digest-layer.js';
 export {
-  answerDigestChallenge,
-  type DigestAnswer,
+  type ChallengeResponse,
   type DigestCredentials,
   type DigestOptions,
   type DigestResponse,
   DigestServer,
   digestCredentials,
+  respondToDigestChallenge,
 } from './digest-md5.js';
 export { isWeaker, parseQop, QOP_OF_PROTECTION, QOPS, type Qop, SaslError, type SecurityLayer } from './layer.js';
 export type { StreamProtection } from './stream-protection.js';

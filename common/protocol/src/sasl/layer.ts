@@ -30,7 +30,7 @@ export class SaslError extends Error {
  * cipher state: wrap messages in the order in which they are sent, and unwrap them in the order in which they arrive.
  */
 export interface SecurityLayer {
-  /** The most bytes to give to one `wrap`, so that the result fits the buffer that the peer announced. */
+  /** The maximum number of bytes to give to one `wrap`, so that the result fits the buffer that the peer announced. */
   readonly maxPlainBytes: number;
   /** Returns new memory. */
   wrap(plain: Uint8Array): Buffer;

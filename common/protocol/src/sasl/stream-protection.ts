@@ -7,7 +7,7 @@ const LENGTH_BYTES = 4;
 
 /** What protects the bytes of a connection to a data port after its handshake. Both methods return new memory. */
 export interface StreamProtection {
-  /** True when it takes so much CPU time (3DES: 35 ms for a MiB) that other connections need a turn more often. */
+  /** True if the cipher needs so much CPU time (3DES: 35 ms per MiB) that the connection must yield more often. */
   readonly isSlow: boolean;
   /** The bytes to send for `plain`. */
   seal(plain: Uint8Array): Buffer;
@@ -57,10 +57,10 @@ export class WrappedStream implements StreamProtection {
   open(received: Uint8Array): Buffer {
     const plain: Buffer[] = [];
     for (let at = 0; at < received.length; ) {
-      const part = received.subarray(at, at + this.item.length - this.filled);
-      this.item.set(part, this.filled);
-      this.filled += part.length;
-      at += part.length;
+      const chunk = received.subarray(at, at + this.item.length - this.filled);
+      this.item.set(chunk, this.filled);
+      this.filled += chunk.length;
+      at += chunk.length;
       if (this.filled < this.item.length) break;
       this.filled = 0;
       if (this.item === this.length) this.item = this.nextItem();

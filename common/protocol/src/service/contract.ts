@@ -26,15 +26,15 @@ export interface CallContext extends Identity {
   readonly callId: number;
   /** How often the client has sent the call before. */
   readonly retryCount: number;
-  /** How often a namenode has forwarded this attempt before, and got no answer. */
+  /** How often a namenode has already forwarded this attempt without getting a response. */
   readonly resendCount?: number | undefined;
   /**
-   * Set by a namenode that sends a call to a nameservice whether that owns the path or not, mostly to several. The
-   * nameservice answers for its own part, if it has the mount table of this epoch; with 0, whatever table it has. For
-   * `isPart`, a newer table will do if nothing at or below the path has changed its owner since.
+   * Set by a namenode that sends a call to a nameservice regardless of whether it owns the path, usually to several.
+   * The nameservice responds for its own part of the tree if it has the mount table of this epoch; with 0, under any
+   * table. For `isPart`, a newer table is accepted if nothing at or below the path has changed its owner since.
    */
   readonly partEpoch?: number | undefined;
-  /** This call is one of several that answer one call of a client. Only that one is counted and audited. */
+  /** This call is one of several partial calls for one client call. Only the client's call is counted and audited. */
   readonly isPart?: boolean | undefined;
   readonly callerContext: string | undefined;
   /** The protocol of the endpoint, as the audit log names it. Hadoop RPC if it is left out. */
@@ -45,14 +45,16 @@ export interface CallContext extends Identity {
    * When the call arrived, on the node's monotonic clock. Calls that arrived in one piece of data have the same time.
    * If an endpoint leaves it out, the time of handling counts.
    *
-   * PERF: reading the clock takes as long as decoding a path, and several parts need a time for each call.
+   * PERF: reading the clock takes as long as decoding a path, and several components need a time for each call.
    */
   readonly receivedMs?: number;
   /** The length of the encoded request, if the endpoint knows it. It is not forwarded. */
   readonly requestBytes?: number;
   /** The span of the call; undefined when it is not traced. */
   readonly span?: Span | undefined;
-  /** A handler that replies long after it has read its answer calls this when it reads. It is not forwarded. */
+  /**
+   * A handler that replies long after it has read the state calls this at the time of the read. It is not forwarded.
+   */
   readonly onRead?: (() => void) | undefined;
 }
 
@@ -69,33 +71,35 @@ export function hasCallId({ clientId, callId }: CallContext): boolean {
   return callId >= 0 && clientId.length === CLIENT_ID_BYTES;
 }
 
-/** Gets the answer to one call, exactly once, now or later. It may also be called after the client has disconnected. */
+/**
+ * Gets the response to one call, exactly once, now or later. It may also be called after the client has disconnected.
+ */
 export interface ReplySink<Response> {
   /**
-   * Sends the answer. It was read from a state at least as new as `stateId`, which is by default this replica's own
+   * Sends the response. It was read from a state at least as new as `stateId`, which is by default this replica's own
    * state.
    */
   reply(response: Response, stateId?: number): void;
   /**
-   * Sends the answer as the bytes of its message, read from a state at least as new as `stateId`. For endpoints that
+   * Sends the response as the bytes of its message, read from a state at least as new as `stateId`. For endpoints that
    * forward these bytes unchanged. Missing where the endpoint needs the message itself.
    */
   replyBytes?(response: Uint8Array, stateId: number): void;
   /**
-   * Refuses the call. The refusal may depend on the state, like an answer: it was decided at a state at least as new as
-   * `stateId`.
+   * Refuses the call. The refusal may depend on the state, like a response: it was decided at a state at least as new
+   * as `stateId`.
    */
   fail(failure: Failure, stateId?: number): void;
   /**
-   * For a call that has waited and not begun. True if it must not begin now, because its client does not read its
-   * answers. Then `resume` is called later, unless the client is gone: that ends the call.
+   * For a queued call that has not begun. Returns true if it must not begin now, because its client is not reading its
+   * responses. `resume` is then called later, unless the client disconnects, which ends the call.
    */
   holdWhileUnread?(resume: () => void): boolean;
 }
 
 /** The interface that all endpoints of a namenode call: Hadoop RPC and WebHDFS. */
 export interface ClientService {
-  /** The applied Raft index of this replica. The next answer may contain it as its state id. */
+  /** The applied Raft index of this replica. The next response may contain it as its state id. */
   readonly stateId: number;
   call<M extends ClientMethod>(
     method: M,

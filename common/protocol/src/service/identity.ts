@@ -1,20 +1,22 @@
 import type { Qop } from '../sasl/index.js';
 
 /**
- * How a caller has proven who they are. The first three are those of UserGroupInformation.AuthenticationMethod. SIMPLE
- * means not at all, and CERTIFICATE that a member of the cluster has named the user.
+ * How a caller authenticated. The first three are those of UserGroupInformation.AuthenticationMethod. SIMPLE means no
+ * authentication, and CERTIFICATE means that a cluster member asserted the user.
  */
 export type AuthMethod = 'SIMPLE' | 'KERBEROS' | 'TOKEN' | 'CERTIFICATE' | 'OIDC';
 
-/** Who calls. It is decided once, where a call comes in. */
+/** The caller. It is determined once, at the endpoint that receives the call. */
 export interface Identity {
   /** The short name of the user for whom the call runs. */
   readonly user: string;
   /** The user who authenticated, when they act for another user (a proxy user); otherwise undefined. */
   readonly realUser: string | undefined;
-  /** How `realUser`, or else `user`, was proven. */
+  /** How `realUser`, or else `user`, was authenticated. */
   readonly authMethod: AuthMethod;
-  /** The full name of who was proven, if it is not the short name: a Kerberos principal. Only for the audit log and policies. */
+  /**
+   * The authenticated Kerberos principal, if it differs from the short name. Used only for the audit log and policies.
+   */
   readonly principal?: string | undefined;
   /** The groups of `user` that an identity provider has asserted. Without them, the namenode looks the groups up. */
   readonly groups?: readonly string[] | undefined;

@@ -2,10 +2,10 @@ import type { Failure } from '@rfs/base/failure';
 import type { TokenProto } from '../messages/index.js';
 import type { Identity } from '../service/index.js';
 
-/** What a delegation token says about its holder. */
+/** The identity of a delegation token's owner. */
 export type TokenOwner = Pick<Identity, 'user' | 'realUser' | 'groups'>;
 
-/** An identifier that is valid now. Its holder has still to prove that they know `password`. */
+/** A currently valid token identifier. The client must still prove that it knows `password`. */
 export interface ValidToken {
   readonly owner: TokenOwner;
   readonly password: Uint8Array;
@@ -19,18 +19,18 @@ export interface TokenAuthority {
    */
   verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void): void;
   /**
-   * True when a token that was valid has since been cancelled or revoked, or has expired, as far as this namenode knows.
-   * A stateless token ends only by a revocation, because a transfer may take longer than it lives.
+   * True if a formerly valid token has been cancelled or revoked, or has expired, as far as this namenode knows. Only a
+   * revocation invalidates a stateless token, because a transfer may take longer than the token's lifetime.
    */
   hasEnded(identifier: Uint8Array): boolean;
   /**
    * True when the tokens of a user were revoked at or after `sinceMs`, as far as this namenode knows. Fails with
-   * RetriableException while the nameservice that has the tokens is away.
+   * RetriableException while the nameservice that has the tokens is unavailable.
    */
   isRevoked(user: string, sinceMs: number, done: (result: boolean | Failure) => void): void;
   /**
-   * Makes a short-lived token that costs no log entry, for a WebHDFS redirect. It cannot be renewed or cancelled. It must
-   * not be given to a caller who came with a token, because they could then go on forever.
+   * Issues a short-lived token for a WebHDFS redirect, without a log entry. It cannot be renewed or cancelled. It must
+   * not be issued to a caller who authenticated with a token, who could otherwise extend the access indefinitely.
    */
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure;
 }

@@ -3,8 +3,9 @@ import { AccessModeProto } from '../messages/index.js';
 import { readText, readVariableLong, writeText, writeVariableLong } from './writable.js';
 
 /**
- * What a user can ask of a datanode, each with the access mode that it needs. HDFS's modes allow more: WRITE also allows
- * what datanodes send each other, and COPY what the balancer does. The order is that of the bits in a token.
+ * The operations that a user can request from a datanode, each with the access mode that it requires. HDFS's modes
+ * allow more: WRITE also allows requests between datanodes, and COPY those of the balancer. The order is that of the
+ * bits in a token.
  */
 export const MODE_OF_OPERATION = {
   /** The data, checksum or visible length of a replica. */
@@ -32,7 +33,7 @@ export interface BlockGrant {
   readonly generationStamp: number;
   /** The length up to which the block may be read or written. */
   readonly maxBytes: number;
-  /** The proxy user who has asked for it. Their revocation ends it too. */
+  /** The proxy user who requested the token. Revoking that user's tokens also revokes this one. */
   readonly realUser?: string | undefined;
 }
 

@@ -17,7 +17,9 @@ export interface BlockTokenIdentifier {
   /** The storages that may be written to. Empty lists allow all. */
   readonly storageTypes: readonly StorageTypeProto[];
   readonly storageIds: readonly string[];
-  /** The protection that the holder uses at the data port (handshakeMsg). Without it, the datanode's settings decide. */
+  /**
+   * The protection that the client uses at the data port (handshakeMsg). Without it, the datanode's settings decide.
+   */
   readonly qop?: Qop | undefined;
   /** Narrows the modes. It comes after all fields that Hadoop knows. */
   readonly grant?: BlockGrant | undefined;

@@ -23,7 +23,7 @@ import { isSamePassword, tokenPassword } from './password.js';
 const BLOCK_TOKEN_KIND = 'HDFS_BLOCK_TOKEN';
 const NONCE_BYTES = 8;
 
-/** What stands for a token where there is none. */
+/** The placeholder for a missing token. */
 export const EMPTY_TOKEN: TokenProto = {
   identifier: new Uint8Array(0),
   password: new Uint8Array(0),
@@ -116,7 +116,7 @@ export class BlockKeys {
     return problem === undefined ? undefined : new BlockTokenRefusal('not_allowed', `Block token ${problem}`);
   }
 
-  /** The password that belongs to an identifier which has not expired. Whoever knows it, has the token. */
+  /** The password of an identifier that has not expired. Knowing the password is equivalent to having the token. */
   lookUp(identifier: Uint8Array): { id: BlockTokenIdentifier; password: Buffer } | BlockTokenRefusal {
     if (identifier.length === 0) return NO_TOKEN;
     const id = decodeBlockIdentifier(identifier);
@@ -166,7 +166,7 @@ export class BlockKeys {
 }
 
 /**
- * The user who has asked for a token, and the length up to which it lets its block be written, in bytes. The user is
+ * The user who requested a token, and the length up to which it lets its block be written, in bytes. The user is
  * undefined without a grant. It does not verify the token.
  */
 export function grantOf(token: TokenProto | undefined): { user: string | undefined; maxBytes: number } {

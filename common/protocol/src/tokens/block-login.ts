@@ -3,8 +3,8 @@ import { type DataLogin, digestCredentials, isWeaker, type Qop } from '../sasl/i
 import { decodeBlockIdentifier } from './block-identifier.js';
 
 /**
- * The login at a data port with a block token. It asks for the quality that the token names (HDFS-13541), unless that
- * is weaker than all of `qops`, the caller's own dfs.data.transfer.protection.
+ * The login at a data port with a block token. It requests the quality of protection that the token specifies
+ * (HDFS-13541), unless that is weaker than all of `qops`, the caller's own dfs.data.transfer.protection.
  */
 export function blockTokenLogin(token: TokenProto, qops: readonly Qop[]): DataLogin {
   const credentials = digestCredentials(token);

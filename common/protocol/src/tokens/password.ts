@@ -5,7 +5,7 @@ export function tokenPassword(key: Uint8Array, identifier: Uint8Array): Buffer {
   return createHmac('sha1', key).update(identifier).digest();
 }
 
-/** Compares two passwords in a time that does not tell where they differ. */
+/** Compares two passwords in constant time. */
 export function isSamePassword(given: Uint8Array, right: Uint8Array): boolean {
   return given.length === right.length && timingSafeEqual(given, right);
 }

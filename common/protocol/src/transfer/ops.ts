@@ -4,12 +4,12 @@ import type { ByteWriter, Codec } from '@rfs/base/bytes';
 export const TRANSFER_VERSION = 28;
 
 /**
- * How long connecting to a datanode may take. The kernel asks at once and after 1, 3 and 7 s. A machine that has not
- * answered by then is gone or cut off. (Apache waits for a minute.)
+ * The timeout for connecting to a datanode. The kernel sends a SYN immediately and after 1, 3 and 7 s. A host that has
+ * not responded by then is down or unreachable. (Apache waits for a minute.)
  */
 export const CONNECT_TIMEOUT_MS = 8000;
 
-/** The byte that tells a datanode which operation a request on its data port asks for (datatransfer.Op). */
+/** The opcode of a request on a datanode's data port (datatransfer.Op). */
 export const Op = {
   WRITE_BLOCK: 80,
   READ_BLOCK: 81,

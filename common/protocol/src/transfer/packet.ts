@@ -2,7 +2,7 @@ import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
 
 /** The two lengths before a packet's header: four bytes for the length of the payload, two for that of the header. */
 export const PACKET_LENGTHS_BYTES = 6;
-/** The most bytes that {@link writePacketHead} writes. */
+/** The maximum number of bytes that {@link writePacketHead} writes. */
 export const MAX_PACKET_HEAD_BYTES = PACKET_LENGTHS_BYTES + 27;
 /** Longer packets are refused (dfs.data.transfer.max.packet.size). */
 export const MAX_PACKET_BYTES = 16 * 1024 * 1024;

@@ -32,8 +32,8 @@ export class TransferReader {
   }
 
   /**
-   * Adds a chunk, which nobody may change afterwards. Data that was not asked for yet stays before it. A `lent` chunk
-   * may be changed after a `next...` method returned null, because nothing is read in place then.
+   * Adds a chunk, which must not be modified afterwards. Unread data stays in front of it. A `lent` chunk may be
+   * modified after a `next...` method has returned null, because nothing is read in place then.
    */
   push(chunk: Buffer, lent = false): void {
     this.lent = lent;

@@ -112,9 +112,9 @@ test('ops, messages and packets are read as they were written, however the strea
       const reader = new TransferReader(pool);
       let at = 0;
       let lent: Buffer | undefined;
-      const next = <T>(ask: () => T | null): T => {
+      const next = <T>(request: () => T | null): T => {
         for (;;) {
-          const got = ask();
+          const got = request();
           if (got !== null) return got;
           assert.ok(at < stream.length, 'the stream ends too early');
           const end = Math.min(stream.length, at + 1 + random.below(random.below(2) === 0 ? 10 : 4000));
@@ -184,10 +184,10 @@ test('packets that are not released keep their bytes while others arrive', () =>
 });
 
 test('bytes that break the rules are malformed', () => {
-  const read = (bytes: number[], ask: (reader: TransferReader) => unknown): void => {
+  const read = (bytes: number[], request: (reader: TransferReader) => unknown): void => {
     const reader = new TransferReader();
     reader.push(Buffer.from(bytes));
-    assert.throws(() => ask(reader), MalformedBytes);
+    assert.throws(() => request(reader), MalformedBytes);
   };
   read([0, 27, 80], (reader) => reader.nextOp());
   read([0xff, 0xff, 0xff, 0xff, 0xff, 0x01], (reader) => reader.nextMessage(BlockOpResponseProto));

@@ -3,11 +3,11 @@ import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
 import type { AuthMethod } from '../service/index.js';
 
-/** A caller who was refused before any call was carried out. */
+/** A caller who was refused before any call was executed. */
 export interface FailedLogin {
   /** The endpoint, as the audit log names it: rpc, data, http, flight. */
   readonly protocol: string;
-  /** What the caller has tried. */
+  /** The authentication method that the caller attempted. */
   readonly authMethod: AuthMethod;
   readonly clientAddress: string;
   /** Undefined when it is not known. */
@@ -16,7 +16,10 @@ export interface FailedLogin {
   readonly cause: string;
 }
 
-/** Strangers must not be able to fill the disk, or to push older lines out of the audit log. The counter has them all. */
+/**
+ * Unauthenticated clients must not be able to fill the disk or to rotate older lines out of the audit log. The counter
+ * still includes every failure.
+ */
 const MAX_LINES_PER_SECOND = 20;
 const MAX_CAUSE_LENGTH = 500;
 
@@ -30,9 +33,9 @@ export class FailedLogins {
   private lines = 0;
 
   constructor(metrics: Metrics, log: Logger, clock: Clock, audit?: (login: FailedLogin) => void) {
-    const help = 'Callers who could not prove who they are, or may not use the protocol';
+    const help = 'Callers that failed authentication, or are not authorized for the protocol';
     this.counters = metrics.counters('rfs_failed_logins_total', help, 'protocol');
-    // A series that is there from the start shows its first failure as an increase.
+    // A series that exists from the start shows its first failure as an increase.
     this.counters.of('rpc');
     this.log = log;
     this.clock = clock;

@@ -10,9 +10,9 @@ export type GroupLookup = (user: string, done: (groups: readonly string[] | Fail
 /** A large job can bring many new users at once, and the machine has other work too. */
 const MAX_RUNNING = 8;
 
-/** Runs only a few look-ups at the same time. */
+/** Runs only a few lookups at the same time. */
 export function queued(lookup: GroupLookup): GroupLookup {
-  // Each connection has one user, so there are never more waiting look-ups than connections.
+  // Each connection has one user, so there are never more waiting lookups than connections.
   const waiting = new RingBuffer<() => void>();
   let running = 0;
   const run: GroupLookup = (user, done) => {

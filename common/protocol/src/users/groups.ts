@@ -9,16 +9,16 @@ import { osGroups } from './os-groups.js';
 interface Entry {
   groups: readonly string[];
   expiresMs: number;
-  /** Until then the groups are used while no newer ones can be had. */
+  /** The cached groups are used until this time if a newer lookup fails. */
   usableUntilMs: number;
 }
 
-type Answer = (groups: readonly string[] | Failure) => void;
+type Reply = (groups: readonly string[] | Failure) => void;
 
 const MAX_CACHED_USERS = 100_000;
-/** No user has a longer name. Anybody may ask for the groups of any name, and it would stay in memory. */
+/** No user has a longer name. Anyone can request the groups of any name, and the name would stay in memory. */
 const MAX_USER_LENGTH = 1024;
-/** While look-ups fail, old groups are used for this many times the time of the cache, as in Hadoop. */
+/** While lookups fail, cached groups are used for this multiple of the cache lifetime, as in Hadoop. */
 const STALE_FACTOR = 10;
 
 /**
@@ -27,7 +27,7 @@ const STALE_FACTOR = 10;
  */
 export class GroupMapping {
   private readonly cache = new Map<string, Entry>();
-  private readonly waiting = new Map<string, Answer[]>();
+  private readonly waiting = new Map<string, Reply[]>();
   private readonly overrides: ReadonlyMap<string, readonly string[]>;
   private readonly lookup: GroupLookup;
   private readonly clock: Clock;
@@ -49,10 +49,10 @@ export class GroupMapping {
   }
 
   /**
-   * Finds the groups, and looks them up if necessary. Callers that wait for the same user share one look-up. A
-   * failure must not be taken for no groups: a group can also take permissions away.
+   * Finds the groups, and looks them up if necessary. Concurrent callers for the same user share one lookup. A failure
+   * must not be treated as an empty list, because a group can also deny permissions.
    */
-  resolve(user: string, done: Answer): void {
+  resolve(user: string, done: Reply): void {
     const known = user.length > MAX_USER_LENGTH ? [] : this.cached(user);
     if (known) {
       done(known);
@@ -77,7 +77,7 @@ export class GroupMapping {
     this.cache.clear();
   }
 
-  /** Returns the groups to use after a look-up. */
+  /** Returns the groups to use after a lookup. */
   private remember(user: string, found: readonly string[] | Failure): readonly string[] | Failure {
     const { cache, cacheMs } = this;
     const nowMs = this.clock.monotonicMs();

@@ -9,11 +9,11 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = { ann: ['staff'], ro
 function decide(rule: Partial<ProxyUser>, user: string, realUser = 'hue', address = '10.1.2.3'): string {
   const rules = new Map([['hue', { users: [], groups: [], machines: new MachineList(['*']), ...rule }]]);
   const users = new ProxyUsers(rules, (name, done) => done(GROUPS[name] ?? []));
-  let answer = 'undecided';
+  let response = 'undecided';
   users.authorize(user, realUser, address, (denied) => {
-    answer = denied !== undefined && isFailure(denied) ? `${denied.code}: ${denied.message}` : 'allowed';
+    response = denied !== undefined && isFailure(denied) ? `${denied.code}: ${denied.message}` : 'allowed';
   });
-  return answer;
+  return response;
 }
 
 const denied = (user: string, real = 'hue') =>

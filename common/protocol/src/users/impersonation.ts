@@ -7,7 +7,7 @@ import type { GroupMapping } from './groups.js';
 import { MachineList } from './machine-list.js';
 import { type Authorize, type ProxyUser, ProxyUsers } from './proxy-users.js';
 
-/** The rules for users who act for others. They come from the configuration and can be read again. */
+/** The proxy user rules. They come from the configuration and can be refreshed. */
 export class Impersonation {
   private readonly users: ProxyUsers;
   private readonly log: Logger;
@@ -75,7 +75,7 @@ export async function machinesOf(words: readonly string[], log: Logger): Promise
     try {
       return await resolveUncached(word);
     } catch (error) {
-      log.warn('a host in a list of hosts is ignored', { host: word, error });
+      log.warn('a host in a hosts list is ignored', { host: word, error });
       // This word matches no address. It must stay, because an asterisk means all machines only when it is the only
       // entry.
       return word;

@@ -42,8 +42,10 @@ function entryOf({ dn, ...attributes }: Entry): LdapEntry {
   return { dn, attributes: new Map(values) };
 }
 
-/** Asks one server. Each look-up has its own connection, so none can go on without its login after a reconnect. */
-async function ask(config: Config, address: string, user: string): Promise<string[]> {
+/**
+ * Queries one server. Each lookup has its own connection, so that none can continue unauthenticated after a reconnect.
+ */
+async function request(config: Config, address: string, user: string): Promise<string[]> {
   const { Client } = await import('ldapts');
   const url = config.get(options.ldapSsl) ? address.replace(/^ldap:/i, 'ldaps:') : address;
   const ca = /^ldaps:/i.test(url) ? trustedAuthorities(config) : undefined;
@@ -76,7 +78,7 @@ export function ldapGroups(config: Config, logger: Logger): GroupLookup {
   bindPassword(config);
   trustedAuthorities(config);
   const urls = config.get(options.ldapUrls) ?? [];
-  /** The server that has answered last. */
+  /** The server that responded last. */
   let preferred = 0;
   const lookUp = async (user: string): Promise<readonly string[] | Failure> => {
     const first = preferred;
@@ -85,17 +87,17 @@ export function ldapGroups(config: Config, logger: Logger): GroupLookup {
       const index = (first + attempt) % urls.length;
       const url = urls[index] as string;
       try {
-        const groups = await ask(config, url, user);
+        const groups = await request(config, url, user);
         preferred = index;
         return groups;
       } catch (error) {
         problems.set(url, String(error));
       }
     }
-    logger.warn('LDAP has not told the groups of a user', { user, problems: Object.fromEntries(problems) });
+    logger.warn('the LDAP group lookup for a user failed', { user, problems: Object.fromEntries(problems) });
     return failure(
       'IOException',
-      `The groups of ${user} are unknown, because LDAP fails. The server's log has the cause`,
+      `The groups of ${user} are unknown because the LDAP lookup failed. See the server's log for the cause`,
     );
   };
   return queued((user, done) => void lookUp(user).then(done));

@@ -5,7 +5,7 @@ import { type GroupLookup, queued } from './group-lookup.js';
 
 export interface OsGroupsOptions {
   readonly logger: Logger;
-  /** A look-up that takes longer than this fails: hadoop.security.groups.shell.command.timeout. */
+  /** A lookup that takes longer than this fails: hadoop.security.groups.shell.command.timeout. */
   readonly timeoutMs?: number;
   /** The program to run, for tests. */
   readonly command?: string;
@@ -17,11 +17,11 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 /**
  * The groups from the operating system, with the primary group first: the output of `id user`
  * (ShellBasedUnixGroupsMapping). The program runs without a shell. A name that it could read as an option has no
- * groups. Neither has anybody on a machine without the program.
+ * groups. On a machine without the program, no user has groups.
  */
 export function osGroups(options: OsGroupsOptions): GroupLookup {
   const { logger, timeoutMs = DEFAULT_TIMEOUT_MS, command = 'id' } = options;
-  const ask = queued((user, done) => {
+  const request = queued((user, done) => {
     const settings = { timeout: timeoutMs, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' } as const;
     execFile(command, ['--', user], settings, (error, output) => {
       if (error === null) done(groupsIn(output, user));
@@ -29,20 +29,20 @@ export function osGroups(options: OsGroupsOptions): GroupLookup {
         logger.debug('no groups found', { user, error });
         done([]);
       } else {
-        logger.warn('the operating system has not told the groups of a user', { user, error });
-        done(failure('IOException', `The groups of ${user} are unknown, because "id" fails. See the server's log`));
+        logger.warn("the operating system's group lookup for a user failed", { user, error });
+        done(failure('IOException', `The groups of ${user} are unknown because "id" failed. See the server's log`));
       }
     });
   });
   return (user, done) => {
     if (user === '' || user.startsWith('-') || user.includes('\0')) done([]);
-    else ask(user, done);
+    else request(user, done);
   };
 }
 
 /**
- * Reads `uid=1(ann) gid=2(staff) groups=2(staff),3(domain users),4`. The output of `id -Gn` would make two groups of a name
- * with a space. For a number that is no name, `id` answers with the user who has this uid, who is somebody else.
+ * Reads `uid=1(ann) gid=2(staff) groups=2(staff),3(domain users),4`. The output of `id -Gn` would make two groups of a
+ * name with a space. For a number that is no name, `id` prints the user with that uid, who is a different user.
  */
 function groupsIn(output: string, user: string): string[] {
   const [name, ...groups] = [...output.matchAll(/[=,](\d+)(?:\((.*?)\)(?=,\d| \S+=|\n|$))?/g)].map(

@@ -27,7 +27,7 @@ const SERVICES: Readonly<Record<string, string>> = {
   'rfs.GroupProtocol': 'ha.service.protocol',
 };
 const ONLY_FOR_DATANODES: readonly string[] = ['datanode.protocol', 'inter.datanode.protocol'];
-/** The NAME whose settings count for the protocols that have none. */
+/** The NAME whose settings apply to protocols without their own. */
 const DEFAULT = 'service.authorization.default';
 
 interface ServiceAcl {
@@ -78,7 +78,7 @@ export class ServiceAcls {
     return undefined;
   }
 
-  /** A daemon does not start with a protocol for which nobody has decided who may use it. */
+  /** Asserts that the protocol has a service ACL. A daemon does not start with a protocol that has none. */
   assertKnown(protocol: string): void {
     assert(Object.hasOwn(SERVICES, protocol), `the protocol ${protocol} has no service ACL`);
   }
@@ -115,7 +115,9 @@ export class ServiceAcls {
     return realUser === undefined && principal !== undefined && isDatanodePrincipal(this.config, principal);
   }
 
-  /** Datanodes must not count as dead while groups cannot be looked up, so that is done only where it matters. */
+  /**
+   * Looks up groups only if an ACL depends on them, so that datanodes are not declared dead while group lookups fail.
+   */
   private withGroups(
     { user, groups }: Identity,
     acl: ServiceAcl,
@@ -129,7 +131,7 @@ export class ServiceAcls {
 
 async function tableOf(config: Config, log: Logger): Promise<AclTable> {
   const given = new Set(config.given());
-  // An empty text is a list without anybody, which is not the same as no list.
+  // An empty value is an empty list, which differs from an unset list.
   const setting = ({ key }: { readonly key: string }, name: string, otherwise: string): string => {
     const found = [name, DEFAULT].map((each) => key.replace('<service>', each)).find((each) => given.has(each));
     return found === undefined ? otherwise : (config.raw(found) ?? '');

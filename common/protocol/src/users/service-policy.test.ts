@@ -8,7 +8,7 @@ import { datanodePolicy, superuserPolicy } from './service-policy.js';
 const RULE = { owner: 'rfs', supergroup: 'admins', permissionsEnabled: true };
 const GROUPS = 'ann=admins;dan=storage;eve=staff';
 
-/** The answer for each user: undefined if they are accepted, otherwise the class of the refusal. */
+/** The response for each user: undefined if they are accepted, otherwise the class of the refusal. */
 function judged(gate: ReturnType<typeof superuserPolicy>, users: readonly string[]): (string | undefined)[] {
   return users.map((user) => {
     let told: string | undefined = 'nothing';

@@ -5,7 +5,7 @@ import { AccessList } from './access-list.js';
 import type { GroupMapping } from './groups.js';
 import { isSuperuser, type SuperuserRule } from './superusers.js';
 
-/** Decides who may make calls that are not open to everybody. */
+/** Authorizes restricted calls. */
 export interface ServicePolicy {
   /** True when it is already known that the user is accepted. This is so for nearly every call. */
   isOpenTo(user: string): boolean;
@@ -63,7 +63,7 @@ export function superuserPolicy(groups: GroupMapping, rule: SuperuserRule): Serv
 
 /**
  * For the calls that datanodes make to namenodes and to each other. HDFS without service authorization accepts them
- * from everybody, so anybody can have replicas deleted or truncated there.
+ * from every client, so anyone can have replicas deleted or truncated there.
  * @param key the key of the setting that lists other users, for the refusal
  */
 export function datanodePolicy(
@@ -82,8 +82,8 @@ export function datanodePolicy(
 }
 
 /**
- * The list for {@link datanodePolicy}. In a secure cluster, `ServiceAcls` admits only datanodes, whatever their user is. In an
- * open one without permissions, everybody may delete every file anyway.
+ * The list for {@link datanodePolicy}. In a secure cluster, `ServiceAcls` admits only datanodes, whatever their user
+ * is. In an insecure cluster without permissions, anyone may delete every file anyway.
  */
 export function datanodeUsers(config: Config, list: Option<string>): AccessList {
   return new AccessList(isSecure(config) || !config.get(userOptions.permissionsEnabled) ? '*' : config.get(list));

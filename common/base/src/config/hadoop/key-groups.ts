@@ -4,7 +4,7 @@ export type KeyStatus =
   | 'elsewhere'
   /** rfs does not need the setting. */
   | 'needless'
-  /** The key asks for something that rfs does not do. A daemon logs this at start when the key is set. */
+  /** The key requests something that rfs does not do. A daemon logs this at start when the key is set. */
   | 'missing';
 
 export interface KeyGroup {
@@ -44,7 +44,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'rfs.namenode.placement.policy chooses the placement. New replicas always avoid slow datanodes; reads do not. Slow disks are not found.',
+    'rfs.namenode.placement.policy selects the placement policy. New replicas always avoid slow datanodes; reads ' +
+      'do not. Slow disks are not detected.',
     `dfs.block.replicator.classname dfs.block.placement.ec.classname dfs.namenode.*block-placement-policy*
     dfs.namenode.redundancy.considerLoadBy*
     dfs.namenode.read.consider* dfs.namenode.avoid.read.slow.datanode dfs.namenode.upgrade.domain.factor
@@ -61,63 +62,64 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'rfs does not have a cache in persistent memory, provided storage, tiers on one disk, lazily persisted replicas or another limit for cell sizes.',
+    'rfs does not support a persistent memory cache, provided storage, same-disk tiering, lazy persist, or a different cell size limit.',
     `dfs.namenode.ec.*
     dfs.datanode.pmem.* dfs.namenode.provided.enabled dfs.provided.* dfs.datanode.same-disk-tiering.*
     dfs.datanode.reserve-for-archive.* dfs.datanode.ram.disk.* dfs.datanode.lazywriter.* dfs.namenode.lazypersist.*`,
   ),
   group(
     'missing',
-    'rfs deletes any snapshot at once, also if there are older ones. It never only marks one as deleted.',
+    'rfs deletes any snapshot immediately, even if older snapshots exist. It has no ordered deletion.',
     'dfs.namenode.snapshot.deletion.ordered*',
   ),
   group(
     'needless',
-    'Encrypted keys are fetched when a zone needs them, and a re-encryption runs in short slices between other calls.',
+    'Encrypted keys are fetched on demand, and re-encryption runs in short time slices between requests.',
     'dfs.namenode.reencrypt.* dfs.namenode.edek*',
   ),
   group(
     'needless',
-    'A snapshot costs only the rows that change after it, and differences are computed from these alone.',
+    'A snapshot stores only the rows that change after it is taken, and diffs are computed from those rows.',
     `dfs.namenode.snapshot.skip.capture.* dfs.namenode.snapshot.skiplist.*
     dfs.namenode.snapshotdiff.*`,
   ),
   group(
     'needless',
-    'The leader always satisfies storage policies when it is asked. It and the mover move few replicas at a time.',
+    'The storage policy satisfier always runs on the leader. The satisfier and the mover move a few replicas at a time.',
     'dfs.storage.policy.satisfier.* dfs.mover.*',
   ),
   group(
     'needless',
-    'The shared memory of short-circuit reads needs no directory and no thread that watches it.',
+    'The shared memory of short-circuit reads needs no directory and no watcher thread.',
     'dfs.datanode.shared.file.descriptor.paths dfs.short.circuit.*',
   ),
-  group('needless', 'A datanode balances its disks by itself, without plans.', 'dfs.disk.balancer.*'),
+  group('needless', 'A datanode balances its disks automatically, without plans.', 'dfs.disk.balancer.*'),
   group('missing', 'Short-circuit reads work only through dfs.domain.socket.path.', 'dfs.block.local-path-access.user'),
   group(
     'missing',
-    'Other websites may use the HTTP ports only if rfs.http.allowed-origins names them.',
+    'Cross-origin requests are allowed only from the origins in rfs.http.allowed-origins.',
     'hadoop.http.cross-origin.* dfs.xframe.*',
   ),
   group(
     'missing',
-    'The audit log has no ports, tokens or signatures of callers, and only the format of HDFS.',
+    "The audit log uses HDFS's format only, and does not record callers' ports, tokens or signatures.",
     `dfs.namenode.audit.* hadoop.caller.context.*`,
   ),
   group(
     'missing',
-    'The most active users are always counted, for 1, 5 and 25 minutes. There are no metrics as percentiles; /metrics has histograms.',
+    'Top users are always tracked, over 1, 5 and 25 minutes. There are no percentile metrics; /metrics has histograms.',
     `dfs.namenode.top.* *.percentiles.intervals rpc.metrics.* dfs.*.metrics.logger.* hadoop.prometheus.endpoint.enabled`,
   ),
   group(
     'missing',
-    'A call is refused only when too many of its user wait, and the client then tries the same namenode again.',
+    'A call is rejected only when its user has too many queued calls. The client then retries on the same namenode.',
     'ipc.*backoff.responsetime.* ipc.*overflow.trigger.failover',
   ),
-  group('missing', 'A call always counts for its effective user.', 'ipc.*identity-provider*'),
+  group('missing', 'A call is always charged to its effective user.', 'ipc.*identity-provider*'),
   group(
     'needless',
-    'A namenode always shares its time by cost, with one queue for each user. It reads backoff.enable and cost-provider.impl also without a port.',
+    'A namenode always schedules calls by cost, with one queue per user. It also reads backoff.enable and ' +
+      'cost-provider.impl without a port in the key.',
     'ipc.*callqueue* ipc.*backoff* ipc.*scheduler* ipc.*cost*',
   ),
   group(
@@ -160,31 +162,27 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'A corrupt replica is never deleted before all storages of its block have reported.',
     'dfs.namenode.corrupt.block.delete.immediately.enabled',
   ),
+  group('missing', 'A failed name directory is restored only at the next start.', 'dfs.namenode.name.dir.restore'),
   group(
     'missing',
-    'A name directory that has failed is filled again at the next start, and not before.',
-    'dfs.namenode.name.dir.restore',
-  ),
-  group(
-    'missing',
-    'There is no secondary or backup namenode, and no older image is kept. For a copy, use more name directories or namenodes.',
+    'There is no secondary or backup namenode, and no older image is kept. For redundancy, use more name directories or namenodes.',
     `dfs.namenode.checkpoint.dir dfs.namenode.checkpoint.edits.dir dfs.namenode.secondary.* dfs.namenode.backup.*
     dfs.namenode.num.checkpoints.retained dfs.namenode.legacy-oiv-image.dir`,
   ),
   group(
     'missing',
-    'The retry cache is always on, with a lifetime of its own.',
+    'The retry cache is always enabled, and its expiry time is fixed.',
     'dfs.namenode.enable.retrycache dfs.namenode.retrycache.expirytime.millis',
   ),
   group(
     'missing',
-    "rfs reads no passwords from Hadoop's credential providers, and logs in to LDAP with one user and no client certificate.",
+    "rfs does not read passwords from Hadoop's credential providers, and binds to LDAP with one user and no client certificate.",
     `hadoop.security.cred* hadoop.security.group.mapping.ldap.bind.* hadoop.security.group.mapping.ldap.ssl.keystore*
     hadoop.security.group.mapping.ldap.conversion.rule`,
   ),
   group(
     'missing',
-    'The versions of TLS (1.2 or later), its ciphers and the check of host names in certificates cannot be set.',
+    'TLS versions (1.2 or later), cipher suites and host name verification are not configurable.',
     'hadoop.ssl.enabled.protocols hadoop.ssl.hostname.verifier ssl.server.*.cipher.list',
   ),
   group(
@@ -194,7 +192,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'needless',
-    "These keys tune Java's own code for logins, TLS and ciphers. rfs's settings for that are in docs/guides/security.",
+    "These keys tune Java's implementation of authentication, TLS and ciphers. The corresponding rfs settings are in docs/guides/security.",
     `hadoop.security.group.mapping.*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*
@@ -206,8 +204,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'needless',
-    'Namenodes replicate their own journal and elect their leader themselves. They need no ZooKeeper, fencing ' +
-      'or shared edits, but three members to survive the loss of one.',
+    'Namenodes replicate the journal and elect a leader with Raft. They need no ZooKeeper, fencing or shared ' +
+      'edits. Three members are required to tolerate the loss of one.',
     `ha.* dfs.ha.fencing.* dfs.ha.zkfc.* dfs.ha.automatic-failover.enabled dfs.ha.log-roll.* dfs.ha.tail-edits.*
     dfs.ha.standby.checkpoints dfs.ha.allow.stale.reads dfs.journalnode.* dfs.qjournal.*
     dfs.qjm.* dfs.namenode.observer.enabled dfs.namenode.state.context.enabled`,
@@ -227,14 +225,13 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'needless',
-    'A datanode reports its cache with the first heartbeat after each change, and rescans of cache directives run in slices.',
+    'A datanode reports its cache with the first heartbeat after each change, and cache directives are rescanned in time slices.',
     'dfs.cachereport.intervalMsec dfs.namenode.path.based.cache.* dfs.namenode.crm.* dfs.datanode.fsdatasetcache.*',
   ),
   group('needless', 'A directory is formatted only when it is empty.', 'dfs.reformat.disabled'),
   group(
     'needless',
-    'There are no threads, locks, queues, caches or buffers to configure. Long tasks pause by themselves to ' +
-      'let requests run.',
+    'There are no threads, locks, queues, caches or buffers to configure. Long tasks yield to requests automatically.',
     `dfs.*handler.count *threads* *threadpool* *.lock* *-lock-* *.fslock.* *.hold.time *retrycache* *gc.time.monitor*
     dfs.namenode.block.deletion.* dfs.namenode.blockreport.queue.size dfs.namenode.blocks.per.postponedblocks.rescan
     dfs.namenode.invalidate.* dfs.namenode.excess.* dfs.namenode.decommission.* dfs.namenode.remove.dead.*

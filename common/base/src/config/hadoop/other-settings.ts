@@ -2,11 +2,8 @@ import { KEY_GROUPS } from './key-groups.js';
 import { PROTECTIONS } from './protection.js';
 
 const TITLES = {
-  missing: [
-    'Without effect',
-    "rfs logs a line at start when one of these is set to something other than HDFS's default.",
-  ],
-  needless: ['Not needed', 'rfs does not need what these keys adjust.'],
+  missing: ['Without effect', "rfs logs a message at startup if one of these keys differs from HDFS's default."],
+  needless: ['Not needed', 'These keys tune mechanisms that rfs does not need.'],
   elsewhere: ['Read by others', 'rfs itself does not read these keys.'],
 } as const;
 
@@ -25,7 +22,7 @@ Every key of HDFS 3.4.1's default files that is not listed above is listed here;
 
 ### Refused
 
-These ask for protection that rfs does not have. A daemon does not start when their value asks for it.
+These keys request protection that rfs does not provide. A daemon refuses to start if one of them is enabled.
 
 | key | why, and what to do |
 |---|---|

@@ -5,14 +5,14 @@ import { hasPortResolver, SASL_RESOLVER_KEY } from '../options/security/port-pro
 import { isSecure } from '../secure.js';
 import { text } from '../types.js';
 
-/** An HDFS setting that asks for protection that rfs does not have. */
+/** An HDFS setting that requests protection that rfs does not have. */
 export interface Protection {
   readonly key: string;
-  /** Values that ask for no protection. An empty value never asks for any. */
+  /** The values that request no protection. An empty value never requests any. */
   readonly harmless: RegExp;
-  /** True when another value asks for no protection either, because of other settings. */
-  readonly asksNothing?: (config: Config) => boolean;
-  /** Datanodes start with it, because it says nothing to them. */
+  /** True when another value requests no protection either, because of other settings. */
+  readonly requestsNoProtection?: (config: Config) => boolean;
+  /** True if the setting concerns only namenodes, so that datanodes start with it. */
   readonly isOfNamenodes?: true;
   /** What is missing in rfs, and what the operator can do. */
   readonly reason: string;
@@ -23,16 +23,17 @@ export const PROTECTIONS: readonly Protection[] = [
   {
     key: 'hadoop.http.authentication.type',
     harmless: /^simple$/i,
-    asksNothing: (config) => isSecure(config) && config.raw('hadoop.http.authentication.type')?.trim() === 'kerberos',
+    requestsNoProtection: (config) =>
+      isSecure(config) && config.raw('hadoop.http.authentication.type')?.trim() === 'kerberos',
     reason:
-      'rfs cannot load Java handlers, and closes its HTTP ports only together with the others; use simple or kerberos, ' +
+      'rfs cannot load Java handlers, and HTTP authentication follows RPC authentication; use simple or kerberos, ' +
       'and set hadoop.security.authentication',
   },
   ...['hadoop.http.authentication.simple.anonymous.allowed', 'dfs.web.authentication.simple.anonymous.allowed'].map(
     (key): Protection => ({
       key,
       harmless: /^true$/i,
-      asksNothing: isSecure,
+      requestsNoProtection: isSecure,
       reason: 'requests without a user are served as hadoop.http.staticuser.user; set hadoop.security.authentication',
     }),
   ),
@@ -58,7 +59,7 @@ export const PROTECTIONS: readonly Protection[] = [
     (key): Protection => ({
       key,
       harmless: /^false$/i,
-      asksNothing: (config) => config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY',
+      requestsNoProtection: (config) => config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY',
       reason:
         'HTTPS does not require certificates from clients; remove this setting, and set hadoop.security.authentication',
     }),
@@ -66,18 +67,18 @@ export const PROTECTIONS: readonly Protection[] = [
   {
     key: SASL_RESOLVER_KEY,
     harmless: /^org\.apache\.hadoop\.security\.SaslPropertiesResolver$/,
-    asksNothing: (config) => !isSecure(config) || hasPortResolver(config),
+    requestsNoProtection: (config) => !isSecure(config) || hasPortResolver(config),
     reason:
-      'the protection can depend on the port (IngressPortBasedResolver), but not on the client; use that class, or set ' +
-      'hadoop.rpc.protection to the strongest level that you need and remove this setting',
+      'the protection level can depend on the port (IngressPortBasedResolver), but not on the client; use that ' +
+      'class, or set hadoop.rpc.protection to the strongest level that you need and remove this setting',
   },
   {
     key: 'dfs.encrypt.data.overwrite.downstream.new.qop',
     harmless: /^auth$/,
-    asksNothing: (config) =>
+    requestsNoProtection: (config) =>
       !/^true$/i.test(config.raw('dfs.encrypt.data.overwrite.downstream.derived.qop')?.trim() ?? ''),
     reason:
-      'a pipeline has no level of its own; set dfs.data.transfer.protection of the datanodes, and remove this setting',
+      'pipelines have no separate protection level; set dfs.data.transfer.protection on the datanodes, and remove this setting',
   },
   {
     key: 'dfs.data.transfer.saslproperties.resolver.class',
@@ -92,7 +93,7 @@ export const PROTECTIONS: readonly Protection[] = [
   {
     key: 'hadoop.security.impersonation.provider.class',
     harmless: /^org\.apache\.hadoop\.security\.authorize\.DefaultImpersonationProvider$/,
-    reason: 'only hadoop.proxyuser.* decides which users may act for others',
+    reason: 'only hadoop.proxyuser.* determines which users can impersonate others',
   },
   {
     key: 'dfs.block.replicator.classname',
@@ -100,7 +101,8 @@ export const PROTECTIONS: readonly Protection[] = [
       /^org\.apache\.hadoop\.hdfs\.server\.blockmanagement\.(BlockPlacementPolicyDefault|AvailableSpaceBlockPlacementPolicy)$/,
     isOfNamenodes: true,
     reason:
-      'rfs puts the replicas of a block on two racks, and knows no upgrade domains or node groups; remove this setting if that is enough',
+      'rfs places the replicas of a block on two racks, and does not support upgrade domains or node groups; ' +
+      'remove this setting if that is sufficient',
   },
   {
     key: 'dfs.block.placement.ec.classname',
@@ -108,26 +110,26 @@ export const PROTECTIONS: readonly Protection[] = [
       /^org\.apache\.hadoop\.hdfs\.server\.blockmanagement\.(BlockPlacementPolicy(Default|RackFaultTolerant)|AvailableSpace\w+)$/,
     isOfNamenodes: true,
     reason:
-      'rfs spreads a block group over racks, and knows no upgrade domains or node groups; remove this setting if that is enough',
+      'rfs spreads a block group over racks, and does not support upgrade domains or node groups; remove this setting if that is sufficient',
   },
   {
     key: 'dfs.namenode.reject-unresolved-dn-topology-mapping',
     harmless: /^false$/i,
     isOfNamenodes: true,
     reason:
-      'a datanode whose rack is not known is put into the default rack; list the datanodes in dfs.hosts, and remove this setting',
+      'a datanode with an unknown rack is placed in the default rack; list the datanodes in dfs.hosts, and remove this setting',
   },
 ];
 
-const ruleFor = ({ key, harmless, asksNothing, reason }: Protection): ConfigRule => ({
+const ruleFor = ({ key, harmless, requestsNoProtection, reason }: Protection): ConfigRule => ({
   options: [optional({ key, type: text(), help: reason })],
   check: (config) => {
     const value = config.raw(key)?.trim() ?? '';
-    return value === '' || harmless.test(value) || asksNothing?.(config) === true ? undefined : reason;
+    return value === '' || harmless.test(value) || requestsNoProtection?.(config) === true ? undefined : reason;
   },
 });
 
-/** Daemons refuse to start when their configuration asks for protection that rfs does not have. */
+/** Daemons refuse to start when their configuration requests protection that rfs does not have. */
 export function protectionRules(daemon: 'namenode' | 'datanode'): readonly ConfigRule[] {
   return PROTECTIONS.filter(({ isOfNamenodes }) => daemon === 'namenode' || !isOfNamenodes).map(ruleFor);
 }

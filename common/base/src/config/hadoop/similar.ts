@@ -2,7 +2,7 @@ import { minOf } from '../../collections/index.js';
 
 /** A key with more differences than this is not a typing mistake. */
 const MAX_DIFFERENCES = 2;
-/** In shorter keys, two letters are half of a word. */
+/** The minimum key length for suggestions. In shorter keys, two differences are too large a share. */
 const SHORTEST = 8;
 
 /** The key in `known` that the user most likely meant by `key`; undefined when none is similar. */
@@ -12,7 +12,7 @@ export function resembling(key: string, known: Iterable<string>): string | undef
   let fewest = MAX_DIFFERENCES + 1;
   for (const candidate of known) {
     if (Math.abs(candidate.length - key.length) >= fewest) continue;
-    const count = differences(key, candidate, fewest);
+    const count = editDistance(key, candidate, fewest);
     if (count >= fewest) continue;
     best = candidate;
     fewest = count;
@@ -24,7 +24,7 @@ export function resembling(key: string, known: Iterable<string>): string | undef
  * The number of letters to add, remove or change (Levenshtein distance). Returns `enough` when there are that many or
  * more.
  */
-function differences(a: string, b: string, enough: number): number {
+export function editDistance(a: string, b: string, enough: number): number {
   let before = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i++) {
     const row = [i];

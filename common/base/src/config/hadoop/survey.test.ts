@@ -59,7 +59,7 @@ describe('protection that rfs does not have', () => {
   test('stops the start with an error that names the key and what to do', () => {
     assert.throws(
       load({ 'hadoop.rpc.protection': 'privacy' }),
-      /hadoop\.rpc\.protection, .* = "privacy, .*" \(-D .*after a login/,
+      /hadoop\.rpc\.protection, .* = "privacy, .*" \(-D .*requires authentication/,
     );
     for (const [key, value] of [
       ['dfs.trustedchannel.resolver.class', 'org.example.Resolver'],
@@ -72,7 +72,7 @@ describe('protection that rfs does not have', () => {
 
   test('for the placement of blocks stops only namenodes', () => {
     const properties = { 'dfs.block.replicator.classname': 'org.example.UpgradeDomains' };
-    assert.throws(() => survey(properties), /knows no upgrade domains/);
+    assert.throws(() => survey(properties), /does not support upgrade domains/);
     load(properties)();
   });
 

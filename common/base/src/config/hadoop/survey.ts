@@ -14,12 +14,12 @@ import { resembling } from './similar.js';
 /**
  * Names that look like settings of HDFS or rfs. Other names belong to the site, as does the class of any file system.
  */
-const LIKE_OURS = /^(?!fs\.\w+\.impl\b)(dfs|fs|hadoop|ipc|io|net|ha|rfs)\./;
+const HDFS_LIKE_KEY = /^(?!fs\.\w+\.impl\b)(dfs|fs|hadoop|ipc|io|net|ha|rfs)\./;
 
-/** Nobody but HDFS and rfs has keys with these names. */
-const ONLY_OURS = /^(dfs|rfs)\./;
-const UNKNOWN = { status: 'missing', why: 'Neither rfs nor the default files of HDFS know this key.' } as const;
-const NOT_SCOPED = { status: 'missing', why: 'This key cannot be set for one nameservice or node.' } as const;
+/** Key prefixes that only HDFS and rfs use. */
+const HDFS_ONLY_KEY = /^(dfs|rfs)\./;
+const UNKNOWN = { status: 'missing', why: "This key is unknown to rfs and is not in HDFS's default files." } as const;
+const NOT_SCOPED = { status: 'missing', why: 'This key cannot be set per nameservice or per node.' } as const;
 
 /** Options that are read with a suffix, although they do not describe the node itself. */
 const SUFFIXED: ReadonlySet<Option<unknown>> = new Set([namenodeOptions.namenodeIds]);
@@ -45,7 +45,7 @@ export function surveySettings(config: Config, additional: OptionTable = {}): Su
   const misspelt = new Map<string, string>();
   for (const key of config.given()) {
     const name = known.nameOf(key);
-    const meant = name === undefined && LIKE_OURS.test(key) ? resembling(key, known.names) : undefined;
+    const meant = name === undefined && HDFS_LIKE_KEY.test(key) ? resembling(key, known.names) : undefined;
     if (meant !== undefined) misspelt.set(key, meant);
     if (meant !== undefined || isDefault(config.raw(key) ?? '', name ?? key)) continue;
     const group = known.groupOf(key, name);
@@ -74,13 +74,16 @@ class KnownKeys {
     this.names = new Set([...this.options.keys(), ...Object.keys(HDFS_DEFAULTS), ...Object.keys(UNLISTED_KEYS)]);
   }
 
-  /** Undefined for a key that works, or that belongs to the site. @param name see `nameOf` */
+  /**
+   * Undefined for a key that works or that belongs to the site.
+   * @param name see `nameOf`
+   */
   groupOf(key: string, name: string | undefined): Omit<KeyGroup, 'keys'> | undefined {
-    if (name === undefined) return ONLY_OURS.test(key) ? (groupOf(key) ?? UNKNOWN) : undefined;
+    if (name === undefined) return HDFS_ONLY_KEY.test(key) ? (groupOf(key) ?? UNKNOWN) : undefined;
     const option = this.options.get(name);
     if (option === undefined) return groupOf(name);
     const takesSuffix = option.scoped || name.includes('<') || name.includes(PORT_IN_KEY) || SUFFIXED.has(option);
-    return key === name || takesSuffix || !ONLY_OURS.test(key) || groupOf(key)?.status === 'elsewhere'
+    return key === name || takesSuffix || !HDFS_ONLY_KEY.test(key) || groupOf(key)?.status === 'elsewhere'
       ? undefined
       : NOT_SCOPED;
   }

@@ -7,7 +7,7 @@ export const balancerOptions = {
     key: 'dfs.balancer.keytab.enabled',
     type: boolean(),
     default: 'false',
-    help: 'Whether the balancer logs in from a keytab, so that it can run for longer than a ticket lasts.',
+    help: 'Whether the balancer logs in from a keytab, so that it can run beyond the lifetime of a ticket.',
   }),
   keytabFile: optional({ key: 'dfs.balancer.keytab.file', type: text(), help: 'The keytab of the balancer.' }),
   principal: optional({
@@ -19,27 +19,25 @@ export const balancerOptions = {
     key: 'dfs.balancer.moverThreads',
     type: integer(1),
     default: '1000',
-    help: 'Replicas that may be moved at the same time on all datanodes together.',
+    help: 'Maximum number of concurrent replica moves in the cluster.',
   }),
   concurrentMoves: option({
     key: 'dfs.datanode.balance.max.concurrent.moves',
     type: integer(1),
     default: '100',
-    help:
-      'Replicas that one datanode may send or receive at the same time. Datanodes refuse more than their own ' +
-      'limit.',
+    help: 'Maximum number of concurrent replica moves per datanode. Datanodes also enforce their own limit.',
   }),
   getBlocksBytes: option({
     key: 'dfs.balancer.getBlocks.size',
     type: size(1),
     default: '2g',
-    help: 'How many bytes of blocks one request to a namenode asks for.',
+    help: 'Total size of the blocks that the balancer fetches from a namenode in one request.',
   }),
   minBlockBytes: option({
     key: 'dfs.balancer.getBlocks.min-block-size',
     type: size(1),
     default: '10m',
-    help: 'Smaller blocks are not moved.',
+    help: 'Minimum size of a block that the balancer moves.',
   }),
   hotBlockMs: option({
     key: 'dfs.balancer.getBlocks.hot-time-interval',
@@ -51,13 +49,13 @@ export const balancerOptions = {
     key: 'dfs.balancer.max-size-to-move',
     type: size(1),
     default: '10g',
-    help: 'The most bytes that one datanode sends or receives in one iteration.',
+    help: 'Maximum number of bytes that one datanode sends or receives in one iteration.',
   }),
   moveTimeoutMs: option({
     key: 'dfs.balancer.block-move.timeout',
     type: duration('ms', 0),
     default: '0',
-    help: 'A move that takes longer is cancelled; 0 waits as long as the datanode reports progress.',
+    help: 'Timeout of a block move; 0 waits as long as the datanode reports progress.',
   }),
   noMoveMs: option({
     key: 'dfs.balancer.max-no-move-interval',
@@ -69,7 +67,7 @@ export const balancerOptions = {
     key: 'dfs.balancer.max-iteration-time',
     type: duration('ms', Number.NEGATIVE_INFINITY),
     default: '1200000',
-    help: 'After this time an iteration starts no more moves. A negative value means no limit.',
+    help: 'Maximum duration of an iteration, after which it starts no more moves. A negative value means no limit.',
   }),
   heartbeatIntervalMs: option({
     key: 'dfs.heartbeat.interval',

@@ -11,19 +11,19 @@ export const clientOptions = {
     key: 'dfs.client.failover.max.attempts',
     type: integer(0),
     default: '15',
-    help: 'How often a call may be retried at another namenode (failover).',
+    help: 'Maximum number of failover attempts for a call.',
   }),
   failoverSleepBaseMs: option({
     key: 'dfs.client.failover.sleep.base.millis',
     type: duration('ms'),
     default: '500',
-    help: 'The first pause between failovers. Each pause is about twice the one before.',
+    help: 'Initial delay between failover attempts. The delay roughly doubles with each attempt.',
   }),
   failoverSleepMaximumMs: option({
     key: 'dfs.client.failover.sleep.max.millis',
     type: duration('ms'),
     default: '15000',
-    help: 'The longest pause between failovers.',
+    help: 'Maximum delay between failover attempts.',
   }),
   failoverRandomOrder: option({
     key: 'dfs.client.failover.random.order',
@@ -35,27 +35,25 @@ export const clientOptions = {
     key: 'dfs.client.block.write.retries',
     type: integer(0),
     default: '3',
-    help:
-      'When a pipeline cannot be set up, the client abandons its block and asks for a new one, up to this many ' +
-      'times.',
+    help: 'Number of times that the client abandons a block and allocates a new one if pipeline setup fails.',
   }),
   locateFollowingBlockRetries: option({
     key: 'dfs.client.block.write.locateFollowingBlock.retries',
     type: integer(0),
     default: '5',
-    help: 'How often the client retries addBlock or complete while datanodes have not reported enough replicas yet.',
+    help: 'Number of times that the client retries addBlock or complete while too few replicas have been reported.',
   }),
   locateFollowingBlockDelayMs: option({
     key: 'dfs.client.block.write.locateFollowingBlock.initial.delay.ms',
     type: duration('ms'),
     default: '400',
-    help: 'The first pause between these retries. Each pause is twice the one before.',
+    help: 'Initial delay between addBlock or complete retries. The delay doubles with each retry.',
   }),
   locateFollowingBlockMaximumDelayMs: option({
     key: 'dfs.client.block.write.locateFollowingBlock.max.delay.ms',
     type: duration('ms'),
     default: '60000',
-    help: 'The longest pause between these retries.',
+    help: 'Maximum delay between addBlock or complete retries.',
   }),
   replaceDatanodeEnabled: option({
     key: 'dfs.client.block.write.replace-datanode-on-failure.enable',
@@ -68,8 +66,8 @@ export const clientOptions = {
     type: choice('DEFAULT', 'ALWAYS', 'NEVER'),
     default: 'DEFAULT',
     help:
-      'When it is replaced. DEFAULT: if the file has at least three replicas, and half of them failed or data ' +
-      'was flushed.',
+      'When a failed pipeline datanode is replaced. DEFAULT: if the replication is at least three, and half of the ' +
+      'datanodes have failed or data was flushed.',
   }),
   replaceDatanodeBestEffort: option({
     key: 'dfs.client.block.write.replace-datanode-on-failure.best-effort',
@@ -81,13 +79,13 @@ export const clientOptions = {
     key: 'dfs.client.block.write.replace-datanode-on-failure.min-replication',
     type: integer(0, 32_767),
     default: '0',
-    help: 'Writing continues without a replacement while at least this many datanodes are left. 0 switches this off.',
+    help: 'Minimum number of datanodes with which a write continues if no replacement is found. 0 disables this.',
   }),
   pipelineRecoveryRetries: option({
     key: 'dfs.client.pipeline.recovery.max-retries',
     type: integer(0),
     default: '5',
-    help: 'How often the pipeline is recovered for the same packet.',
+    help: 'Maximum number of pipeline recoveries for the same packet.',
   }),
   datanodeRestartTimeoutMs: option({
     key: 'dfs.client.datanode-restart.timeout',
@@ -105,7 +103,7 @@ export const clientOptions = {
     key: 'dfs.client.write.max-packets-in-flight',
     type: integer(1, 4096),
     default: '80',
-    help: 'The most packets that a writer sends before they are acknowledged.',
+    help: 'Maximum number of unacknowledged packets per writer.',
   }),
   checksumCombineMode: option({
     key: 'dfs.checksum.combine.mode',
@@ -116,43 +114,43 @@ export const clientOptions = {
   readPrefetchBytes: optional({
     key: 'dfs.client.read.prefetch.size',
     type: size(1),
-    help: 'How far ahead a reader asks for block locations; ten blocks by default.',
+    help: 'Range of a file for which a reader prefetches block locations; ten blocks by default.',
   }),
   blockAcquireFailures: option({
     key: 'dfs.client.max.block.acquire.failures',
     type: integer(1),
     default: '3',
-    help: 'How often all replicas of a block may fail before the read fails.',
+    help: 'Number of times that all replicas of a block can fail before the read fails.',
   }),
-  slowUnitMs: option({
+  slowInternalBlockMs: option({
     key: 'dfs.client.hedged.read.threshold.millis',
     type: duration('ms'),
     default: '500',
-    help: 'When an internal block of an erasure-coded file takes longer than this for a cell, the cell is decoded from other internal blocks.',
+    help: 'Timeout for reading a cell from an internal block of an erasure-coded file. After it, the cell is decoded from other internal blocks.',
   }),
   retryWindowBaseMs: option({
     key: 'dfs.client.retry.window.base',
     type: duration('ms'),
     default: '3000',
-    help: 'The base of the pause before a reader tries the replicas again.',
+    help: 'Base delay before a reader retries the replicas of a block.',
   }),
   lastBlockLengthRetries: option({
     key: 'dfs.client.retry.times.get-last-block-length',
     type: integer(0),
     default: '3',
-    help: 'How often a reader asks for the length of a block that is being written.',
+    help: 'Number of attempts to get the length of a block that is being written.',
   }),
   lastBlockLengthRetryMs: option({
     key: 'dfs.client.retry.interval-ms.get-last-block-length',
     type: duration('ms'),
     default: '4000',
-    help: 'The pause between these attempts.',
+    help: 'Delay between attempts to get the length of a block that is being written.',
   }),
   serverDefaultsValidityMs: option({
     key: 'dfs.client.server-defaults.validity.period.ms',
     type: duration('ms'),
     default: '3600000',
-    help: 'How long the client keeps the server defaults that it got from the namenode.',
+    help: "How long the client caches the namenode's server defaults.",
   }),
   datanodeKeepaliveMs: option({
     key: 'dfs.client.socketcache.expiryMsec',
@@ -164,7 +162,7 @@ export const clientOptions = {
     key: 'dfs.client.socketcache.capacity',
     type: integer(0),
     default: '16',
-    help: 'The most idle connections to datanodes that are kept.',
+    help: 'Maximum number of cached idle connections to datanodes.',
   }),
 };
 

@@ -47,8 +47,8 @@ export const datanodeOptions = {
     type: text(),
     default: '',
     help:
-      'Who may start a block recovery here, besides superusers: users separated by commas, a space, then groups; ' +
-      '* allows everybody.',
+      'Users and groups, besides superusers, that can start a block recovery on this datanode: comma-separated ' +
+      'users, a space, then comma-separated groups; * allows everyone.',
   }),
   dataDirPermissions: option({
     key: 'dfs.datanode.data.dir.perm',
@@ -67,7 +67,7 @@ export const datanodeOptions = {
     key: 'dfs.datanode.max.locked.memory',
     type: size(0),
     default: '0',
-    help: 'The memory for replicas that cache directives name. "ulimit -l" must allow it. With 0 nothing is cached here.',
+    help: 'Memory for cached replicas. It must not exceed "ulimit -l". 0 disables caching on this datanode.',
   }),
   cacheRevocationMs: option({
     key: 'dfs.datanode.cache.revocation.timeout.ms',
@@ -79,7 +79,7 @@ export const datanodeOptions = {
     key: 'dfs.datanode.cache.revocation.polling.ms',
     type: duration('ms', 1),
     default: '500',
-    help: 'How often the datanode looks whether such a client has finished.',
+    help: 'Interval between checks for whether clients have released an uncached replica.',
   }),
   domainSocketPath: option({
     key: 'dfs.domain.socket.path',
@@ -91,13 +91,15 @@ export const datanodeOptions = {
     key: 'dfs.client.read.shortcircuit',
     type: boolean(),
     default: 'false',
-    help: 'Clients on this machine get the files of replicas. With this or dfs.client.domain.socket.data.traffic, the datanode opens the domain socket.',
+    help:
+      'Whether local clients read replica files directly (short-circuit reads). The datanode opens the domain ' +
+      'socket if this or dfs.client.domain.socket.data.traffic is true.',
   }),
   domainSocketTraffic: option({
     key: 'dfs.client.domain.socket.data.traffic',
     type: boolean(),
     default: 'false',
-    help: 'Clients on this machine read blocks through the domain socket.',
+    help: 'Whether local clients read blocks through the domain socket.',
   }),
   httpAddress: option({
     key: 'dfs.datanode.http.address',
@@ -110,19 +112,19 @@ export const datanodeOptions = {
     key: 'dfs.datanode.https.address',
     type: address(9865),
     default: '0.0.0.0:9865',
-    help: 'The same for HTTPS.',
+    help: 'HTTPS address for WebHDFS, metrics and JMX beans.',
   }),
   ipcAddress: option({
     key: 'dfs.datanode.ipc.address',
     type: address(9867),
     default: '0.0.0.0:9867',
-    help: 'Address for RPC of clients and other datanodes.',
+    help: 'RPC address for clients and other datanodes.',
     flag: 'ipc-address',
   }),
   hostname: optional({
     key: 'dfs.datanode.hostname',
     type: text(),
-    help: 'The host name of the datanode that others see; by default the name of the machine.',
+    help: "Host name that the datanode advertises; by default the machine's host name.",
     flag: 'hostname',
   }),
   useHostname: option({
@@ -136,14 +138,14 @@ export const datanodeOptions = {
     variable: 'RFS_DATANODE_WORKERS',
     type: integer(1, 256),
     help:
-      'The threads that send, receive, verify and compress data. By default there are four for each data directory, but ' +
-      'one less than the machine has cores, and at most 32.',
+      'Number of worker threads that send, receive, verify and compress data. The default is four per data ' +
+      'directory, limited to the number of cores minus one, and to 32.',
   }),
   maximumTransfers: option({
     key: 'dfs.datanode.max.transfer.threads',
     type: integer(1),
     default: '4096',
-    help: 'The most connections that transfer data at the same time. With more, the user who has the most loses one.',
+    help: 'Maximum number of concurrent data transfer connections. Above the limit, a connection of the user with the most connections is closed.',
     reconfigurable: true,
   }),
   reservedBytes: option({
@@ -156,29 +158,29 @@ export const datanodeOptions = {
     key: 'dfs.datanode.du.reserved.pct',
     type: decimal(0, 100),
     default: '0',
-    help: 'The same in percent of the volume. The larger of the two values applies.',
+    help: 'Percentage of each volume that the datanode leaves free. If dfs.datanode.du.reserved is larger, it applies instead.',
   }),
   failedVolumesTolerated: option({
     key: 'dfs.datanode.failed.volumes.tolerated',
     type: integer(-1),
     default: '0',
-    help: 'How many volumes may fail before the datanode stops; -1 means all but one.',
+    help: 'Number of volumes that can fail before the datanode stops; -1 means all but one.',
   }),
   diskTimeoutMs: option({
     key: 'dfs.datanode.disk.check.timeout',
     type: duration('ms', 1),
     default: '10m',
     help:
-      'A disk that does not answer for this long counts as failed. Readers and writers use other datanodes long ' +
-      'before that.',
+      'Time after which an unresponsive disk is marked as failed. Readers and writers switch to other datanodes ' +
+      'much earlier.',
   }),
   trashIntervalMs: option({
     key: 'rfs.datanode.trash.interval',
     type: duration('ms', 0),
     default: '1d',
     help:
-      'How long a datanode keeps replicas of blocks that the namenode does not know, unless space runs out. ' +
-      '`rfs dfsadmin -replicaTrash restore` brings them back.',
+      'How long a datanode keeps replicas of blocks that are unknown to the namenode, unless space runs out. `rfs ' +
+      'dfsadmin -replicaTrash restore` restores them.',
   }),
   volumeChoice: option({
     key: 'dfs.datanode.fsdataset.volume.choosing.policy',
@@ -187,67 +189,65 @@ export const datanodeOptions = {
       'org.apache.hadoop.hdfs.server.datanode.fsdataset.AvailableSpaceVolumeChoosingPolicy',
     ),
     default: 'org.apache.hadoop.hdfs.server.datanode.fsdataset.RoundRobinVolumeChoosingPolicy',
-    help: 'How the volume for a new replica is chosen: one after another, or volumes with more free space more often.',
+    help: 'Policy for choosing the volume of a new replica: round-robin, or weighted by available space.',
   }),
   diskBalancer: option({
     key: 'dfs.disk.balancer.enabled',
     type: boolean(),
     default: 'true',
-    help: 'Fill a volume that is much emptier than the others of its storage type, such as a new disk, from these.',
+    help: 'Whether the datanode moves replicas to a volume that is much emptier than others of its storage type, such as a new disk.',
     reconfigurable: true,
   }),
   diskBalancerThreshold: option({
     key: 'dfs.disk.balancer.plan.threshold.percent',
     type: decimal(0, 100),
     default: '10',
-    help: 'A volume is filled while its used share is more than this many percentage points below the mean.',
+    help: 'A volume receives replicas while its utilization is more than this many percentage points below the mean.',
   }),
   diskBalancerMegabytes: option({
     key: 'dfs.disk.balancer.max.disk.throughputInMBperSec',
     type: integer(1),
     default: '10',
-    help: 'How fast a volume is filled, in MB per second.',
+    help: 'Bandwidth limit for moving replicas between volumes, in MB/s.',
   }),
   rewriteBandwidth: option({
     key: 'rfs.datanode.rewrite.bandwidthPerSec',
     type: size(1),
     default: '16m',
-    help: 'How many bytes of replicas a datanode compresses, decompresses or shares in a second.',
+    help: 'Maximum rate at which a datanode compresses, decompresses or deduplicates replicas, in bytes per second.',
   }),
   volumesBalancedWithin: option({
     key: 'dfs.datanode.available-space-volume-choosing-policy.balanced-space-threshold',
     type: size(0),
     default: '10737418240',
     help:
-      'For AvailableSpaceVolumeChoosingPolicy: volumes are used one after another while their free space differs ' +
-      'by less than this.',
+      'For AvailableSpaceVolumeChoosingPolicy: volumes are used round-robin while their free space differs by less ' +
+      'than this.',
   }),
   emptierVolumePreference: option({
     key: 'dfs.datanode.available-space-volume-choosing-policy.balanced-space-preference-fraction',
     type: decimal(0, 1),
     default: '0.75',
-    help:
-      'For AvailableSpaceVolumeChoosingPolicy: the share of new replicas that goes to the volumes with more free ' +
-      'space.',
+    help: 'For AvailableSpaceVolumeChoosingPolicy: the fraction of new replicas that goes to the volumes with more free space.',
   }),
   heartbeatIntervalMs: option({
     key: 'dfs.heartbeat.interval',
     type: duration('s', 1),
     default: '3',
-    help: 'Time between heartbeats.',
+    help: 'Interval between heartbeats.',
   }),
   fullReportIntervalMs: option({
     key: 'dfs.blockreport.intervalMsec',
     type: duration('ms', 1),
     default: '21600000',
-    help: 'Time between full block reports.',
+    help: 'Interval between full block reports.',
     reconfigurable: true,
   }),
   fullReportDelayMs: option({
     key: 'dfs.blockreport.initialDelay',
     type: duration('s'),
     default: '0',
-    help: 'The first full report is delayed by a random time up to this.',
+    help: 'Maximum random delay before the first full block report.',
     reconfigurable: true,
   }),
   reportSplitThreshold: option({
@@ -261,47 +261,47 @@ export const datanodeOptions = {
     key: 'dfs.blockreport.incremental.intervalMsec',
     type: duration('ms'),
     default: '0',
-    help: 'How long changes are collected before they are sent in one incremental report; 0 sends them at once.',
+    help: 'How long changes are batched into one incremental block report; 0 sends them immediately.',
   }),
   balanceBandwidth: option({
     key: 'dfs.datanode.balance.bandwidthPerSec',
     type: size(0),
     default: '100m',
-    help: 'Bytes per second that the balancer may use.',
+    help: 'Bandwidth limit for balancing, in bytes per second.',
   }),
   readBandwidth: option({
     key: 'dfs.datanode.data.read.bandwidthPerSec',
     type: size(0),
     default: '0',
-    help: 'Bytes per second for all readers together. Clients get equal parts. 0 means no limit.',
+    help: 'Total bandwidth limit for reads, in bytes per second, shared equally among clients. 0 means no limit.',
     reconfigurable: true,
   }),
   writeBandwidth: option({
     key: 'dfs.datanode.data.write.bandwidthPerSec',
     type: size(0),
     default: '0',
-    help: 'Bytes per second for all writers together. Clients get equal parts. 0 means no limit.',
+    help: 'Total bandwidth limit for writes, in bytes per second, shared equally among clients. 0 means no limit.',
     reconfigurable: true,
   }),
   transferBandwidth: option({
     key: 'dfs.datanode.data.transfer.bandwidthPerSec',
     type: size(0),
     default: '0',
-    help: 'Bytes per second for the replicas that this datanode sends to others. 0 means no limit.',
+    help: 'Bandwidth limit for replica transfers to other datanodes, in bytes per second. 0 means no limit.',
     reconfigurable: true,
   }),
   concurrentMoves: option({
     key: 'dfs.datanode.balance.max.concurrent.moves',
     type: integer(1),
     default: '100',
-    help: 'The most replicas that are moved for the balancer at the same time.',
+    help: 'Maximum number of concurrent replica moves for the balancer.',
     reconfigurable: true,
   }),
   reconstructions: option({
     key: 'dfs.datanode.ec.reconstruction.threads',
     type: integer(1),
     default: '8',
-    help: 'The most block groups that are reconstructed at the same time. Each needs memory for about three stripes.',
+    help: 'Maximum number of concurrent block group reconstructions. Each needs memory for about three stripes.',
   }),
   reconstructionXmitsWeight: option({
     key: 'dfs.datanode.ec.reconstruction.xmits.weight',
@@ -313,92 +313,90 @@ export const datanodeOptions = {
     key: 'dfs.datanode.ec.reconstruct.read.bandwidthPerSec',
     type: size(0),
     default: '0',
-    help: 'Bytes per second that reconstructions and parity checks may read together; 0 means no limit.',
+    help: 'Total read bandwidth limit for reconstructions and parity checks, in bytes per second; 0 means no limit.',
   }),
   reconstructionWriteBandwidth: option({
     key: 'dfs.datanode.ec.reconstruct.write.bandwidthPerSec',
     type: size(0),
     default: '0',
-    help: 'Bytes per second that reconstructions may write together; 0 means no limit.',
+    help: 'Total write bandwidth limit for reconstructions, in bytes per second; 0 means no limit.',
   }),
-  unitReadTimeoutMs: option({
+  stripedReadTimeoutMs: option({
     key: 'dfs.datanode.ec.reconstruction.stripedread.timeout.millis',
     type: duration('ms'),
     default: '5000',
-    help: 'When an internal block takes longer than this for a cell or its checksum, the datanode turns to other internal blocks.',
+    help: 'Timeout for reading a cell or its checksum from an internal block. After it, the datanode reads other internal blocks.',
   }),
   blockPinning: option({
     key: 'dfs.datanode.block-pinning.enabled',
     type: boolean(),
     default: 'false',
-    help:
-      'Whether replicas that a client wanted on this datanode (favored nodes) are kept from being moved by the ' +
-      'balancer.',
+    help: 'Whether replicas on favored nodes are pinned, so that the balancer does not move them.',
   }),
   scanPeriodMs: option({
     key: 'dfs.datanode.scan.period.hours',
     type: duration('h', Number.NEGATIVE_INFINITY),
     default: '504',
-    help: 'Each replica is read and checked once in this time. 0 means three weeks; a negative value switches it off.',
+    help: 'Period in which the block scanner verifies each replica once. 0 means three weeks; a negative value disables the scanner.',
   }),
   scanBytesPerSecond: option({
     key: 'dfs.block.scanner.volume.bytes.per.second',
     type: size(0),
     default: '1048576',
-    help: 'Bytes per second that this check may read on each volume; 0 switches it off.',
+    help: 'Bandwidth limit of the block scanner per volume, in bytes per second; 0 disables the scanner.',
   }),
   scanCursorSaveMs: option({
     key: 'dfs.block.scanner.cursor.save.interval.ms',
     type: duration('ms'),
     default: '600000',
-    help: 'How often the position of this check is saved.',
+    help: 'Interval at which the block scanner saves its position.',
   }),
   directoryScanIntervalMs: option({
     key: 'dfs.datanode.directoryscan.interval',
     type: duration('s', Number.NEGATIVE_INFINITY),
     default: '21600',
     help:
-      'Time between comparisons of the files on disk with the list of replicas in memory. A value below 1 ' +
-      'switches them off.',
+      'Interval between directory scans, which reconcile the files on disk with the replica map. A value below 1 ' +
+      'disables them.',
   }),
   syncOnClose: option({
     key: 'dfs.datanode.synconclose',
     type: boolean(),
     default: 'false',
-    help: 'Whether each replica is synced to disk when it is finished.',
+    help: 'Whether each replica is synced to disk when it is finalized.',
   }),
   socketWriteTimeoutMs: option({
     key: 'dfs.datanode.socket.write.timeout',
     type: duration('ms'),
     default: '480000',
-    help: 'A receiver that reads nothing for this long counts as failed; 0 waits forever.',
+    help: 'Write timeout for data transfer connections; 0 means no timeout.',
   }),
   findsSlowPeers: option({
     key: 'dfs.datanode.peer.stats.enabled',
     type: boolean(),
     default: 'true',
-    help: 'Whether a datanode reports others that take data much more slowly than the rest. (In HDFS the default is false.)',
+    help: 'Whether a datanode reports slow peers. (In HDFS the default is false.)',
     reconfigurable: true,
   }),
   slowPeerMinimumPeers: option({
     key: 'dfs.datanode.min.outlier.detection.nodes',
     type: integer(1),
     default: '2',
-    help: 'A datanode compares others only when it has sent data to at least this many. (In HDFS the default is 10.)',
+    help: 'Minimum number of peers that a datanode needs for slow peer detection. (In HDFS the default is 10.)',
     reconfigurable: true,
   }),
   slowPeerMinimumPackets: option({
     key: 'dfs.datanode.peer.metrics.min.outlier.detection.samples',
     type: integer(1),
     default: '1000',
-    help: 'The packets that a datanode must have sent to another one before it compares it.',
+    help: 'Minimum number of packets sent to a peer before it is included in slow peer detection.',
     reconfigurable: true,
   }),
   slowPeerMinimumMs: option({
     key: 'dfs.datanode.slowpeer.low.threshold.ms',
     type: integer(1),
     default: '5',
-    help: 'A datanode that takes a packet in less time than this (ms) is never called slow.',
+    help: 'A peer whose packet latency is below this value (ms) is never reported as slow.',
     reconfigurable: true,
   }),
   socketKeepaliveMs: option({

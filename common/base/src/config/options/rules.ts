@@ -1,7 +1,10 @@
 import type { ConfigRule } from '../config.js';
 import { commonOptions } from './common.js';
 
-/** DFSOutputStream refuses any other block size. Daemons start with it, as in HDFS, because clients bring their own. */
+/**
+ * DFSOutputStream refuses any other block size. As in HDFS, daemons do not apply this rule, because clients choose
+ * their own block size.
+ */
 export const wholeChunksPerBlock: ConfigRule = {
   options: [commonOptions.blockSizeBytes, commonOptions.bytesPerChecksum],
   check: (config) =>
@@ -16,8 +19,8 @@ export const wholeChunksPerBlock: ConfigRule = {
 export function distinctDirectories(directories: readonly { readonly path: string }[]): string | undefined {
   const seen = new Set<string>();
   for (const { path } of directories) {
-    if (seen.has(path)) return `each directory may be named only once, but ${path} is listed twice`;
+    if (seen.has(path)) return `each directory must be listed only once, but ${path} is listed twice`;
     seen.add(path);
   }
-  return directories.length === 0 ? 'at least one directory is needed' : undefined;
+  return directories.length === 0 ? 'at least one directory is required' : undefined;
 }

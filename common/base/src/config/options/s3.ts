@@ -8,20 +8,20 @@ export const s3Options = {
     type: address(9878),
     default: '0.0.0.0:9878',
     flag: 'address',
-    help: 'Where the gateway serves S3. It speaks HTTPS unless dfs.http.policy is HTTP_ONLY.',
+    help: 'Address of the S3 endpoint. It uses HTTPS unless dfs.http.policy is HTTP_ONLY.',
   }),
   s3AdminAddress: option({
     key: 'rfs.s3.admin-address',
     type: address(19_878),
     default: '0.0.0.0:19878',
     flag: 'admin-address',
-    help: 'Where it serves /health and /metrics. If clients have this setting, "rfs doctor" checks that gateway.',
+    help: 'Address of the gateway\'s /health and /metrics endpoints. If it is set on a client, "rfs doctor" checks that gateway.',
   }),
   s3Workers: optional({
     key: 'rfs.s3.workers',
     type: integer(1, 256),
     flag: 'workers',
-    help: 'The threads that serve connections. By default there is one for each core and for each 256 MiB of the memory limit, and at most 16.',
+    help: 'Number of threads that serve connections. The default is one per core, limited to one per 256 MiB of the memory limit, and to 16.',
   }),
   s3Bucket: optional({
     key: 'rfs.s3.bucket.<name>',
@@ -32,13 +32,15 @@ export const s3Options = {
     key: 'rfs.s3.domains',
     type: list(),
     flag: 'domains',
-    help: 'With s3.example.com, the host BUCKET.s3.example.com names a bucket. Buckets in the path always work.',
+    help:
+      'Domain for virtual-hosted-style requests: with s3.example.com, the host BUCKET.s3.example.com selects a ' +
+      'bucket. Path-style requests always work.',
   }),
   s3PublicBuckets: optional({
     key: 'rfs.s3.public-buckets',
     type: list(),
     flag: 'public-buckets',
-    help: 'In these buckets, objects can be marked public-read. Everybody can then read them without a key.',
+    help: 'Buckets in which objects can be marked public-read. Anyone can read such objects without a key.',
   }),
   s3Region: option({
     key: 'rfs.s3.region',
@@ -51,7 +53,7 @@ export const s3Options = {
     key: 'rfs.s3.upload.lifetime',
     type: duration('s', 1000),
     default: '7d',
-    help: 'An upload that is not completed is removed after this long.',
+    help: 'Time after which an incomplete upload is removed.',
   }),
   s3Principal: optional({
     key: 'rfs.s3.kerberos.principal',
@@ -61,6 +63,6 @@ export const s3Options = {
   s3Keytab: optional({
     key: 'rfs.s3.keytab.file',
     type: text(),
-    help: 'The keytab of that principal.',
+    help: "The keytab of the gateway's principal.",
   }),
 };

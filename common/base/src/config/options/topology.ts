@@ -1,7 +1,7 @@
 import { option, optional } from '../option.js';
 import { choice, integer, text } from '../types.js';
 
-/** Settings that tell which rack a host is in. */
+/** Settings for rack awareness. */
 export const topologyOptions = {
   topologyMapping: option({
     key: 'net.topology.node.switch.mapping.impl',
@@ -11,18 +11,18 @@ export const topologyOptions = {
         choice('ScriptBasedMapping', 'TableMapping').parse(value.replace(/^org\.apache\.hadoop\.net\./, '')),
     },
     default: 'org.apache.hadoop.net.ScriptBasedMapping',
-    help: 'How the rack of a host is found: with a script or in a table.',
+    help: 'How hosts are mapped to racks: with a script or with a table.',
   }),
   topologyScript: optional({
     key: 'net.topology.script.file.name',
     type: text(),
-    help: 'A program that gets hosts as arguments and prints their racks. Without it all hosts are in /default-rack.',
+    help: 'A script that takes hosts as arguments and prints their racks. If unset, all hosts are in /default-rack.',
   }),
   topologyScriptArguments: option({
     key: 'net.topology.script.number.args',
     type: integer(1),
     default: '100',
-    help: 'How many hosts are passed to one run of the program.',
+    help: 'Maximum number of hosts per invocation of the topology script.',
   }),
   topologyTable: optional({
     key: 'net.topology.table.file.name',

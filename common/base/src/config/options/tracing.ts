@@ -9,9 +9,7 @@ export const tracingOptions = {
   tracingEndpoint: optional({
     key: 'rfs.tracing.endpoint',
     type: webAddress(),
-    help:
-      'The OpenTelemetry collector that gets traces of calls (OTLP over HTTP, usually port 4318). Without it there ' +
-      'are no traces.',
+    help: 'The OpenTelemetry collector that receives traces (OTLP over HTTP, usually port 4318). If unset, tracing is disabled.',
     variable: 'OTEL_EXPORTER_OTLP_ENDPOINT',
   }),
   tracingService: optional({
@@ -31,14 +29,14 @@ export const tracingOptions = {
       'parentbased_traceidratio',
     ),
     default: 'parentbased_always_on',
-    help: 'Which calls are traced. With parentbased, the caller decides if it sends a trace of its own.',
+    help: "The trace sampler. With parentbased, the caller's sampling decision applies if the caller sends a trace context.",
     variable: 'OTEL_TRACES_SAMPLER',
   }),
   tracingShare: option({
     key: 'rfs.tracing.sampler.arg',
     type: decimal(0, 1),
     default: '1',
-    help: 'The share of all calls that traceidratio chooses: 0.01 is one of a hundred.',
+    help: 'Fraction of calls that traceidratio samples: 0.01 is one in a hundred.',
     variable: 'OTEL_TRACES_SAMPLER_ARG',
   }),
 };

@@ -8,21 +8,22 @@ export const webOptions = {
     key: 'rfs.http.allowed-hosts',
     type: list(),
     help:
-      'The DNS names under which the HTTP port is reached, such as hdfs.example.com or *.example.com. Other names are ' +
-      'refused, which stops DNS rebinding. IP addresses, names without a dot and the own names in the settings always ' +
-      'work. If it is not set, a port on loopback accepts only those, and any other port accepts every name.',
+      'Host names that the HTTP port accepts, such as hdfs.example.com or *.example.com. Other names are rejected, ' +
+      "which prevents DNS rebinding. IP addresses, names without a dot and the daemon's configured names are " +
+      'always accepted. If unset, a loopback port accepts only those, and any other port accepts every name.',
   }),
   allowedOrigins: optional({
     key: 'rfs.http.allowed-origins',
     type: list(),
     help:
-      'The websites whose pages may use the HTTP port besides the console, such as https://hue.example.com:8888. They ' +
-      'can act as any user of an insecure cluster. A single * means all.',
+      'Origins, besides the console, that can send cross-origin requests to the HTTP port, such as ' +
+      'https://hue.example.com:8888. In an insecure cluster, their pages can act as any user. A single * means all ' +
+      'origins.',
   }),
   secretKeys: optional({
     key: SECRET_KEYS,
     type: text(),
-    help: "Patterns for the names of settings that are shown without their values, besides HDFS's own.",
+    help: "Patterns for the names of settings whose values are redacted, in addition to HDFS's own.",
   }),
   staticWebUser: option({
     key: 'hadoop.http.staticuser.user',

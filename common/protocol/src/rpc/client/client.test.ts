@@ -57,17 +57,17 @@ async function connect(port: number, more: Partial<RpcClientOptions> = {}): Prom
   return client;
 }
 
-test('many calls run at once, and each gets its own answer', async () => {
+test('many calls run at once, and each gets its own response', async () => {
   const server = await serve({
     getPreferredBlockSize: (call, { filename }) => call.reply({ bsize: Number(filename) }),
   });
   const client = await connect(server.port);
   const numbers = Array.from({ length: 2000 }, (_, index) => index);
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     numbers.map((n) => callAsync(client, protocols.client, 'getPreferredBlockSize', { filename: String(n) })),
   );
   assert.deepEqual(
-    answers.map((answer) => (isFailure(answer) ? answer : answer.bsize)),
+    responses.map((response) => (isFailure(response) ? response : response.bsize)),
     numbers,
   );
   assert.equal(client.inFlight, 0);
@@ -94,7 +94,7 @@ test('the client gets the same failure that the server sent', async () => {
   assert.equal(unknown.code, 'RpcNoSuchProtocolException');
 });
 
-test('the next call to any server has the highest state id of all answers, also of refusals', async () => {
+test('the next call to any server has the highest state id of all responses, also of refusals', async () => {
   const shown: number[] = [];
   let answerFrom = 7;
   const handlers: ClientHandlers = {
@@ -116,7 +116,7 @@ test('the next call to any server has the highest state id of all answers, also 
   assert.deepEqual(shown, [-1, 1000, 1000]);
 });
 
-test('a client sees no state when it is sent elsewhere or the answer does not depend on the state', async () => {
+test('a client sees no state when it is sent elsewhere or the response does not depend on the state', async () => {
   const shown: number[] = [];
   const handlers: ClientHandlers = {
     getHAServiceState: (call) => call.reply({ state: HAServiceStateProto.OBSERVER }),
@@ -134,7 +134,7 @@ test('a client sees no state when it is sent elsewhere or the answer does not de
   assert.deepEqual(shown, [-1, -1, -1]);
 });
 
-test("a server can forward another server's answer with its state id", async () => {
+test("a server can forward another server's response with its state id", async () => {
   const server = await serve({ getPreferredBlockSize: (call) => call.replyBytes(Buffer.from([8, 42]), 99) }, () => 1);
   const identity = new ClientIdentity(seededRandom(1));
   const client = await connect(server.port, { identity });
@@ -163,7 +163,7 @@ test('a repeated call keeps its id and contains the number of the attempt', asyn
   ]);
 });
 
-test('calls sent with `tell` are executed in order and get no answer', async () => {
+test('calls sent with `tell` are executed in order and get no response', async () => {
   const heard: string[] = [];
   const server = await serve({
     mkdirs: (call, { src }) => {
@@ -217,7 +217,7 @@ test('when the server stops, waiting calls end with EOFException and later ones 
   assert.equal((await closed).code, 'EOFException');
 });
 
-test('the client closes the connection when it gets bytes that are not an answer', async () => {
+test('the client closes the connection when it gets bytes that are not a response', async () => {
   const liar = net.createServer((socket) => {
     socket.on('error', () => undefined);
     socket.write(Buffer.from([0, 0, 0, 5, 4, 1, 2, 3, 4]));
@@ -258,11 +258,11 @@ test('a client leaves a server that does not react, but waits for a slow one tha
   const clock = new VirtualClock();
   const witness = await connect((await serve({ msync: (call) => call.reply({}) })).port);
   let hangs = false;
-  let asked = 0;
+  let requested = 0;
   const server = await serve({
     getPreferredBlockSize: () => undefined,
     getHAServiceState: (call) => {
-      asked++;
+      requested++;
       if (!hangs) call.reply({ state: 0 });
     },
   });
@@ -270,8 +270,8 @@ test('a client leaves a server that does not react, but waits for a slow one tha
     clock,
     livenessProbe: {
       silenceMs: 100,
-      answerMs: 100,
-      ask: (to, done, timeoutMs) => to.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs }),
+      responseMs: 100,
+      probe: (to, done, timeoutMs) => to.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs }),
     },
   });
   const ended: unknown[] = [];
@@ -284,12 +284,12 @@ test('a client leaves a server that does not react, but waits for a slow one tha
   };
   client.call(protocols.client, 'getPreferredBlockSize', { filename: '/probe' }, () => undefined, { isProbe: true });
   await pass(200);
-  assert.equal(asked, 0, 'a probe alone does not start the watch');
-  client.call(protocols.client, 'getPreferredBlockSize', { filename: '/a' }, (answer) => {
-    ended.push(answer);
+  assert.equal(requested, 0, 'a probe alone does not start the watch');
+  client.call(protocols.client, 'getPreferredBlockSize', { filename: '/a' }, (response) => {
+    ended.push(response);
   });
   await pass(1000);
-  assert.ok(asked >= 4, String(asked));
+  assert.ok(requested >= 4, String(requested));
   assert.deepEqual(ended, []);
   hangs = true;
   await pass(310);

@@ -22,7 +22,7 @@ import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
 import { SendBuffer } from '../send-buffer.js';
 import { certificateTls, TlsFailed } from '../tls.js';
-import { atEndOfTurn, dial, type Wire, type WireEvents } from '../wire.js';
+import { atEndOfIteration, dial, type Wire, type WireEvents } from '../wire.js';
 import { MethodHeaders } from './method-headers.js';
 import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
 
@@ -57,17 +57,17 @@ export class RpcClient implements RpcCaller, WireEvents {
   private onConnected: ((result: RpcClient | HdfsFailure) => void) | null;
   /** Null when the connection needs no login. */
   private login: ClientLogin | null = null;
-  /** True while it is the server's turn in the login. */
+  /** True while the login waits for the server's next SASL message. */
   private expectsSasl = false;
   private ended: HdfsFailure | null = null;
   private timer: Timer | null = null;
   private timerAtMs = Number.POSITIVE_INFINITY;
   lastHeardMs: number;
-  /** The number of waiting calls that are not probes, and the time since which there have always been some. */
+  /** The number of pending calls other than probes, and the time since which that number has been above zero. */
   private owed = 0;
   private busySinceMs = 0;
   private isRare = false;
-  private asking = false;
+  private isRequesting = false;
   private flushing = false;
 
   private constructor(options: RpcClientOptions, done: (result: RpcClient | HdfsFailure) => void) {
@@ -83,7 +83,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
   }
 
-  /** Connects and tells the server who the user is. */
+  /** Connects and identifies the user to the server. */
   static connect(options: RpcClientOptions, done: (result: RpcClient | HdfsFailure) => void): void {
     new RpcClient(options, done);
   }
@@ -103,7 +103,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     return this.wire.localAddress;
   }
 
-  /** The number of calls that wait for their answer. */
+  /** The number of calls that wait for a response. */
   get inFlight(): number {
     return this.waiting.size;
   }
@@ -138,7 +138,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.flushLater();
   }
 
-  /** Sends a call at once that the server does not answer. So the client does not know whether it was executed. */
+  /** Immediately sends a call that has no response, so the client does not learn whether it was executed. */
   notify<Methods extends MethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     name: Name,
@@ -149,12 +149,12 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.flush();
   }
 
-  /** Sends all data now instead of at the end of the turn. */
+  /** Sends all data now instead of at the end of the event-loop iteration. */
   flush(): void {
     if (this.onConnected === null && this.ended === null) this.sendBuffer.flush();
   }
 
-  /** Ends the connection. Waiting calls fail with EOFException. */
+  /** Closes the connection. Pending calls fail with EOFException. */
   close(): void {
     this.end(failure('EOFException', `${this.name}: closed by this side`));
   }
@@ -163,12 +163,12 @@ export class RpcClient implements RpcCaller, WireEvents {
     if (this.ended !== null) return;
     this.lastHeardMs = this.options.clock.monotonicMs();
     if (!this.frames.feed(memory, 0, length))
-      this.end(failure('IOException', `${this.name}: the answer is longer than allowed`));
+      this.end(failure('IOException', `${this.name}: the response exceeds the maximum length`));
   }
 
   closed(error: Error | null): void {
-    const isStranger = error instanceof TlsFailed && this.options.secret !== undefined;
-    const code = this.onConnected === null ? 'EOFException' : isStranger ? NOT_A_MEMBER : 'ConnectException';
+    const isUnauthenticated = error instanceof TlsFailed && this.options.secret !== undefined;
+    const code = this.onConnected === null ? 'EOFException' : isUnauthenticated ? NOT_A_MEMBER : 'ConnectException';
     const reason = error === null ? 'the server closed the connection' : error.message;
     const isRefused = (error as NodeJS.ErrnoException | null)?.code === 'ECONNREFUSED';
     this.end(failure(code, `${this.name}: ${reason}`, isRefused ? 'CONNECTION_REFUSED' : undefined));
@@ -182,7 +182,7 @@ export class RpcClient implements RpcCaller, WireEvents {
       reader.reset(buffer, start, end);
       header.read(reader, reader.delimitedEnd());
       if (header.callId === CALL_ID_SASL && header.status === SUCCESS) {
-        if (this.login === null || !this.expectsSasl) throw new MalformedBytes('a SASL message out of turn');
+        if (this.login === null || !this.expectsSasl) throw new MalformedBytes('unexpected SASL message');
         void this.continueLogin(this.login, readSasl(reader));
         return true;
       }
@@ -198,7 +198,7 @@ export class RpcClient implements RpcCaller, WireEvents {
       }
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
-      this.end(failure('IOException', `${this.name}: this is not an answer: ${error.message}`));
+      this.end(failure('IOException', `${this.name}: malformed response: ${error.message}`));
       return false;
     }
     if (call !== undefined) {
@@ -287,7 +287,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.sendContext(userInfo);
   }
 
-  /** Tells the server for which user the calls are. After this, the connection is ready. */
+  /** Sends the connection context, which identifies the user. The connection is then ready. */
   private sendContext(userInfo: UserInformationProto | undefined): void {
     this.stopTimer();
     writeContext(this.sendBuffer.writer, this.options, userInfo);
@@ -329,7 +329,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.sendBuffer.written();
     if (this.flushing) return;
     this.flushing = true;
-    atEndOfTurn(() => {
+    atEndOfIteration(() => {
       this.flushing = false;
       if (this.ended === null) this.sendBuffer.flush();
     });
@@ -337,7 +337,7 @@ export class RpcClient implements RpcCaller, WireEvents {
 
   private wakeAt(atMs: number): void {
     const { clock, pingMs = 60_000 } = this.options;
-    const at = Math.min(atMs, clock.monotonicMs() + pingMs, this.askAtMs);
+    const at = Math.min(atMs, clock.monotonicMs() + pingMs, this.probeAtMs);
     if (at >= this.timerAtMs && this.timer !== null) return;
     this.timer?.cancel();
     this.timerAtMs = at;
@@ -377,36 +377,36 @@ export class RpcClient implements RpcCaller, WireEvents {
    * other calls wait, because the server may be busy with their responses. {@link watch} decides then.
    */
   private timedOut(calls: readonly Waiting[]): void {
-    const textOf = ({ name }: Waiting): string => `${this.name}: no answer to ${name} in time`;
+    const textOf = ({ name }: Waiting): string => `${this.name}: no response to ${name} in time`;
     const fatal = calls.find(({ isProbe }) => !isProbe || this.owed === 0);
     if (fatal !== undefined) this.end(failure('EOFException', `${textOf(fatal)}, so the connection was closed`));
     for (const call of calls) call.done(failure('SocketTimeoutException', textOf(call)), NO_STATE_ID);
   }
 
-  /** When to check whether a silent server still reacts. */
-  private get askAtMs(): number {
+  /** The time of the next liveness probe of a silent server. */
+  private get probeAtMs(): number {
     const { livenessProbe } = this.options;
-    if (livenessProbe === undefined || this.asking || this.owed === 0) return Number.POSITIVE_INFINITY;
+    if (livenessProbe === undefined || this.isRequesting || this.owed === 0) return Number.POSITIVE_INFINITY;
     return Math.max(this.lastHeardMs, this.busySinceMs) + livenessProbe.silenceMs;
   }
 
-  /** Ends the connection to a server that no longer reacts. */
+  /** Closes the connection to an unresponsive server. */
   private watch(now: number): void {
     const { livenessProbe } = this.options;
-    if (livenessProbe === undefined || now < this.askAtMs) return;
-    this.asking = true;
-    const done = (answer: unknown): void => {
-      this.asking = false;
-      const silent = isFailure(answer) && answer.code === 'SocketTimeoutException' && this.lastHeardMs < now;
-      if (silent) this.end(failure('EOFException', `${this.name}: the server does not react any more`));
+    if (livenessProbe === undefined || now < this.probeAtMs) return;
+    this.isRequesting = true;
+    const done = (response: unknown): void => {
+      this.isRequesting = false;
+      const silent = isFailure(response) && response.code === 'SocketTimeoutException' && this.lastHeardMs < now;
+      if (silent) this.end(failure('EOFException', `${this.name}: the server has stopped responding`));
     };
-    livenessProbe.ask(this, done, livenessProbe.answerMs);
+    livenessProbe.probe(this, done, livenessProbe.responseMs);
   }
 }
 
 /**
- * True when a server told the client to use another server. It did not read any state then, so the client has not seen
- * its state.
+ * True if the server redirected the client to another server. The server read no state for that, so its state id must
+ * be ignored.
  */
 function isSentAway(result: unknown): boolean {
   return isFailure(result) && causesFailover(result.code);

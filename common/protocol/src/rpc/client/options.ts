@@ -21,22 +21,19 @@ export interface RpcClientOptions {
   readonly protocol: { readonly name: string };
   readonly identity: ClientIdentity;
   readonly clock: Clock;
-  /**
-   * Before the connection can be used, both sides must prove that they know this secret. Without it this client proves
-   * nothing.
-   */
+  /** If set, both sides must prove that they know this secret before the connection can be used. */
   readonly secret?: ClusterSecret | undefined;
-  /** How the client proves who it is. Without them, it only names the user. */
+  /** The credentials for authentication. Without them, the client only sends the user name. */
   readonly credentials?: Credentials | undefined;
   /** The time limit for connecting, and again for the login (ipc.client.connect.timeout). Name resolution has its own. */
   readonly connectTimeoutMs?: number;
-  /** The time limit for the answer to a call (ipc.client.rpc-timeout.ms). */
+  /** The timeout of a call (ipc.client.rpc-timeout.ms). */
   readonly callTimeoutMs?: number;
-  /** A client that waits for answers and hears nothing for this long sends a ping (ipc.ping.interval). */
+  /** A client with pending calls sends a ping after receiving nothing for this long (ipc.ping.interval). */
   readonly pingMs?: number;
   /** How to detect a server that is connected but does not react. Without it a call waits until its own timeout. */
   readonly livenessProbe?: LivenessProbe | undefined;
-  /** The longest answer in bytes (ipc.maximum.response.length). */
+  /** The maximum length of a response in bytes (ipc.maximum.response.length). */
   readonly maxFrameBytes?: number;
   /** The connection does not keep the process alive. */
   readonly unref?: boolean | undefined;
@@ -44,13 +41,15 @@ export interface RpcClientOptions {
   readonly onClosed?: (reason: HdfsFailure) => void;
 }
 
-/** A request that a running server answers at once, even if earlier calls still wait. */
+/** A request to which a running server responds immediately, even while earlier calls are pending. */
 export interface LivenessProbe {
-  /** When calls wait and the server sends nothing for this long, the client sends it this request. */
+  /** When calls are pending and the server sends nothing for this long, the client sends the probe. */
   readonly silenceMs: number;
-  /** If the server then sends nothing for this long, the client ends the connection. Its calls fail with EOFException. */
-  readonly answerMs: number;
-  readonly ask: (client: UnresponsiveConnection, done: CallDone<unknown>, timeoutMs: number) => void;
+  /**
+   * If the server then sends nothing for this long, the client closes the connection. Its calls fail with EOFException.
+   */
+  readonly responseMs: number;
+  readonly probe: (client: UnresponsiveConnection, done: CallDone<unknown>, timeoutMs: number) => void;
 }
 
 /** The connection to a server that has been silent. */
@@ -70,11 +69,11 @@ export interface CallOptions {
   /** The span for which the call is made. Its server continues the trace. */
   readonly span?: Span | undefined;
   /**
-   * The answer does not depend on the state that its state id names (access `uncoordinated`). So the client has not
-   * seen that state.
+   * The response does not depend on the state that its state id identifies (access `uncoordinated`), so the client
+   * ignores that id.
    */
   readonly isStateless?: boolean;
-  /** The call only asks how the server is. A server that owes only such answers is not asked for a sign of life. */
+  /** The call only checks the server's health. If only such calls are pending, no liveness probe is sent. */
   readonly isProbe?: boolean;
   /**
    * If it has aborted when the connection is ready, the call is not sent and fails with InterruptedIOException. A call that was
@@ -83,7 +82,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Gets the answer and its state id (NO_STATE_ID if it has none). Called once. */
+/** Receives the response and its state id (NO_STATE_ID if it has none). Called once. */
 export type CallDone<Response> = (result: Response | HdfsFailure, stateId: number) => void;
 
 /** Something that can make calls. */

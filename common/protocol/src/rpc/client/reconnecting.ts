@@ -6,7 +6,7 @@ import { RpcClient } from './client.js';
 import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
 
 export interface Backoff {
-  /** The pause after the first failed attempt to connect. It doubles after each further one. */
+  /** The backoff after the first failed connection attempt. It doubles after each additional failure. */
   readonly firstMs: number;
   readonly maxMs: number;
 }
@@ -20,8 +20,8 @@ const DEFAULT_BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000 };
 
 /**
  * Makes calls to one server that may stop and start again. It connects when a call needs it, and other calls wait for
- * the same connection. After a failed attempt, calls fail at once with ConnectException until the pause is over. It
- * never repeats a call, because only the caller knows whether that is safe.
+ * the same connection. After a failed attempt, calls fail at once with ConnectException until the backoff has elapsed.
+ * It never repeats a call, because only the caller knows whether that is safe.
  */
 export class ReconnectingRpcClient implements RpcCaller {
   private readonly options: ReconnectingOptions;
@@ -70,7 +70,7 @@ export class ReconnectingRpcClient implements RpcCaller {
     });
   }
 
-  /** Ends the connection. All later calls fail. */
+  /** Closes the connection. All later calls fail. */
   close(): void {
     this.closed = true;
     this.client?.close();

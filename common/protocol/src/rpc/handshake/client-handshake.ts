@@ -36,7 +36,7 @@ export interface ClientLogin {
   dispose?(): void;
 }
 
-/** Writes the frame that tells the server for which user the calls of a connection are. */
+/** Writes the connection context, which identifies the user of a connection's calls. */
 export function writeContext(
   writer: ByteWriter,
   { protocol, identity }: { readonly protocol: { readonly name: string }; readonly identity: ClientIdentity },

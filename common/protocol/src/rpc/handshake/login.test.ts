@@ -99,11 +99,11 @@ function connect(port: number, credentials: Credentials | undefined): Promise<Rp
 }
 
 async function call(client: RpcClient, path = PATH): Promise<string> {
-  const answer = await callAsync(client, protocols.client, 'getLinkTarget', { path });
-  return isFailure(answer) ? `${answer.code}: ${answer.message}` : `${answer.targetPath}`;
+  const response = await callAsync(client, protocols.client, 'getLinkTarget', { path });
+  return isFailure(response) ? `${response.code}: ${response.message}` : `${response.targetPath}`;
 }
 
-async function ask(port: number, credentials: Credentials | undefined): Promise<string> {
+async function request(port: number, credentials: Credentials | undefined): Promise<string> {
   const client = await connect(port, credentials);
   if (isFailure(client)) return `${client.code}: ${client.message}`;
   return call(client).finally(() => client.close());
@@ -136,10 +136,10 @@ for (const protection of ['authentication', 'integrity', 'privacy']) {
     const client = await connect(port, holding(tokenOf('bob'), secure(protection)));
     assert.ok(!isFailure(client));
     const paths = [PATH, 'x'.repeat(200_000), ...Array.from({ length: 50 }, (_, i) => `/${i}`)];
-    const answers = await Promise.all(paths.map((path) => call(client, path)));
+    const responses = await Promise.all(paths.map((path) => call(client, path)));
     client.close();
     assert.deepEqual(
-      answers,
+      responses,
       paths.map((path) => `bob oozie TOKEN ${path}`),
     );
     assert.equal(
@@ -167,17 +167,17 @@ test('a client without proof is refused with the cause, which is recorded', asyn
   const settings = secure('privacy');
   const { port, stats, failed } = await serve(t, settings);
   assert.equal(
-    await ask(port, undefined),
+    await request(port, undefined),
     'AccessControlException: SIMPLE authentication is not enabled.  Available:[TOKEN]',
   );
   assert.match(
-    await ask(port, holding(tokenOf('ann', Buffer.from('guessed')), settings)),
+    await request(port, holding(tokenOf('ann', Buffer.from('guessed')), settings)),
     /^SaslException: .*Mismatched/,
   );
-  assert.equal(await ask(port, holding(tokenOf('InvalidToken'), settings)), 'InvalidToken: not now');
-  assert.equal(await ask(port, holding(tokenOf('StandbyException'), settings)), 'StandbyException: not now');
+  assert.equal(await request(port, holding(tokenOf('InvalidToken'), settings)), 'InvalidToken: not now');
+  assert.equal(await request(port, holding(tokenOf('StandbyException'), settings)), 'StandbyException: not now');
   assert.match(
-    await ask(port, new Credentials(configOf(settings), {})),
+    await request(port, new Credentials(configOf(settings), {})),
     /cannot authenticate via:\[TOKEN\].*HADOOP_TOKEN_FILE/,
   );
   assert.deepEqual(
@@ -190,22 +190,22 @@ test('a client without proof is refused with the cause, which is recorded', asyn
 test('a client accepts neither less protection nor a server without a login', async (t) => {
   const token = tokenOf('ann');
   const weak = await serve(t, secure('authentication'));
-  assert.match(await ask(weak.port, holding(token, secure('privacy'))), /No common protection/);
+  assert.match(await request(weak.port, holding(token, secure('privacy'))), /No common protection/);
   const open = await serve(t, {}, false);
   for (const settings of [secure('authentication'), { 'hadoop.rpc.protection': 'privacy' }]) {
-    assert.match(await ask(open.port, holding(token, settings)), /fall back to SIMPLE/);
+    assert.match(await request(open.port, holding(token, settings)), /fall back to SIMPLE/);
   }
   for (const settings of [{}, { ...secure('privacy'), 'ipc.client.fallback-to-simple-auth-allowed': 'true' }]) {
-    assert.equal(await ask(open.port, holding(token, settings)), `claimed undefined SIMPLE ${PATH}`);
+    assert.equal(await request(open.port, holding(token, settings)), `claimed undefined SIMPLE ${PATH}`);
   }
 });
 
 test('an open server with tokens takes both kinds of clients', async (t) => {
   const { port } = await serve(t, {});
   const fallsBack = { ...secure('authentication'), 'ipc.client.fallback-to-simple-auth-allowed': 'true' };
-  assert.match(await ask(port, holding(tokenOf('ann'), {})), /^ann undefined TOKEN/);
-  assert.match(await ask(port, undefined), /^claimed undefined SIMPLE/);
-  assert.match(await ask(port, new Credentials(configOf(fallsBack), {})), /^claimed undefined SIMPLE/);
+  assert.match(await request(port, holding(tokenOf('ann'), {})), /^ann undefined TOKEN/);
+  assert.match(await request(port, undefined), /^claimed undefined SIMPLE/);
+  assert.match(await request(port, new Credentials(configOf(fallsBack), {})), /^claimed undefined SIMPLE/);
 });
 
 test('a call that is changed, repeated or added on the way ends the connection', async (t) => {
@@ -229,10 +229,10 @@ test('a recorded login is of no use, and no message skips it', async (t) => {
   const { port, failed } = await serve(t, secure('authentication'));
   const recorded: Buffer[] = [];
   const proxy = await intercept(t, port, (piece) => [recorded[recorded.push(piece) - 1] as Buffer]);
-  assert.match(await ask(proxy.port, holding(tokenOf('ann'), secure('authentication'))), /^ann/);
+  assert.match(await request(proxy.port, holding(tokenOf('ann'), secure('authentication'))), /^ann/);
   const replay = new Raw({ port }).send(recorded[0] as Buffer);
-  await replay.answer();
-  assert.match((await replay.send(recorded[1] as Buffer).answer())?.header.errorMsg ?? '', /another challenge/);
+  await replay.respond();
+  assert.match((await replay.send(recorded[1] as Buffer).respond())?.header.errorMsg ?? '', /another challenge/);
   assert.equal(failed.length, 1);
 
   const sasl = (message: RpcSaslProto): Buffer =>
@@ -241,8 +241,8 @@ test('a recorded login is of no use, and no message skips it', async (t) => {
   const others = Object.values(SaslState).map((state) => sasl({ state, auths: [] }));
   for (const first of [Buffer.alloc(0), simple, ...others]) {
     const raw = new Raw({ port }).send(hello(223), first, context('ann'), getFileInfo(7, '/'));
-    for (let answer = await raw.answer(); answer !== null; answer = await raw.answer()) {
-      assert.notEqual(answer.header.callId, 7);
+    for (let response = await raw.respond(); response !== null; response = await raw.respond()) {
+      assert.notEqual(response.header.callId, 7);
     }
   }
 });
@@ -290,10 +290,10 @@ test('each auxiliary port has its own protection, which its calls report', async
   });
   const client = (protection: string) => holding(tokenOf('alice'), secure(protection));
   const any = client('authentication,integrity,privacy');
-  assert.equal(await ask(port, any), `alice undefined TOKEN ${PATH}`);
-  assert.equal(await ask(signed, any), 'alice undefined TOKEN auth-int');
-  assert.equal(await ask(withoutLevel, any), 'alice undefined TOKEN auth-conf');
-  assert.equal(await ask(unlisted, any), 'alice undefined TOKEN auth');
-  assert.match(await ask(signed, client('authentication')), /No common protection layer/);
-  assert.match(await ask(signed, undefined), /SIMPLE authentication is not enabled/);
+  assert.equal(await request(port, any), `alice undefined TOKEN ${PATH}`);
+  assert.equal(await request(signed, any), 'alice undefined TOKEN auth-int');
+  assert.equal(await request(withoutLevel, any), 'alice undefined TOKEN auth-conf');
+  assert.equal(await request(unlisted, any), 'alice undefined TOKEN auth');
+  assert.match(await request(signed, client('authentication')), /No common protection layer/);
+  assert.match(await request(signed, undefined), /SIMPLE authentication is not enabled/);
 });

@@ -45,12 +45,12 @@ function member(server: { readonly port: number }, secret?: ClusterSecret): Prom
 const sasl = (message: RpcSaslProto): Buffer =>
   frame({ callId: -33, retryCount: -1 }, (writer) => encodeRpcSaslProto(writer, message));
 
-/** The server's answer to a client that sends raw bytes: the token of its challenge, or the class of the refusal. */
+/** The server's response to a client that sends raw bytes: the token of its challenge, or the class of the refusal. */
 async function heard(client: Raw): Promise<Uint8Array | string> {
-  const answer = await client.answer();
-  if (answer === null) return 'closed';
-  if (answer.header.status !== 0) return answer.header.exceptionClassName ?? '';
-  const reader = new ByteReader(answer.body);
+  const response = await client.respond();
+  if (response === null) return 'closed';
+  if (response.header.status !== 0) return response.header.exceptionClassName ?? '';
+  const reader = new ByteReader(response.body);
   return decodeRpcSaslProto(reader, reader.delimitedEnd()).token ?? new Uint8Array(0);
 }
 
@@ -60,8 +60,8 @@ test('a client that knows the secret may call at once after its proof', async (t
   const { server, called } = await port(t);
   const client = await member(server, SECRET);
   assert.ok(client instanceof RpcClient);
-  const answer = await callAsync(client, protocols.client, 'getFileInfo', { src: '/a' });
-  assert.ok(!isFailure(answer));
+  const response = await callAsync(client, protocols.client, 'getFileInfo', { src: '/a' });
+  assert.ok(!isFailure(response));
   assert.deepEqual(called, ['rfs /a']);
   client.close();
 });
@@ -117,7 +117,7 @@ test("old proofs are refused, and so is the server's own proof", async (t) => {
 
   const first = await open();
   const proof = SECRET.prove('client', clientNonce, first.challenge.subarray(0, 32));
-  assert.equal((await respond(first.client, proof).answer())?.header.callId, 1);
+  assert.equal((await respond(first.client, proof).respond())?.header.callId, 1);
   first.client.socket.destroy();
   assert.equal(called.length, 1);
 
@@ -129,7 +129,7 @@ test("old proofs are refused, and so is the server's own proof", async (t) => {
   assert.equal(called.length, 1);
 });
 
-test('a client that has not told who it is gets little memory and little time', async (t) => {
+test('a client that has not identified itself gets little memory and little time', async (t) => {
   const { server, clock } = await port(t);
   const large = Buffer.alloc(5000);
   large.writeUInt32BE(100e6);

@@ -21,7 +21,7 @@ import {
 import { writeResponseHeader } from '../headers.js';
 import { TLS_HANDSHAKE } from '../tls.js';
 
-const HTTP_ANSWER =
+const HTTP_RESPONSE =
   'HTTP/1.1 404 Not Found\r\nContent-type: text/plain\r\n\r\nThis port speaks Hadoop RPC, not HTTP.\r\n';
 
 /** The methods of a login as both sides name them (SaslRpcServer.AuthMethod). */
@@ -30,13 +30,13 @@ export const KERBEROS_AUTH = { method: 'KERBEROS', mechanism: 'GSSAPI' };
 export const SIMPLE_AUTH = { method: 'SIMPLE', mechanism: '' };
 export const TOKEN_DIGEST = { protocol: TOKEN_AUTH.protocol, serverName: TOKEN_AUTH.serverId };
 
-/** An error that ends the connection. The client is told about it. */
+/** An error that closes the connection. It is reported to the client. */
 export class Refusal extends Error {
   readonly code: string;
   readonly javaClass: string;
   /** RpcErrorCodeProto. */
   readonly detail: number;
-  /** True when the answer was already written. */
+  /** True if the response was already written. */
   readonly answered: boolean;
 
   constructor(code: string, message: string, detail: number, answered = false) {
@@ -48,21 +48,21 @@ export class Refusal extends Error {
   }
 }
 
-/** The refusal for a client that has not proven who it is, or may not act for the user that it names. */
+/** The refusal for a client that is not authenticated, or may not impersonate the user that it specifies. */
 export function unauthorized(code: string, message: string): Refusal {
   return new Refusal(code, message, ErrorCode.FATAL_UNAUTHORIZED);
 }
 
 /**
  * Checks the first seven bytes: "hrpc", version, service class, authentication. Returns true when the client wants
- * SASL. Throws Refusal. A client that speaks HTTP gets its answer in HTTP before that.
+ * SASL. Throws Refusal. A client that speaks HTTP gets its response in HTTP before that.
  */
 export function checkConnectionHeader(header: Buffer, writer: ByteWriter): boolean {
   const magic = header.readUInt32BE(0);
   const version = header[4] as number;
   const auth = header[6] as number;
   if (magic === MAGIC_HTTP_GET) {
-    writer.utf8(HTTP_ANSWER);
+    writer.utf8(HTTP_RESPONSE);
     throw new Refusal('RpcServerException', 'an HTTP request', ErrorCode.FATAL_INVALID_RPC_HEADER, true);
   }
   if (header[0] === TLS_HANDSHAKE) {
@@ -83,16 +83,16 @@ export function checkConnectionHeader(header: Buffer, writer: ByteWriter): boole
 }
 
 /**
- * Answers the first SASL message like a server without security: with SUCCESS at once, which tells the client to
+ * Responds to the first SASL message like a server without security: with SUCCESS at once, which tells the client to
  * continue with SIMPLE (Server.Connection.processSaslMessage).
  */
-export function answerSasl(reader: ByteReader, writer: ByteWriter): void {
+export function respondToSasl(reader: ByteReader, writer: ByteWriter): void {
   const { state, auths } = readSasl(reader);
   if (state !== SaslState.NEGOTIATE && state !== SaslState.INITIATE) {
     throw new Refusal('AccessControlException', `SASL state ${state} from a client`, ErrorCode.FATAL_UNAUTHORIZED);
   }
   if (state === SaslState.INITIATE && auths.length === 1 && auths[0]?.method === 'SIMPLE') return;
-  writeSaslAnswer(writer, { state: SaslState.SUCCESS, auths: [] });
+  writeSaslResponse(writer, { state: SaslState.SUCCESS, auths: [] });
 }
 
 /** Reads a SASL message, which must be the whole rest of a frame. Throws MalformedBytes. */
@@ -103,7 +103,7 @@ export function readSasl(reader: ByteReader): RpcSaslProto {
 }
 
 /** Writes a SASL message of the server as a frame. */
-export function writeSaslAnswer(writer: ByteWriter, message: RpcSaslProto): void {
+export function writeSaslResponse(writer: ByteWriter, message: RpcSaslProto): void {
   const start = writer.offset;
   writer.uint32(0);
   writeResponseHeader(writer, CALL_ID_SASL, NO_CLIENT_ID, NO_RETRY_COUNT, NO_STATE_ID, null);

@@ -8,7 +8,7 @@ import {
   type UserInformationProto,
 } from '../../messages/index.js';
 import type { ClientLogin } from './client-handshake.js';
-import { Refusal, readSasl, writeSaslAnswer } from './negotiation.js';
+import { Refusal, readSasl, writeSaslResponse } from './negotiation.js';
 import { type ClusterSecret, nonce, PROOF_BYTES } from './secret.js';
 
 /**
@@ -18,8 +18,8 @@ import { type ClusterSecret, nonce, PROOF_BYTES } from './secret.js';
 export const NOT_A_MEMBER = 'AuthorizationException';
 
 /**
- * How members of a cluster prove to each other who they are, once for each connection. They use Hadoop's SASL messages:
- * INITIATE contains the client's nonce, CHALLENGE the server's nonce and proof, and RESPONSE the client's proof.
+ * Mutual authentication of cluster members, once per connection. It uses Hadoop's SASL messages: INITIATE contains the
+ * client's nonce, CHALLENGE the server's nonce and proof, and RESPONSE the client's proof.
  */
 const MECHANISM = { method: 'MEMBER', mechanism: 'RFS-HMAC-SHA256' };
 
@@ -34,21 +34,21 @@ export class ServerAuthenticator {
   }
 
   /**
-   * Answers the next message. Returns true when the client has proven that it is a member. Throws Refusal and
+   * Responds to the next message. Returns true when the client has proven that it is a member. Throws Refusal and
    * MalformedBytes.
    */
   receive(reader: ByteReader, writer: ByteWriter): boolean {
     const { state, token, auths } = readSasl(reader);
     const { clientNonce, serverNonce } = this;
     if (clientNonce === null || serverNonce === null) {
-      const asksForThis = state === SaslState.INITIATE && auths[0]?.mechanism === MECHANISM.mechanism;
-      if (!asksForThis || token?.length !== PROOF_BYTES) throw notAMember();
+      const requestsThisMechanism = state === SaslState.INITIATE && auths[0]?.mechanism === MECHANISM.mechanism;
+      if (!requestsThisMechanism || token?.length !== PROOF_BYTES) throw notAMember();
       this.clientNonce = token;
       this.serverNonce = nonce();
-      const answer = new Uint8Array(2 * PROOF_BYTES);
-      answer.set(this.serverNonce);
-      answer.set(this.secret.prove('server', token, this.serverNonce), PROOF_BYTES);
-      writeSaslAnswer(writer, { state: SaslState.CHALLENGE, token: answer, auths: [] });
+      const response = new Uint8Array(2 * PROOF_BYTES);
+      response.set(this.serverNonce);
+      response.set(this.secret.prove('server', token, this.serverNonce), PROOF_BYTES);
+      writeSaslResponse(writer, { state: SaslState.CHALLENGE, token: response, auths: [] });
       return false;
     }
     const proven = state === SaslState.RESPONSE && token !== undefined;
@@ -80,7 +80,7 @@ export class ClientAuthenticator implements ClientLogin {
     return { state: SaslState.INITIATE, token: this.clientNonce, auths: [{ ...MECHANISM }] };
   }
 
-  /** Answers the server's challenge, which includes its own proof. */
+  /** Responds to the server's challenge, which includes its own proof. */
   async receive({ state, token }: RpcSaslProto): Promise<RpcSaslProto> {
     if (state === SaslState.CHALLENGE && token?.length === 2 * PROOF_BYTES) {
       const serverNonce = token.subarray(0, PROOF_BYTES);

@@ -10,9 +10,9 @@ import {
   type UserInformationProto,
 } from '../../messages/index.js';
 import {
-  answerDigestChallenge,
-  type DigestAnswer,
+  type ChallengeResponse,
   digestCredentials,
+  respondToDigestChallenge,
   SaslError,
   type SecurityLayer,
 } from '../../sasl/index.js';
@@ -60,7 +60,7 @@ export class SaslClient implements ClientLogin {
     this.token = token;
   }
 
-  /** Null when the connection needs no login: the cluster is open, or TLS has proven both sides. */
+  /** Returns null if the connection needs no login: the cluster is insecure, or TLS has authenticated both sides. */
   static begin(credentials: Credentials, target: LoginTarget): SaslClient | null {
     if (credentials.certificate !== undefined) return null;
     const token = credentials.tokenFor([target.host, target.address], target.port);
@@ -100,32 +100,32 @@ export class SaslClient implements ClientLogin {
     this.context?.dispose();
   }
 
-  /** A server that takes everybody could be an attacker who wants calls without protection. */
-  private fallBack(answer?: RpcSaslProto): RpcSaslProto | undefined {
+  /** A server that accepts unauthenticated clients could be an attacker who wants to downgrade the protection. */
+  private fallBack(response?: RpcSaslProto): RpcSaslProto | undefined {
     const { needsLogin, config } = this.credentials;
     if (needsLogin && !config.get(kerberosOptions.fallbackToSimple)) {
       const text =
         'Server asks us to fall back to SIMPLE auth, but this client is configured to only allow secure connections. ' +
-        `If that cluster is meant to be open, set ${kerberosOptions.fallbackToSimple.key}`;
+        `If that cluster is meant to be insecure, set ${kerberosOptions.fallbackToSimple.key}`;
       throw new FailureError(failure('AccessControlException', text));
     }
     this.succeed(null, { effectiveUser: this.target.user, realUser: this.target.realUser });
-    return answer;
+    return response;
   }
 
   private useToken({ challenge, ...auth }: SaslAuth, token: TokenProto): RpcSaslProto {
     const options = { ...TOKEN_DIGEST, qops: this.credentials.qops };
-    const answerTo = (bytes: Uint8Array): DigestAnswer =>
-      answerDigestChallenge(bytes, digestCredentials(token), options);
-    let answer = challenge && answerTo(challenge);
+    const responseTo = (bytes: Uint8Array): ChallengeResponse =>
+      respondToDigestChallenge(bytes, digestCredentials(token), options);
+    let response = challenge && responseTo(challenge);
     this.evaluate = async (message) => {
-      expectState(message, answer === undefined ? SaslState.CHALLENGE : SaslState.SUCCESS);
+      expectState(message, response === undefined ? SaslState.CHALLENGE : SaslState.SUCCESS);
       // The token says who the user is.
-      if (answer !== undefined) return this.succeed(answer.finish(message.token ?? EMPTY), undefined);
-      answer = answerTo(message.token ?? EMPTY);
-      return { state: SaslState.RESPONSE, token: answer.response, auths: [] };
+      if (response !== undefined) return this.succeed(response.finish(message.token ?? EMPTY), undefined);
+      response = responseTo(message.token ?? EMPTY);
+      return { state: SaslState.RESPONSE, token: response.response, auths: [] };
     };
-    return { state: SaslState.INITIATE, token: answer?.response ?? EMPTY, auths: [auth] };
+    return { state: SaslState.INITIATE, token: response?.response ?? EMPTY, auths: [auth] };
   }
 
   private async useKerberos(auth: SaslAuth, exchange: GssSaslClient, principal: string): Promise<RpcSaslProto> {

@@ -19,14 +19,14 @@ export interface RpcAuthentication {
   readonly tokens: (Pick<TokenAuthority, 'verify'> & Partial<TokenAuthority>) | undefined;
   /** Without it, KERBEROS is not offered. */
   readonly kerberos: KerberosAcceptor | undefined;
-  /** True when clients without a login are believed. */
+  /** True if unauthenticated clients (SIMPLE) are accepted. */
   readonly takesSimple: boolean;
   readonly authToLocal: AuthToLocal;
   /** True when requests need not be wrapped although the client has agreed to it. */
   readonly takesUnwrapped: boolean;
 }
 
-/** Who a client has proven to be. */
+/** The identity of an authenticated client. */
 export interface Login {
   readonly identity: Omit<Identity, 'clientAddress'>;
   readonly tokenIdentifier?: Uint8Array;
@@ -45,7 +45,7 @@ export function methodsText({ tokens, kerberos }: RpcAuthentication): string {
 export class SaslServer {
   /** What the client has chosen. */
   method: AuthMethod = 'SIMPLE';
-  /** Set when the answer is SUCCESS. */
+  /** Set when the response is SUCCESS. */
   login: Login | undefined;
   private readonly settings: RpcAuthentication;
   private readonly digest: DigestServer;
@@ -59,7 +59,7 @@ export class SaslServer {
     this.digest = new DigestServer({ ...TOKEN_DIGEST, qops: settings.qops });
   }
 
-  /** Returns the answer to a message. Only one may be handled at a time. Throws Refusal and SaslError. */
+  /** Returns the response to a message. Only one may be handled at a time. Throws Refusal and SaslError. */
   async receive({ state, token, auths }: RpcSaslProto): Promise<RpcSaslProto> {
     if (state === SaslState.RESPONSE && this.evaluate !== undefined) return this.evaluate(token ?? EMPTY);
     if (this.evaluate !== undefined || (state !== SaslState.NEGOTIATE && state !== SaslState.INITIATE)) {
@@ -73,7 +73,7 @@ export class SaslServer {
     return this.initiate(auths[0] as SaslAuth, token ?? EMPTY);
   }
 
-  /** True when the client chooses SIMPLE, and may. It gets no answer. */
+  /** True if the client chooses SIMPLE and that is allowed. No response is sent. */
   isSimple({ state, auths }: RpcSaslProto): boolean {
     const isChoice = state === SaslState.INITIATE && this.evaluate === undefined && auths.length === 1;
     return this.settings.takesSimple && isChoice && auths[0]?.method === SIMPLE_AUTH.method;

@@ -23,7 +23,10 @@ export class ClusterSecret {
     this.tls = encrypts ? preSharedKeyTls(this.deriveKey('tls', 0)) : undefined;
   }
 
-  /** A key of 32 bytes that all namenodes have. It tells nothing about the secret or about another key. */
+  /**
+   * Derives a key of 32 bytes that is the same on all namenodes. It reveals nothing about the secret or about other
+   * keys.
+   */
   deriveKey(purpose: string, id: number): Uint8Array {
     return createHmac('sha256', this.text).update(`rfs key for ${purpose}\n${id}`).digest();
   }
@@ -47,7 +50,7 @@ export class ClusterSecret {
   }
 }
 
-/** Random bytes that nobody can predict. */
+/** Cryptographically secure random bytes. */
 export function nonce(): Uint8Array {
   return randomBytes(PROOF_BYTES);
 }

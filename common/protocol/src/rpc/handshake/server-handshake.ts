@@ -9,12 +9,12 @@ import {
 } from '../../messages/index.js';
 import type { AuthMethod } from '../../service/index.js';
 import { CONNECTION_HEADER_BYTES } from '../constants.js';
-import { answerSasl, checkConnectionHeader, Refusal, readSasl, unauthorized } from './negotiation.js';
+import { checkConnectionHeader, Refusal, readSasl, respondToSasl, unauthorized } from './negotiation.js';
 import { notAMember, ServerAuthenticator } from './proof.js';
 import { type Login, methodsText, type RpcAuthentication, SaslServer } from './sasl-server.js';
 import type { ClusterSecret } from './secret.js';
 
-/** What a port asks of its clients. Without either, everybody is believed. */
+/** The authentication that a port requires. If neither field is set, clients are trusted. */
 export interface Admission {
   /** The secret that clients must prove to know. */
   readonly secret?: ClusterSecret | undefined;
@@ -28,13 +28,13 @@ export interface Admission {
  * context. SASL ends in SIMPLE, in a login or, at a port for members only, in the proof that the client is a member.
  */
 export class ServerHandshake {
-  /** True after the client has told who it is. */
+  /** True after the client has identified itself. */
   done = false;
   private readonly header = Buffer.alloc(CONNECTION_HEADER_BYTES);
   private headerBytes = 0;
   private expectsSasl = false;
   private isMember = false;
-  private isAnswering = false;
+  private isResponding = false;
   private readonly check: ServerAuthenticator | null;
   private readonly authentication: RpcAuthentication | undefined;
   private readonly authToLocal: AuthToLocal | undefined;
@@ -51,12 +51,12 @@ export class ServerHandshake {
     return this.headerBytes === CONNECTION_HEADER_BYTES;
   }
 
-  /** What the client has proven with SASL; undefined before that, and for clients that are believed. */
+  /** The identity that SASL has established; undefined before that, and for unauthenticated clients. */
   get login(): Login | undefined {
     return this.sasl?.login;
   }
 
-  /** The way in which the client proves who it is, or tries to. */
+  /** The authentication method that the client uses or attempts. */
   get method(): AuthMethod {
     const method = this.sasl?.method ?? 'SIMPLE';
     return method === 'SIMPLE' && this.isMember ? 'CERTIFICATE' : method;
@@ -85,22 +85,22 @@ export class ServerHandshake {
   }
 
   /**
-   * Handles a SASL message. It is answered into `writer` at once, or a login promises the answer. Throws
-   * Refusal and MalformedBytes; the promise also SaslError.
+   * Handles a SASL message. The response is written to `writer` immediately, or returned as a promise during a login.
+   * Throws Refusal and MalformedBytes; the promise can also reject with SaslError.
    */
   receiveSasl(reader: ByteReader, writer: ByteWriter): Promise<RpcSaslProto> | null {
-    if (!this.expectsSasl) throw outOfTurn('SASL was not asked for');
-    if (this.isAnswering) throw outOfTurn('A SASL message before the answer to the last one');
-    if (this.sasl !== null) return this.answerLater(this.sasl, readSasl(reader));
-    if (this.check === null) answerSasl(reader, writer);
+    if (!this.expectsSasl) throw outOfSequence('SASL was not asked for');
+    if (this.isResponding) throw outOfSequence('Received a SASL message before the previous one was answered');
+    if (this.sasl !== null) return this.respondLater(this.sasl, readSasl(reader));
+    if (this.check === null) respondToSasl(reader, writer);
     this.expectsSasl = this.check !== null && !this.check.receive(reader, writer);
     return null;
   }
 
   /** Reads the connection context. `user` is empty when it names none. Throws Refusal and MalformedBytes. */
   receiveContext(reader: ByteReader): Login['identity'] {
-    if (this.expectsSasl) throw outOfTurn('Connection context during SASL negotiation');
-    if (this.done) throw outOfTurn('Connection context already processed');
+    if (this.expectsSasl) throw outOfSequence('Connection context during SASL negotiation');
+    if (this.done) throw outOfSequence('Connection context already processed');
     const stop = reader.delimitedEnd();
     if (stop !== reader.end) throw new MalformedBytes('bytes after the connection context');
     const { userInfo = {} } = decodeIpcConnectionContextProto(reader, stop);
@@ -114,24 +114,27 @@ export class ServerHandshake {
     this.sasl?.dispose();
   }
 
-  private answerLater(sasl: SaslServer, message: RpcSaslProto): Promise<RpcSaslProto> | null {
+  private respondLater(sasl: SaslServer, message: RpcSaslProto): Promise<RpcSaslProto> | null {
     if (sasl.isSimple(message)) {
       this.expectsSasl = false;
       return null;
     }
-    this.isAnswering = true;
-    return sasl.receive(message).then((answer) => {
-      this.isAnswering = false;
+    this.isResponding = true;
+    return sasl.receive(message).then((response) => {
+      this.isResponding = false;
       this.expectsSasl = sasl.login === undefined;
-      return answer;
+      return response;
     });
   }
 
-  /** A client that has logged in and names another user acts for them (Server.Connection.processConnectionContext). */
+  /**
+   * An authenticated client that specifies another user impersonates that user
+   * (Server.Connection.processConnectionContext).
+   */
   private identityOf({ effectiveUser = '', realUser }: UserInformationProto): Login['identity'] {
     const proven = this.login?.identity;
     if (proven === undefined) {
-      // A member names users, and no principals.
+      // A cluster member sends user names, not principals.
       const nameOf = (name: string): string => (this.isMember ? name : this.userOf(name));
       const real = realUser === undefined ? undefined : nameOf(realUser);
       return { user: nameOf(effectiveUser), realUser: real, authMethod: this.method };
@@ -151,7 +154,7 @@ export class ServerHandshake {
   }
 }
 
-/** The refusal for a message that may not come now. */
-export function outOfTurn(message: string): Refusal {
+/** The refusal for a message that arrives out of sequence. */
+export function outOfSequence(message: string): Refusal {
   return new Refusal('RpcServerException', message, ErrorCode.FATAL_INVALID_RPC_HEADER);
 }

@@ -6,11 +6,11 @@ import { FrameReader, type FrameSink } from '../frames.js';
 import { RequestHeaderView, ResponseHeaderView } from '../headers.js';
 import type { SendBuffer } from '../send-buffer.js';
 import { writeSasl } from './client-handshake.js';
-import { readSasl, writeSaslAnswer } from './negotiation.js';
+import { readSasl, writeSaslResponse } from './negotiation.js';
 
 /** A connection after its login. */
 export interface ProtectedConnection extends FrameSink {
-  /** The other side has sent what is not authentic, or the layer has failed. The connection must end. */
+  /** The peer sent a message that is not authentic, or the security layer failed. The connection must be closed. */
   layerFailed(error: unknown): void;
 }
 
@@ -75,11 +75,14 @@ class Wrapping implements FrameSink {
     return false;
   }
 
-  /** A server never cuts an answer in two, because the Go client reads each from one token. Hadoop's does not either. */
+  /**
+   * Never splits a response across tokens, because the Go client reads each response from one token. Hadoop's server
+   * does the same.
+   */
   wrap(bytes: Uint8Array): Uint8Array {
     const { side, layer } = this.options;
     const pieceBytes = side === 'server' ? bytes.length : layer.maxPlainBytes;
-    const write = side === 'server' ? writeSaslAnswer : writeSasl;
+    const write = side === 'server' ? writeSaslResponse : writeSasl;
     const writer = new ByteWriter(bytes.length + OVERHEAD_BYTES * Math.ceil(bytes.length / pieceBytes));
     writer.bytes(bytes.subarray(0, this.clearBytes));
     try {

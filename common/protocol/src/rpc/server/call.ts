@@ -5,7 +5,7 @@ import type { Span } from '@rfs/base/tracing';
 import type { Qop } from '../../sasl/index.js';
 import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
 
-/** A method that a server can answer. */
+/** A method that a server implements. */
 export interface MethodEntry {
   readonly protocol: string;
   readonly name: string;
@@ -31,8 +31,8 @@ export interface CallConnection {
 }
 
 /**
- * One call from a client: who made it, and how to answer it. It must be answered exactly once, now or later. If the
- * client has disconnected, the answer is dropped.
+ * One call from a client: its caller, and the methods to respond. It must get exactly one response, now or later. If
+ * the client has disconnected, the response is dropped.
  */
 export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   readonly user: string;
@@ -55,10 +55,10 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   private readonly connection: CallConnection;
   /** Undefined when the call is not traced. */
   span: Span | undefined = undefined;
-  /** True when the answer is an exception. */
+  /** True when the response is an exception. */
   failed = false;
   answered = false;
-  /** Called before an answer that is no exception is sent. */
+  /** Called before a response that is no exception is sent. */
   onSuccess: (() => void) | undefined = undefined;
 
   constructor(
@@ -107,8 +107,8 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   }
 
   /**
-   * Sends the answer. It was read from a state at least as new as `stateId`, which is by default the server's own state
-   * id.
+   * Sends the response. It was read from a state at least as new as `stateId`, which is by default the server's own
+   * state id.
    */
   reply(response: Response, stateId?: number): void {
     this.finish();
@@ -116,7 +116,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     this.connection.sendReply(this as RpcCall<unknown>, response, stateId);
   }
 
-  /** Sends an answer that another server gave, as the bytes of the response message. */
+  /** Sends a response that another server gave, as the bytes of the response message. */
   replyBytes(response: Uint8Array, stateId: number): void {
     this.finish();
     this.onSuccess?.();
@@ -136,7 +136,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     return true;
   }
 
-  /** Ends a call whose client expects no answer. */
+  /** Ends a call whose client expects no response. */
   end(): void {
     this.finish();
     this.connection.finished(this as RpcCall<unknown>);

@@ -24,12 +24,12 @@ import { FrameReader } from '../frames.js';
 import {
   type Admission,
   type Login,
-  outOfTurn,
+  outOfSequence,
   protect,
   Refusal,
   ServerHandshake,
   unauthorized,
-  writeSaslAnswer,
+  writeSaslResponse,
 } from '../handshake/index.js';
 import { detailOf, RequestHeaderView, type ResponseError, writeResponseHeader } from '../headers.js';
 import { LastHeader } from '../last-header.js';
@@ -43,24 +43,26 @@ import { noLoad, type UserLoads } from './user-load.js';
 /** The reasons why the server does not read from a connection at the moment. */
 const PAUSED_BY_OUTPUT = 1;
 const PAUSED_BY_CALLS = 2;
-const PAUSED_BY_TURN = 4;
+const PAUSED_BY_ITERATION_LIMIT = 4;
 const PAUSED_BY_AUTHORIZATION = 8;
 
 const ERROR = 1;
 const FATAL = 2;
 
-/** The longest frame of a client that has not told who it is. Until then it sends only names. */
+/** The maximum frame length before a client has identified itself. Until then it sends only names. */
 const ARRIVAL_FRAME_BYTES = 8192;
 /** A ticket of Active Directory lists the groups of its user. */
 const TICKET_FRAME_BYTES = 65536;
-/** After this many bytes, other connections get their turn. A full report can be fifty times as long. */
-const TURN_BYTES = 1 << 20;
+/**
+ * After this many bytes, the connection yields to other connections. A full block report can be fifty times as long.
+ */
+const BYTES_PER_ITERATION = 1 << 20;
 
 /** Counters of a server. Only the server changes them. */
 export interface RpcServerStats {
   connections: number;
   connectionsRefused: number;
-  /** Callers who could not prove who they are. */
+  /** Callers who failed to authenticate. */
   authenticationFailures: number;
   /** Callers who may not use a protocol, or act for another user. */
   authorizationFailures: number;
@@ -85,7 +87,7 @@ export interface ConnectionHost {
   loginFailed(login: Omit<FailedLogin, 'protocol'>, connection: RpcConnection): void;
   stateId(): number;
   sendsAway(connection: RpcConnection, call: RpcCall<unknown>): boolean;
-  atEndOfTurn(connection: RpcConnection): void;
+  atEndOfIteration(connection: RpcConnection): void;
   spanOf(call: RpcCall<unknown>, parent: TraceParent | undefined): Span | undefined;
   finished(call: RpcCall<unknown>): void;
   arrived(connection: RpcConnection, user: string): void;
@@ -103,13 +105,13 @@ export interface ConnectionHost {
 export class RpcConnection implements WireEvents {
   readonly clientAddress: string;
   readonly clientPort: number;
-  /** Who calls. The user is empty until the connection context has arrived and was accepted. */
+  /** The caller. The user is empty until the connection context has been accepted. */
   identity: Identity;
-  /** True when no answer can be sent any more. */
+  /** True when no response can be sent any more. */
   gone = false;
-  /** The number of calls that wait for their answer. */
+  /** The number of calls that wait for their response. */
   inFlight = 0;
-  /** The memory of the unfinished request and of the unread answers, as the server was last told. */
+  /** The memory of the unfinished request and the unread responses, as last reported to the server. */
   bufferedBytes = 0;
   /** The protocol of the newest call, and whether the client was sent to another server ({@link ConnectionHost.retire}). */
   protocol = '';
@@ -124,25 +126,27 @@ export class RpcConnection implements WireEvents {
   private readonly frames: FrameReader;
   private readonly header = new RequestHeaderView();
   private readonly handshake: ServerHandshake;
-  /** Frames that were read, and wait until the user is authorized or has read their answers. Null when none must wait. */
+  /**
+   * Frames that were read, and wait until the user is authorized or has read their responses. Null when none must wait.
+   */
   private held: Buffer[] | null = null;
-  /** Calls that have waited in the server's queue, and now wait until the client has read its answers. */
+  /** Calls that have waited in the server's queue, and now wait until the client has read its responses. */
   private resumes: (() => void)[] = [];
   private load = noLoad();
-  /** This connection's part of `load.unreadBytes`. */
+  /** This connection's share of `load.unreadBytes`. */
   private unreadBytes = 0;
   /** The last protocol that the service ACLs have allowed, and their version at that time. */
   private allowedProtocol = '';
   private allowedVersion = 0;
   private pauses = 0;
   private queued = false;
-  private callsThisTurn = 0;
-  private bytesThisTurn = 0;
-  /** The number of the turn at whose end reading may continue. */
-  private readsAfterTurn = 0;
+  private callsThisIteration = 0;
+  private bytesThisIteration = 0;
+  /** The event-loop iteration at whose end reading may continue. */
+  private readsAfterIteration = 0;
   private readonly last = new LastHeader();
 
-  /** @param admission what the port of this connection asks of its clients */
+  /** @param admission the authentication that the port of this connection requires */
   constructor(server: ConnectionHost, wire: Wire, admission: Admission) {
     this.server = server;
     this.wire = wire;
@@ -175,10 +179,10 @@ export class RpcConnection implements WireEvents {
       this.destroy();
     }
     this.countBuffers();
-    this.bytesThisTurn += length;
-    if (this.bytesThisTurn < TURN_BYTES || this.gone) return;
-    this.pause(PAUSED_BY_TURN);
-    this.queueTurn();
+    this.bytesThisIteration += length;
+    if (this.bytesThisIteration < BYTES_PER_ITERATION || this.gone) return;
+    this.pause(PAUSED_BY_ITERATION_LIMIT);
+    this.queueIteration();
   }
 
   closed(): void {
@@ -216,7 +220,7 @@ export class RpcConnection implements WireEvents {
 
   sendReply(call: RpcCall<unknown>, response: unknown, stateId = this.server.stateId()): void {
     this.finished(call);
-    if (!this.takesAnswer()) return;
+    if (!this.acceptsResponse()) return;
     const writer = this.sendBuffer.writer;
     const start = writer.offset;
     writer.uint32(0);
@@ -236,7 +240,7 @@ export class RpcConnection implements WireEvents {
 
   sendReplyBytes(call: RpcCall<unknown>, response: Uint8Array, stateId: number): void {
     this.finished(call);
-    if (!this.takesAnswer()) return;
+    if (!this.acceptsResponse()) return;
     const writer = this.sendBuffer.writer;
     const start = writer.offset;
     writer.uint32(0);
@@ -250,24 +254,28 @@ export class RpcConnection implements WireEvents {
     this.sendRefusal(call, failure, stateId);
   }
 
-  /** Sends the answers to this turn's calls. Reading continues if it had stopped only because of the limits of a turn. */
-  endOfTurn(turn: number): void {
+  /**
+   * Sends the responses of this event-loop iteration. Reading resumes if it was paused only by the limits per
+   * iteration.
+   */
+  endOfIteration(iteration: number): void {
     const { load } = this;
-    // Heartbeats, and clients that wait for each answer, are never delayed.
-    if (this.callsThisTurn > 1) {
-      load.busyUntilTurn =
-        Math.max(load.busyUntilTurn, turn) + this.callsThisTurn / this.server.limits.maxUserCallsPerTurn;
-      this.readsAfterTurn = Math.floor(load.busyUntilTurn);
+    // Heartbeats, and clients that wait for each response, are never delayed.
+    if (this.callsThisIteration > 1) {
+      load.busyUntilIteration =
+        Math.max(load.busyUntilIteration, iteration) +
+        this.callsThisIteration / this.server.limits.maxUserCallsPerIteration;
+      this.readsAfterIteration = Math.floor(load.busyUntilIteration);
     }
     this.queued = false;
-    this.callsThisTurn = 0;
-    this.bytesThisTurn = 0;
+    this.callsThisIteration = 0;
+    this.bytesThisIteration = 0;
     if (this.gone) return;
     this.sendBuffer.flush();
-    if (turn >= this.readsAfterTurn) this.unpause(PAUSED_BY_TURN);
+    if (iteration >= this.readsAfterIteration) this.unpause(PAUSED_BY_ITERATION_LIMIT);
     else {
-      this.pause(PAUSED_BY_TURN);
-      this.queueTurn();
+      this.pause(PAUSED_BY_ITERATION_LIMIT);
+      this.queueIteration();
     }
   }
 
@@ -345,19 +353,19 @@ export class RpcConnection implements WireEvents {
       this.authorize(handshake.receiveContext(server.reader));
       return;
     }
-    if (callId !== CALL_ID_SASL) throw outOfTurn(`Unknown out of band call #${callId}`);
+    if (callId !== CALL_ID_SASL) throw outOfSequence(`Unknown out of band call #${callId}`);
     handshake
       .receiveSasl(server.reader, this.sendBuffer.writer)
-      ?.then((answer) => this.answerSasl(answer))
+      ?.then((response) => this.respondToSasl(response))
       .catch((error) => this.gone || this.stopFor(error));
-    this.queueTurn();
+    this.queueIteration();
   }
 
-  private answerSasl(answer: RpcSaslProto): void {
+  private respondToSasl(response: RpcSaslProto): void {
     if (this.gone) return;
     const { frames, sendBuffer, server } = this;
-    writeSaslAnswer(sendBuffer.writer, answer);
-    this.queueTurn();
+    writeSaslResponse(sendBuffer.writer, response);
+    this.queueIteration();
     const layer = this.handshake.login?.layer;
     if (!layer) return;
     // The first wrapped frame has the context and the first call.
@@ -422,8 +430,8 @@ export class RpcConnection implements WireEvents {
     server.stats.callsInFlight++;
     if (++this.inFlight >= server.limits.maxCallsPerConnection) this.pause(PAUSED_BY_CALLS);
     if (++this.load.calls >= server.limits.maxCallsPerUser) this.pause(PAUSED_BY_CALLS);
-    if (++this.callsThisTurn >= server.limits.maxCallsPerTurn) this.pause(PAUSED_BY_TURN);
-    this.queueTurn();
+    if (++this.callsThisIteration >= server.limits.maxCallsPerIteration) this.pause(PAUSED_BY_ITERATION_LIMIT);
+    this.queueIteration();
     if (server.traces) call.span = server.spanOf(call, header.readTraceParent(server.reader, buffer));
     if (server.sendsAway(this, call)) return;
     const { acls } = server;
@@ -481,7 +489,7 @@ export class RpcConnection implements WireEvents {
     for (const resume of resumes) resume();
   }
 
-  /** True when more than this part of the limit for unread answers is used, by this connection or by its user. */
+  /** True if this connection or its user has used more than this fraction of the limit for unread responses. */
   private isBehind(part: number): boolean {
     const { maxPendingBytes, maxPendingBytesPerUser } = this.server.limits;
     if (this.unreadBytes > part * maxPendingBytes) return true;
@@ -505,7 +513,7 @@ export class RpcConnection implements WireEvents {
     stateId: number,
     error: ResponseError,
   ): void {
-    if (!this.takesAnswer()) return;
+    if (!this.acceptsResponse()) return;
     const writer = this.sendBuffer.writer;
     const start = writer.offset;
     writer.uint32(0);
@@ -513,8 +521,8 @@ export class RpcConnection implements WireEvents {
     this.endFrame(start);
   }
 
-  /** False if the client is gone. Closes the connection if too many of its answers are unread. */
-  private takesAnswer(): boolean {
+  /** False if the client is gone. Closes the connection if too many of its responses are unread. */
+  private acceptsResponse(): boolean {
     if (!this.gone && this.sendBuffer.pendingBytes > this.server.limits.closeAtPendingBytes) this.destroy();
     return !this.gone;
   }
@@ -525,11 +533,11 @@ export class RpcConnection implements WireEvents {
     this.sendBuffer.written();
     this.countBuffers();
     if (this.isBehind(1)) {
-      // One read can bring thousands of calls, each with a long answer.
+      // One read can bring thousands of calls, each with a long response.
       this.held ??= [];
       this.pause(PAUSED_BY_OUTPUT);
     }
-    this.queueTurn();
+    this.queueIteration();
   }
 
   private countBuffers(): void {
@@ -551,11 +559,11 @@ export class RpcConnection implements WireEvents {
     if (this.held === null) this.unpause(PAUSED_BY_OUTPUT);
   }
 
-  /** Ends the connection because of what the client sent. Sends a last answer if that is possible. */
+  /** Closes the connection because of invalid input. Sends a final error response if possible. */
   private stopFor(thrown: unknown): void {
     const error = thrown instanceof SaslError ? unauthorized('SaslException', thrown.message) : thrown;
-    const isTheirs = error instanceof Refusal || error instanceof MalformedBytes;
-    const { message } = isTheirs ? error : this.server.faulty('a frame', error);
+    const isClientError = error instanceof Refusal || error instanceof MalformedBytes;
+    const { message } = isClientError ? error : this.server.faulty('a frame', error);
     if (error instanceof Refusal && error.detail === ErrorCode.FATAL_UNAUTHORIZED) this.noteRefusal(error);
     else this.server.malformed(this, message);
     if (error instanceof Refusal && error.answered) {
@@ -580,10 +588,10 @@ export class RpcConnection implements WireEvents {
     this.server.loginFailed({ user, authMethod: method, clientAddress: this.clientAddress, cause: message }, this);
   }
 
-  private queueTurn(): void {
+  private queueIteration(): void {
     if (this.queued) return;
     this.queued = true;
-    this.server.atEndOfTurn(this);
+    this.server.atEndOfIteration(this);
   }
 
   private pause(reason: number): void {

@@ -26,7 +26,7 @@ test('a request that triggers a bug is refused, and all others are served', asyn
   const paths = ['/before', '/reply', '/behind', '/good'];
   const client = new Raw(server).send(hello(), context(), ...paths.map((path, at) => getFileInfo(at, path)));
   const statuses: unknown[] = [];
-  for (const _ of paths) statuses.push((await client.answer())?.header.status);
+  for (const _ of paths) statuses.push((await client.respond())?.header.status);
   client.socket.destroy();
   await new Promise<void>((done) => server.close(done));
 

@@ -6,42 +6,51 @@ export interface RpcLimits {
    * The longest request in bytes. The server closes the connection when a request is longer (ipc.maximum.data.length).
    */
   readonly maxFrameBytes: number;
-  /** The most connections that may wait to be accepted (ipc.server.listen.queue.size). */
+  /** The maximum number of connections that may wait to be accepted (ipc.server.listen.queue.size). */
   readonly listenBacklog: number;
-  /** True when answers are sent at once, without Nagle's algorithm (ipc.server.tcpnodelay). */
+  /** True if responses are sent immediately, without Nagle's algorithm (ipc.server.tcpnodelay). */
   readonly noDelay: boolean;
-  /** The most connections with a login. Beyond that, the user who has the most loses the newest one. */
+  /**
+   * The maximum number of authenticated connections. Beyond it, the newest connection of the user with the most
+   * connections is closed.
+   */
   readonly maxConnections: number;
-  /** The most unanswered calls of one connection. */
+  /** The maximum number of pending calls of one connection. */
   readonly maxCallsPerConnection: number;
-  /** With so many unanswered calls of one user, each of their connections is read only while it has none. */
+  /**
+   * When a user has this many pending calls, each of that user's connections is read only while it has no pending call.
+   */
   readonly maxCallsPerUser: number;
   /**
-   * The most calls of one connection that are handled in one turn of the event loop, so that other connections get
-   * their turn.
+   * The maximum number of calls of one connection that are handled in one event-loop iteration, so that other
+   * connections are not starved.
    */
-  readonly maxCallsPerTurn: number;
+  readonly maxCallsPerIteration: number;
   /**
-   * The calls of one user in a turn, on average. Beyond that, those of their connections that send several calls at a
-   * time take turns. It also covers calls that are answered at once, which no limit for unanswered calls can stop.
+   * The average number of calls of one user per event-loop iteration. Beyond it, the user's pipelining connections are
+   * served round-robin. This also limits calls that complete immediately, which the limits on pending calls do not
+   * affect.
    */
-  readonly maxUserCallsPerTurn: number;
-  /** The most bytes of answers that wait because a client does not read them. */
+  readonly maxUserCallsPerIteration: number;
+  /** The maximum number of response bytes that are buffered because a client does not read them. */
   readonly maxPendingBytes: number;
-  /** With more than this of one user, each of their connections gets an answer only when it has read the one before. */
+  /**
+   * When a user has more unread bytes than this, each of that user's connections gets a response only after it has read
+   * the previous one.
+   */
   readonly maxPendingBytesPerUser: number;
   /**
-   * Calls that have begun before `maxPendingBytes` was reached are still answered. If another answer is due while more than
-   * this many bytes wait, the server closes the connection.
+   * Calls that began before `maxPendingBytes` was reached still get their response. If another response is due while
+   * more than this many bytes are buffered, the server closes the connection.
    */
   readonly closeAtPendingBytes: number;
-  /** The most bytes of unfinished requests and unread answers of all connections together. */
+  /** The maximum number of bytes of unfinished requests and unread responses of all connections together. */
   readonly maxBufferedBytes: number;
   /** With more connections than this, the server closes idle ones (ipc.client.idlethreshold). */
   readonly idleThreshold: number;
   /** A connection without calls for this long is idle (twice ipc.client.connection.maxidletime). */
   readonly idleMs: number;
-  /** A client that reads none of its answers for this long is disconnected. */
+  /** A client that reads none of its responses for this long is disconnected. */
   readonly stalledMs: number;
 }
 
@@ -52,8 +61,8 @@ export const DEFAULT_RPC_LIMITS: RpcLimits = {
   maxConnections: 20_000,
   maxCallsPerConnection: 4096,
   maxCallsPerUser: Number.POSITIVE_INFINITY,
-  maxCallsPerTurn: 2048,
-  maxUserCallsPerTurn: Number.POSITIVE_INFINITY,
+  maxCallsPerIteration: 2048,
+  maxUserCallsPerIteration: Number.POSITIVE_INFINITY,
   maxPendingBytes: 8 * 1024 * 1024,
   maxPendingBytesPerUser: Number.POSITIVE_INFINITY,
   closeAtPendingBytes: 256 * 1024 * 1024,

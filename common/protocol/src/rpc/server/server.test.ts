@@ -40,14 +40,14 @@ const echo: Handle = (call) => call.reply({});
 
 async function expectAlive(server: RpcServer): Promise<void> {
   const good = new Raw(server).send(hello(), context(), getFileInfo(7, '/still/there'));
-  assert.equal((await good.answer())?.header.callId, 7);
+  assert.equal((await good.respond())?.header.callId, 7);
   good.socket.destroy();
 }
 
-test("an answer repeats the call's client id, call id and retry count, and has the state id", async () => {
+test("a response repeats the call's client id, call id and retry count, and has the state id", async () => {
   const server = await serve(echo, {}, { stateId: () => 4711 });
   const client = new Raw(server).send(hello(), context(), getFileInfo(3, '/a', { retryCount: 2 }));
-  const { header, body } = (await client.answer()) as Answer;
+  const { header, body } = (await client.respond()) as Answer;
   assert.equal(header.callId, 3);
   assert.equal(header.status, STATUS.SUCCESS);
   assert.equal(header.serverIpcVersionNum, 9);
@@ -58,7 +58,7 @@ test("an answer repeats the call's client id, call id and retry count, and has t
   client.socket.destroy();
 });
 
-test('the server reports every answered call, with the time it took and whether it failed', async () => {
+test('the server reports every completed call, with the time it took and whether it failed', async () => {
   const clock = new VirtualClock();
   const told: unknown[] = [];
   const handle: Handle = (call, src) => {
@@ -69,8 +69,8 @@ test('the server reports every answered call, with the time it took and whether 
   const onCall: RpcServerOptions['onCall'] = ({ name }, tookMs, failed) => void told.push([name, tookMs, failed]);
   const server = await serve(handle, {}, { clock, onCall });
   const client = new Raw(server).send(hello(), context(), getFileInfo(1, '/a'));
-  await client.answer();
-  await client.send(getFileInfo(2, '/bad')).answer();
+  await client.respond();
+  await client.send(getFileInfo(2, '/bad')).respond();
   assert.deepEqual(told, [
     ['getFileInfo', 5, false],
     ['getFileInfo', 5, true],
@@ -94,8 +94,8 @@ test('a call contains its user and client', async () => {
     getFileInfo(1, '/a', { retryCount: 5, stateId: 12, callerContext: { context: 'job_1' } }),
     getFileInfo(2, '/a', { stateId: -(2 ** 63) }),
   );
-  await client.answer();
-  await client.answer();
+  await client.respond();
+  await client.respond();
   const [first, second] = calls;
   assert.equal(first?.user, 'bob');
   assert.equal(first.realUser, 'oozie');
@@ -111,7 +111,7 @@ test('a call contains its user and client', async () => {
   client.socket.destroy();
 });
 
-test('answers may be sent late, in any order, and after the client has disconnected', async () => {
+test('responses may be sent late, in any order, and after the client has disconnected', async () => {
   const waiting: FileInfoCall[] = [];
   let arrived: () => void = () => undefined;
   const server = await serve((call) => {
@@ -126,8 +126,8 @@ test('answers may be sent late, in any order, and after the client has disconnec
   await all;
   waiting[2]?.reply({});
   waiting[0]?.fail(failure('FileNotFoundException', 'File does not exist: /a'));
-  const third = (await client.answer()) as Answer;
-  const first = (await client.answer()) as Answer;
+  const third = (await client.respond()) as Answer;
+  const first = (await client.respond()) as Answer;
   assert.equal(third.header.callId, 3);
   assert.equal(first.header.callId, 1);
   assert.equal(first.header.status, STATUS.ERROR);
@@ -145,7 +145,7 @@ test('answers may be sent late, in any order, and after the client has disconnec
 test('the text of a RetriableException has the class and message of its cause', async () => {
   const server = await serve((call) => call.fail(retriable(failure('SafeModeException', 'wait'))));
   const client = new Raw(server).send(hello(), context(), getFileInfo(1, '/a'));
-  const { header } = (await client.answer()) as Answer;
+  const { header } = (await client.respond()) as Answer;
   assert.equal(header.exceptionClassName, 'org.apache.hadoop.ipc.RetriableException');
   assert.equal(header.errorMsg, 'org.apache.hadoop.hdfs.server.namenode.SafeModeException: wait');
   client.socket.destroy();
@@ -167,12 +167,12 @@ test('unknown methods, protocols and versions are refused, and the connection st
     ['org.apache.hadoop.ipc.RPC$VersionMismatch', 6],
   ];
   for (const [javaClass, detail] of expected) {
-    const { header } = (await client.answer()) as Answer;
+    const { header } = (await client.respond()) as Answer;
     assert.equal(header.status, STATUS.ERROR);
     assert.equal(header.exceptionClassName, javaClass);
     assert.equal(header.errorDetail, detail);
   }
-  assert.equal(((await client.answer()) as Answer).header.status, STATUS.SUCCESS);
+  assert.equal(((await client.respond()) as Answer).header.status, STATUS.SUCCESS);
   client.socket.destroy();
 });
 
@@ -195,26 +195,26 @@ test('bytes may arrive in any pieces', async () => {
     await new Promise<void>((done) => client.socket.write(stream.subarray(at, end), () => done()));
     at = end;
   }
-  for (const id of [0, 1, 2]) assert.equal(((await client.answer()) as Answer).header.callId, id);
+  for (const id of [0, 1, 2]) assert.equal(((await client.respond()) as Answer).header.callId, id);
   assert.deepEqual(seen, ['/short', long, '/end']);
   client.socket.destroy();
 });
 
-test('a client that asks for SASL is told to continue without it, and a ping gets no answer', async () => {
+test('a client that requests SASL is told to continue without it, and a ping gets no response', async () => {
   const server = await serve(echo);
   const negotiate = frame({ callId: -33, retryCount: -1 }, (w) => encodeRpcSaslProto(w, { state: 1, auths: [] }));
   const client = new Raw(server).send(hello(0xdf), negotiate);
-  const { header, body } = (await client.answer()) as Answer;
+  const { header, body } = (await client.respond()) as Answer;
   assert.equal(header.callId, 2 ** 32 - 33);
   assert.equal(header.status, STATUS.SUCCESS);
   const reader = new ByteReader(body);
   assert.equal(decodeRpcSaslProto(reader, reader.delimitedEnd()).state, 0);
   client.send(context(), frame({ callId: -4, retryCount: -1 }), getFileInfo(1, '/a'));
-  assert.equal(((await client.answer()) as Answer).header.callId, 1);
+  assert.equal(((await client.respond()) as Answer).header.callId, 1);
   client.socket.destroy();
 });
 
-test('input that breaks the rules gets the answer FATAL and ends the connection', async () => {
+test('input that breaks the rules gets the response FATAL and ends the connection', async () => {
   const server = await serve(echo, { maxFrameBytes: 100_000 });
   const version8 = Buffer.from([0x68, 0x72, 0x70, 0x63, 8, 0, 0]);
   const cases: [string, Buffer[], string, number][] = [
@@ -247,22 +247,22 @@ test('input that breaks the rules gets the answer FATAL and ends the connection'
   ];
   for (const [name, pieces, javaClass, detail] of cases) {
     const client = new Raw(server).send(...pieces);
-    const answer = await client.answer();
-    assert.equal(answer?.header.status, STATUS.FATAL, name);
-    assert.equal(answer?.header.exceptionClassName, javaClass, name);
-    assert.equal(answer?.header.errorDetail, detail, name);
-    assert.equal(await client.answer(), null, name);
+    const response = await client.respond();
+    assert.equal(response?.header.status, STATUS.FATAL, name);
+    assert.equal(response?.header.exceptionClassName, javaClass, name);
+    assert.equal(response?.header.errorDetail, detail, name);
+    assert.equal(await client.respond(), null, name);
   }
   await expectAlive(server);
 });
 
-test('a browser gets an HTTP answer, and a frame that is too long ends the connection', async () => {
+test('a browser gets an HTTP response, and a frame that is too long ends the connection', async () => {
   const server = await serve(echo, { maxFrameBytes: 100_000 });
   const browser = new Raw(server).send(Buffer.from('GET / HTTP/1.1\r\n\r\n'));
   await browser.end();
   assert.match(browser.received.toString(), /^HTTP\/1.1 404/);
   const huge = new Raw(server).send(hello(), context(), Buffer.from([0x7f, 0xff, 0xff, 0xff]));
-  assert.equal(await huge.answer(), null);
+  assert.equal(await huge.respond(), null);
   await expectAlive(server);
 });
 
@@ -282,13 +282,13 @@ test('a client can send any bytes, and the other clients are still served', asyn
     for (let i = 0; i <= random.below(4); i++) stream[7 + random.below(stream.length - 7)] = random.below(256);
     const client = new Raw(server).send(stream);
     client.socket.end();
-    while ((await client.answer()) !== null);
+    while ((await client.respond()) !== null);
   }
   await expectAlive(server);
   assert.ok(server.stats.malformed > 50);
 });
 
-test('the server stops reading from a client that has too many open calls or does not read its answers', async () => {
+test('the server stops reading from a client that has too many open calls or does not read its responses', async () => {
   const waiting: FileInfoCall[] = [];
   const server = await serve((call) => waiting.push(call), { maxCallsPerConnection: 10 });
   const client = new Raw(server).send(hello(), context());
@@ -327,15 +327,15 @@ test('the server stops reading from a client that has too many open calls or doe
   deaf.socket.destroy();
 });
 
-test('calls that were read together wait while the answers to earlier ones are unread', async () => {
+test('calls that were read together wait while the responses to earlier ones are unread', async () => {
   const long = failure('IOException', 'y'.repeat(1_000_000));
   const server = await serve((call) => call.fail(long), { maxPendingBytes: 1_000_000, closeAtPendingBytes: 4_000_000 });
   const calls = Array.from({ length: 20 }, (_, id) => getFileInfo(id, '/a'));
   const client = new Raw(server).send(Buffer.concat([hello(), context(), ...calls]));
-  for (const id of calls.keys()) assert.equal((await client.answer())?.header.callId, id);
+  for (const id of calls.keys()) assert.equal((await client.respond())?.header.callId, id);
 });
 
-test('a connection is closed when the answers to calls that were already read take too much memory', async () => {
+test('a connection is closed when the responses to calls that were already read take too much memory', async () => {
   const waiting: FileInfoCall[] = [];
   const answerAll = (): void => {
     for (const call of waiting) call.fail(failure('IOException', 'y'.repeat(100_000)));
@@ -346,9 +346,9 @@ test('a connection is closed when the answers to calls that were already read ta
   );
   const client = new Raw(server).send(hello(), context());
   for (let id = 0; id < 100; id++) client.send(getFileInfo(id, '/large'));
-  let answers = 0;
-  while (answers < 100 && (await client.answer()) !== null) answers++;
-  assert.ok(answers < 100);
+  let responses = 0;
+  while (responses < 100 && (await client.respond()) !== null) responses++;
+  assert.ok(responses < 100);
   assert.equal(server.stats.callsInFlight, 0);
   await expectAlive(server);
 });
@@ -357,7 +357,7 @@ test('a user who has all connections loses one to another user', async () => {
   const server = await serve(echo, { maxConnections: 2 });
   const connect = async (user: string) => {
     const client = new Raw(server).send(hello(), context(user), getFileInfo(1, '/a'));
-    assert.notEqual(await client.answer(), null);
+    assert.notEqual(await client.respond(), null);
     return client;
   };
   const [, newest] = [await connect('eve'), await connect('eve'), await connect('ann')];
@@ -373,19 +373,19 @@ test('all connections share a limit on memory, and the user who holds the most l
       context(user),
       Buffer.concat([getFileInfo(1, '/'), frame.subarray(0, 99)]),
     );
-    await client.answer();
+    await client.respond();
     return { client, rest: frame.subarray(99) };
   };
   const [ann, eve] = [await begin('ann', 31_000), await begin('eve', 30_000)];
   for (const length of [25_000, 25_000]) await begin('eve', length);
   await eve.client.end();
-  assert.equal((await ann.client.send(ann.rest).answer())?.header.callId, 2);
+  assert.equal((await ann.client.send(ann.rest).respond())?.header.callId, 2);
 });
 
 test('new connections beyond the limit are closed, and an address can be refused', async () => {
   const server = await serve(echo, { maxConnections: 1 });
   const first = new Raw(server).send(hello(), context(), getFileInfo(1, '/a'));
-  await first.answer();
+  await first.respond();
   assert.equal(server.stats.receivedBytes, first.socket.bytesWritten);
   const second = new Raw(server).send(hello(), context(), getFileInfo(1, '/a'));
   await second.end();
@@ -400,7 +400,7 @@ test('new connections beyond the limit are closed, and an address can be refused
   );
   const refused = new Raw(strict).send(hello(), context('ann', 'hue'));
   assert.equal(
-    (await refused.answer())?.header.exceptionClassName,
+    (await refused.respond())?.header.exceptionClassName,
     'org.apache.hadoop.security.authorize.AuthorizationException',
   );
 });
@@ -415,14 +415,14 @@ test('calls wait while the server decides whether their user may act for another
   const allowed = new Raw(server).send(hello(), context('ann', 'hue'), getFileInfo(1, '/a'), getFileInfo(2, '/b'));
   const denied = new Raw(server).send(hello(), context('ann', 'bob'), getFileInfo(1, '/a'));
   const own = new Raw(server).send(hello(), context('ann'), getFileInfo(7, '/a'));
-  assert.equal((await own.answer())?.header.callId, 7);
+  assert.equal((await own.respond())?.header.callId, 7);
   while (decisions.size < 2) await new Promise((resolve) => setImmediate(resolve));
   assert.equal(server.stats.calls, 1);
   decisions.get('hue')!();
   decisions.get('bob')!(failure('AuthorizationException', 'not you'));
-  assert.equal((await allowed.answer())?.header.callId, 1);
-  assert.equal((await allowed.answer())?.header.callId, 2);
-  assert.equal((await denied.answer())?.header.errorMsg, 'not you');
+  assert.equal((await allowed.respond())?.header.callId, 1);
+  assert.equal((await allowed.respond())?.header.callId, 2);
+  assert.equal((await denied.respond())?.header.errorMsg, 'not you');
   await denied.end();
   assert.equal(server.stats.calls, 3);
 });
@@ -439,19 +439,19 @@ test('before it stops, a server refuses the next call of each client, and accept
     { clock },
   );
   const client = new Raw(server).send(hello(), context(), getFileInfo(1, '/a'), getFileInfo(2, '/slow'));
-  assert.equal((await client.answer())?.header.callId, 1);
+  assert.equal((await client.respond())?.header.callId, 1);
   let retired = false;
   const { name } = protocols.client;
-  server.retire(name, failure('StandbyException', 'ask another one'), 1000, () => {
+  server.retire(name, failure('StandbyException', 'use another one'), 1000, () => {
     retired = true;
   });
   client.send(getFileInfo(3, '/a'));
-  const { header } = (await client.answer()) as Answer;
+  const { header } = (await client.respond()) as Answer;
   assert.deepEqual([header.callId, header.exceptionClassName], [3, 'org.apache.hadoop.ipc.StandbyException']);
   clock.advance(100);
   assert.equal(retired, false, 'a call is still running');
   waiting?.reply({});
-  assert.equal((await client.answer())?.header.callId, 2);
+  assert.equal((await client.respond())?.header.callId, 2);
   clock.advance(100);
   assert.equal(retired, true);
   await assert.rejects(once(connect(server.port, '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });

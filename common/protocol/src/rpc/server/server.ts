@@ -12,7 +12,7 @@ import { type Identity, NO_STATE_ID } from '../../service/index.js';
 import type { Authorize, FailedLogin, FailedLogins, ServiceAcls } from '../../users/index.js';
 import type { Admission } from '../handshake/index.js';
 import { certificateTls } from '../tls.js';
-import { atEndOfTurn, listen, type Wire, type WireEvents } from '../wire.js';
+import { atEndOfIteration, listen, type Wire, type WireEvents } from '../wire.js';
 import type { MethodEntry, RpcCall } from './call.js';
 import { type ConnectionHost, RpcConnection, type RpcServerStats } from './connection.js';
 import { DEFAULT_RPC_LIMITS, type RpcLimits } from './limits.js';
@@ -27,42 +27,47 @@ export interface RpcServerOptions extends Admission {
   readonly auxiliaryPorts?: readonly number[] | undefined;
   /** One more port, which may be on another interface. */
   readonly service?: Address | undefined;
-  /** True when the calls at auxiliary ports tell the protection of their connection: see Identity.qop. */
+  /** True if calls on auxiliary ports report the protection of their connection: see Identity.qop. */
   readonly sendsQop?: boolean;
   /** The ports whose qualities of protection are not those of `authentication`. */
   readonly qopsByPort?: ReadonlyMap<number, readonly Qop[]>;
   readonly table: ProtocolTable;
   readonly clock: Clock;
   readonly limits?: Partial<RpcLimits>;
-  /** The state id that answers contain. Without it they have none. */
+  /** The state id for responses. Without it, responses have none. */
   readonly stateId?: () => number;
-  /** With the certificate of a member, the port also takes TLS from other members. */
+  /** With a member's certificate, the port also accepts TLS from other members. */
   readonly certificate?: CertificateWatcher | undefined;
-  /** Decides, now or later, whether `realUser` may act for the user of a connection. Without it everybody may, unless the server is secure. */
+  /**
+   * Decides, now or later, whether `realUser` may impersonate the user of a connection. Without it, impersonation is
+   * allowed unless the server is secure.
+   */
   readonly authorize?: Authorize;
-  /** Who may use which protocol. Without it everybody may. */
+  /** The service ACLs. Without them, every caller may use every protocol. */
   readonly acls?: ServiceAcls;
-  /** Is told about callers who are refused. Without it they count as malformed. */
+  /** Records refused callers. Without it, they are reported as malformed requests. */
   readonly failedLogins?: Pick<FailedLogins, 'record'>;
   /**
-   * Called when a connection ends because of what the client sent. At most once a second, so that unknown clients
-   * cannot fill the log.
+   * Called when a connection is closed because of invalid input. At most once per second, so that unauthenticated
+   * clients cannot flood the log.
    */
   readonly onMalformed?: (client: string, message: string) => void;
   /**
-   * Called for each request that triggered a bug of this program and was refused. Without it, such a bug ends the
-   * process.
+   * Called for each request that triggered a bug in rfs and was refused. Without it, such a bug terminates the process.
    */
   readonly onFault?: (method: string, error: Error, span?: Span) => void;
   /** Makes spans for calls whose callers trace them. Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
   /** The protocol whose calls begin a trace when their callers do not trace them. */
   readonly tracedProtocol?: string;
-  /** Called for every answered call, with the ms from its arrival to the end of the turn, when the answer is sent. */
+  /**
+   * Called for every completed call, with the ms from its arrival to the end of the event-loop iteration in which the
+   * response is sent.
+   */
   readonly onCall?: (method: MethodEntry, tookMs: number, failed: boolean) => void;
 }
 
-/** How clients are told to use another server before this one closes. */
+/** How clients are redirected to another server before this one closes. */
 interface Retirement {
   /** The name of the protocol that the clients use. */
   readonly protocol: string;
@@ -71,9 +76,9 @@ interface Retirement {
 
 const RETIREMENT_POLL_MS = 20;
 const SWEEP_MS = 10_000;
-/** A client that has not told who it is within this time is disconnected. */
+/** A client that has not identified itself within this time is disconnected. */
 const ARRIVAL_MS = 10_000;
-const TELL_MS = 1000;
+const LOG_INTERVAL_MS = 1000;
 const CLOSE_GRACE_MS = 500;
 
 /** A Hadoop RPC server (version 9) for the protocols of a table. */
@@ -100,16 +105,16 @@ export class RpcServer implements ConnectionHost {
   readonly reader = new ByteReader(new Uint8Array(0));
   private readonly options: RpcServerOptions;
   private readonly connections = new Set<RpcConnection>();
-  /** The connections whose client has not told who it is, oldest first. */
+  /** The connections whose client has not identified itself yet, oldest first. */
   private readonly handshaking = new Set<RpcConnection>();
   private readonly ofUsers: ConnectionLimit;
   /** The sum of `bufferedBytes` of all connections. */
   private bufferedBytes = 0;
-  private tellAtMs = Number.NEGATIVE_INFINITY;
-  private turn: RpcConnection[] = [];
-  private turnNumber = 0;
+  private logAtMs = Number.NEGATIVE_INFINITY;
+  private activeConnections: RpcConnection[] = [];
+  private iterationNumber = 0;
   private answered: RpcCall<unknown>[] = [];
-  private readonly runTurn: () => void;
+  private readonly runIteration: () => void;
   /** The main port first. */
   private listeners: OpenPort[] = [];
   private sweep: Timer;
@@ -124,7 +129,7 @@ export class RpcServer implements ConnectionHost {
     this.traces = options.tracer !== undefined;
     this.limits = { ...DEFAULT_RPC_LIMITS, ...options.limits };
     this.ofUsers = new ConnectionLimit(this.limits.maxConnections, 'newest');
-    this.runTurn = () => this.endTurn();
+    this.runIteration = () => this.endIteration();
     this.sweep = this.clock.setTimer(SWEEP_MS, () => this.sweepConnections());
   }
 
@@ -177,7 +182,7 @@ export class RpcServer implements ConnectionHost {
   }
 
   /**
-   * Stops accepting connections, sends the data that is ready and closes all connections. Later answers to open calls
+   * Stops accepting connections, sends the data that is ready and closes all connections. Later responses to open calls
    * are dropped.
    */
   close(done: () => void): void {
@@ -199,10 +204,10 @@ export class RpcServer implements ConnectionHost {
   }
 
   /**
-   * Tells clients to use another server before this one closes. It accepts no new connections, and answers each further
-   * call of `protocol` with `refusal`, which makes the client try another server. Otherwise a client would find its
-   * connection closed and might not know whether its call was executed. Calls `done` when every client has got the
-   * refusal and all other calls are answered, but at the latest after `maxMs`.
+   * Redirects clients to another server before this one closes. The server accepts no new connections, and fails each
+   * later call of `protocol` with `refusal`, which makes the client fail over. Otherwise a client would find its
+   * connection closed and might not know whether its call was executed. Calls `done` when every client has received the
+   * refusal and all other calls have completed, or after `maxMs`.
    */
   retire(protocol: string, refusal: Failure, maxMs: number, done: () => void): void {
     this.retiring = { protocol, refusal };
@@ -259,10 +264,10 @@ export class RpcServer implements ConnectionHost {
     else failedLogins.record({ ...login, protocol: 'rpc' });
   }
 
-  /** Used by connections: `connection.endOfTurn` runs after the input of this turn was handled. */
-  atEndOfTurn(connection: RpcConnection): void {
-    this.queueTurn();
-    this.turn.push(connection);
+  /** Used by connections: schedules `connection.endOfIteration` for the end of this event-loop iteration. */
+  atEndOfIteration(connection: RpcConnection): void {
+    this.queueIteration();
+    this.activeConnections.push(connection);
   }
 
   /** Used by connections: the span of a call; undefined when it is not traced. */
@@ -278,11 +283,11 @@ export class RpcServer implements ConnectionHost {
     this.stats.callsInFlight--;
     if (call.span !== undefined) call.span.end();
     if (this.options.onCall === undefined) return;
-    this.queueTurn();
+    this.queueIteration();
     this.answered.push(call);
   }
 
-  /** Used by connections: the client of this one has told who it is. */
+  /** Used by connections: the client has identified itself. */
   arrived(connection: RpcConnection, user: string): void {
     this.handshaking.delete(connection);
     this.ofUsers.add(connection, user, () => {
@@ -292,7 +297,10 @@ export class RpcServer implements ConnectionHost {
     if (!connection.gone) acceptedConnections.logIn(connection, user);
   }
 
-  /** Used by connections: one of them holds so many more bytes. Above the limit, the user who holds the most loses a connection. */
+  /**
+   * Used by connections: adds to the number of buffered bytes. Above the limit, a connection of the user with the most
+   * buffered bytes is closed.
+   */
   buffered(moreBytes: number): void {
     this.bufferedBytes += moreBytes;
     if (moreBytes <= 0 || this.bufferedBytes <= this.limits.maxBufferedBytes) return;
@@ -307,7 +315,7 @@ export class RpcServer implements ConnectionHost {
     const { largest } = [...byUser.values()].reduce((a, b) => (b.bytes > a.bytes ? b : a));
     this.malformed(
       largest,
-      `unfinished requests and unread answers take more than ${this.limits.maxBufferedBytes} bytes`,
+      `incomplete requests and unread responses take more than ${this.limits.maxBufferedBytes} bytes`,
     );
     largest.destroy();
   }
@@ -316,8 +324,8 @@ export class RpcServer implements ConnectionHost {
   malformed(connection: RpcConnection, message: string): void {
     this.stats.malformed++;
     const nowMs = this.clock.monotonicMs();
-    if (nowMs < this.tellAtMs) return;
-    this.tellAtMs = nowMs + TELL_MS;
+    if (nowMs < this.logAtMs) return;
+    this.logAtMs = nowMs + LOG_INTERVAL_MS;
     this.options.onMalformed?.(`${connection.clientAddress}:${connection.clientPort}`, message);
   }
 
@@ -353,20 +361,20 @@ export class RpcServer implements ConnectionHost {
     connection.destroy();
   }
 
-  private queueTurn(): void {
-    if (this.turn.length === 0 && this.answered.length === 0) atEndOfTurn(this.runTurn);
+  private queueIteration(): void {
+    if (this.activeConnections.length === 0 && this.answered.length === 0) atEndOfIteration(this.runIteration);
   }
 
-  private endTurn(): void {
-    const { turn, answered } = this;
-    this.turn = [];
+  private endIteration(): void {
+    const { activeConnections, answered } = this;
+    this.activeConnections = [];
     this.answered = [];
-    this.turnNumber++;
-    for (const connection of turn) connection.endOfTurn(this.turnNumber);
+    this.iterationNumber++;
+    for (const connection of activeConnections) connection.endOfIteration(this.iterationNumber);
     if (answered.length > 0) this.observe(answered);
   }
 
-  /** PERF: reads the clock only once for all calls of a turn. */
+  /** PERF: reads the clock only once for all calls of an event-loop iteration. */
   private observe(answered: readonly RpcCall<unknown>[]): void {
     const nowMs = this.clock.monotonicMs();
     for (const { method, receivedMs, failed } of answered) this.options.onCall?.(method, nowMs - receivedMs, failed);

@@ -5,7 +5,7 @@ import { decodeRequestHeaderProto } from '../../messages/index.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
 import type { MethodEntry, RpcCall } from './call.js';
 
-/** The handlers for the methods of a protocol. A missing one is answered with RpcNoSuchMethodException. */
+/** The handlers for the methods of a protocol. A method without a handler fails with RpcNoSuchMethodException. */
 export type Handlers<Methods extends MethodSet> = {
   readonly [Name in keyof Methods]?: (
     call: RpcCall<MessageOf<Methods[Name]['response']>>,
@@ -16,8 +16,8 @@ export type Handlers<Methods extends MethodSet> = {
 const CACHE_SLOTS = 256;
 
 /**
- * The methods that a server answers. Looking one up needs no string: the RequestHeaderProto for a method always has the
- * same bytes. So they are compared with bytes seen before, and decoded only when they are new.
+ * The methods that a server implements. Looking one up needs no string: the RequestHeaderProto for a method always has
+ * the same bytes. So they are compared with bytes seen before, and decoded only when they are new.
  */
 export class ProtocolTable {
   private readonly versions = new Map<string, number>();

@@ -36,8 +36,8 @@ test('a call with a trace gets a span, whatever else other clients write into th
     { spanContext: Buffer.alloc(9000) },
   ];
   for (const [callId, traceInfo] of infos.entries()) {
-    const answer = await client.send(getFileInfo(callId, '/a', { traceInfo })).answer();
-    assert.equal(answer?.header.status, 0);
+    const response = await client.send(getFileInfo(callId, '/a', { traceInfo })).respond();
+    assert.equal(response?.header.status, 0);
   }
   client.socket.destroy();
   assert.deepEqual(

@@ -48,7 +48,7 @@ test('a user with too many unanswered calls is not read from, while others are',
   await until(() => calls.length === 5);
 });
 
-test("a user's unread answers hold up only that user's connections that have some", async (t) => {
+test("a user's unread responses hold up only that user's connections that have some", async (t) => {
   const { server, calls, connect } = await serve(t, { maxPendingBytesPerUser: 1 << 20, maxPendingBytes: 1 << 30 });
   const deaf = await connect('ann');
   deaf.socket.pause();
@@ -71,8 +71,8 @@ test("a user's unread answers hold up only that user's connections that have som
   assert.deepEqual([load?.connections, load?.calls, load?.unreadBytes], [1, 2, 0]);
 });
 
-test("a user's connections that send many calls at a time take turns, and others do not wait for them", async (t) => {
-  const { calls, connect } = await serve(t, { maxUserCallsPerTurn: 1 / 64 });
+test("a user's connections that send many calls at a time are served round-robin, and others do not wait for them", async (t) => {
+  const { calls, connect } = await serve(t, { maxUserCallsPerIteration: 1 / 64 });
   const flooding = await connect('eve');
   flooding.send(Buffer.concat(Array.from({ length: 100 }, (_, at) => getFileInfo(2 + at, '/'))));
   await until(() => calls.length === 101);

@@ -1,12 +1,12 @@
-/** What all connections of one user have at a server. */
+/** The load that all connections of one user put on a server. */
 export interface UserLoad {
   connections: number;
-  /** The calls that wait for their answers. */
+  /** The calls that wait for their responses. */
   calls: number;
-  /** The bytes of answers that were not read yet. */
+  /** The bytes of responses that were not read yet. */
   unreadBytes: number;
-  /** The number of the turn up to which the user's share of calls is used. */
-  busyUntilTurn: number;
+  /** The event-loop iteration up to which the user's share of calls is used. */
+  busyUntilIteration: number;
 }
 
 /** The loads of the users who have a connection. */
@@ -28,5 +28,5 @@ export class UserLoads {
 }
 
 export function noLoad(): UserLoad {
-  return { connections: 0, calls: 0, unreadBytes: 0, busyUntilTurn: 0 };
+  return { connections: 0, calls: 0, unreadBytes: 0, busyUntilIteration: 0 };
 }

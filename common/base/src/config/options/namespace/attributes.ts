@@ -7,7 +7,7 @@ export const attributeOptions = {
     key: 'dfs.namenode.acls.enabled',
     type: boolean(),
     default: 'true',
-    help: 'Whether access control lists may be read and changed. Existing ones are enforced in any case.',
+    help: 'Whether ACLs can be read and changed. Existing ACLs are always enforced.',
   }),
   posixAclInheritance: option({
     key: 'dfs.namenode.posix.acl.inheritance.enabled',
@@ -25,18 +25,18 @@ export const attributeOptions = {
     key: 'dfs.namenode.fs-limits.max-xattrs-per-inode',
     type: integer(0, 0xffffffff),
     default: '32',
-    help: 'The most extended attributes that one file or directory may have in the namespaces user and trusted.',
+    help: 'Maximum number of extended attributes per file or directory, in the user and trusted namespaces.',
   }),
   maxXAttrBytes: option({
     key: 'dfs.namenode.fs-limits.max-xattr-size',
     type: size(1, 32_768),
     default: '16384',
-    help: 'The largest size of an extended attribute, name and value together.',
+    help: 'Maximum combined size of the name and value of an extended attribute.',
   }),
   symlinksEnabled: option({
     key: 'rfs.namenode.symlinks.enabled',
     type: boolean(),
     default: 'false',
-    help: 'Whether clients may create symbolic links. In HDFS they never can; only its tests switch this on.',
+    help: 'Whether clients can create symbolic links. HDFS enables them only in its tests.',
   }),
 };

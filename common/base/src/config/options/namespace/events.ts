@@ -8,19 +8,19 @@ export const eventOptions = {
     type: size(0),
     default: '512m',
     help:
-      'How many bytes of events about changes of the namespace are kept. An event has about 40 bytes. They are a part ' +
-      'of the state that a new namenode fetches.',
+      'Maximum size of the retained namespace change events. An event takes about 40 bytes. Events are part of the ' +
+      'state that a new namenode fetches.',
   }),
   retainedEventMs: option({
     key: 'rfs.events.retained.age',
     type: duration('ms'),
     default: '7d',
-    help: 'Events older than this are deleted even if there is room for them.',
+    help: 'Maximum age of the retained change events.',
   }),
   eventsPerCall: option({
     key: 'dfs.namenode.inotify.max.events.per.rpc',
     type: integer(1),
     default: '1000',
-    help: "After this many events, but at most 10,000, an answer for Hadoop's inotify client ends.",
+    help: "Maximum number of events in one response to Hadoop's inotify client; capped at 10,000.",
   }),
 };

@@ -7,27 +7,28 @@ export const snapshotOptions = {
     key: 'dfs.namenode.snapshot.max.limit',
     type: integer(0, 65_536),
     default: '65536',
-    help: 'How many snapshots a directory may have.',
+    help: 'Maximum number of snapshots per directory.',
   }),
   allSnapshots: option({
     key: 'dfs.namenode.snapshot.filesystem.limit',
     type: integer(0, 2 ** 28 - 1),
     default: '65536',
-    help: 'How many snapshots all directories together may have.',
+    help: 'Maximum number of snapshots in the file system.',
   }),
   captureOpenFiles: option({
     key: 'dfs.namenode.snapshot.capture.openfiles',
     type: boolean(),
     default: 'false',
     help:
-      'Whether a snapshot has an open file with the length that the namenode knows at that moment, which may be less ' +
-      'than was synced. Otherwise the file grows in the snapshot until it is closed, moved, deleted or gets other attributes.',
+      'Whether a snapshot freezes an open file at the length known to the namenode, which can be less than the ' +
+      'synced length. Otherwise the file grows in the snapshot until it is closed, moved or deleted, or its ' +
+      'attributes change.',
   }),
   differencePage: option({
     key: 'dfs.namenode.snapshotdiff.listing.limit',
     type: integer(1, 1_000_000),
     default: '1000',
-    help: 'The most entries in one answer about the difference between two snapshots.',
+    help: 'Maximum number of entries in one snapshot diff response.',
   }),
   snapshotTrash: option({
     key: 'dfs.namenode.snapshot.trashroot.enabled',

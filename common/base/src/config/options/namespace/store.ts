@@ -14,26 +14,29 @@ export const storeOptions = {
     variable: 'RFS_STORE',
     default: '',
     help:
-      'The URL of a store that holds the namespace for all namenodes: postgres://USER:PASSWORD@HOST/DATABASE, or the ' +
-      'experimental tikv://PD1,PD2,PD3/NAME. By default each namenode has the namespace in its own directory.',
+      'The URL of a store that holds the namespace for all namenodes: postgres://USER:PASSWORD@HOST/DATABASE, or ' +
+      'the experimental tikv://PD1,PD2,PD3/NAME. By default each namenode stores the namespace in its own ' +
+      'directory.',
   }),
   storeTimeoutMs: option({
     key: 'rfs.store.timeout',
     type: duration('ms', 1),
     default: '10s',
-    help: 'The deadline of each call to the store of rfs.store.',
+    help: 'Timeout of each request to the remote store (rfs.store).',
   }),
   storeCacheBytes: optional({
     key: 'rfs.store.cache-bytes',
     type: size(),
-    help: 'The memory in which a namenode caches rows of rfs.store. A row takes about 128 bytes, and a file has three. By default an eighth of the memory limit, and at most 256m.',
+    help:
+      "Size of a namenode's cache for rows of rfs.store. A row takes about 128 bytes, and a file has three rows. " +
+      'The default is an eighth of the memory limit, at most 256m.',
   }),
   storeBufferBytes: option({
     key: 'rfs.store.buffer-bytes',
     type: size(64 * 1024),
     default: '64m',
     help:
-      'The memory for changes that are applied but not yet in rfs.store. While the store is away, changes are ' +
-      'refused once half of it is used.',
+      'Size of the buffer for changes that are applied but not yet written to rfs.store. While the store is ' +
+      'unavailable, changes are rejected once the buffer is half full.',
   }),
 };

@@ -7,7 +7,7 @@ export const trashOptions = {
     key: 'fs.trash.interval',
     type: decimal(0),
     default: '0',
-    help: 'Minutes after which files in the trash are deleted; 0 switches the trash off.',
+    help: 'Minutes after which files in the trash are deleted; 0 disables the trash.',
   }),
   trashCheckpointMinutes: option({
     key: 'fs.trash.checkpoint.interval',
@@ -21,7 +21,7 @@ export const trashOptions = {
     key: 'fs.trash.clean.trashroot.enable',
     type: boolean(),
     default: 'false',
-    help: 'Whether files in a trash directory that were not put there by the trash are deleted too.',
+    help: 'Whether files in a trash directory that belong to no trash checkpoint are also deleted.',
   }),
   homePrefix: option({
     key: 'dfs.user.home.dir.prefix',

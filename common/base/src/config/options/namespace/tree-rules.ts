@@ -7,7 +7,7 @@ export const treeRuleOptions = {
     key: 'fs.protected.directories',
     type: list(),
     default: '',
-    help: 'Directories that nobody can delete or rename while they are not empty. The same holds for their parent directories.',
+    help: 'Directories that cannot be deleted or renamed unless they are empty. Their ancestors are protected too.',
     reconfigurable: true,
   }),
   protectedSubdirectories: option({
@@ -20,13 +20,13 @@ export const treeRuleOptions = {
     key: 'dfs.permissions.allow.owner.set.quota',
     type: boolean(),
     default: 'false',
-    help: 'Whether the owner of a directory may set the quotas of the directories in it.',
+    help: 'Whether the owner of a directory can set quotas on its subdirectories.',
   }),
   typeQuotas: option({
     key: 'dfs.quota.by.storage.type.enabled',
     type: boolean(),
     default: 'true',
-    help: 'Whether quotas can be set for the bytes on one type of storage.',
+    help: 'Whether quotas by storage type are enabled.',
   }),
   storagePolicies: option({
     key: 'dfs.storage.policy.enabled',
@@ -38,13 +38,13 @@ export const treeRuleOptions = {
     key: 'dfs.storage.default.policy',
     type: choice('PROVIDED', 'COLD', 'WARM', 'HOT', 'ONE_SSD', 'ALL_SSD', 'ALL_NVDIMM', 'LAZY_PERSIST'),
     default: 'HOT',
-    help: 'Storage policy of files when none is set for them or for a directory above them.',
+    help: 'Storage policy of files that have no policy of their own or from an ancestor directory.',
   }),
   defaultEcPolicy: option({
     key: 'dfs.namenode.ec.system.default.policy',
     type: choice('RS-3-2-1024k', 'RS-6-3-1024k', 'RS-10-4-1024k', 'XOR-2-1-1024k'),
     default: 'RS-6-3-1024k',
-    help: 'Erasure coding policy that is enabled from the start, and that `rfs ec -setPolicy` sets if it names none.',
+    help: 'Erasure coding policy that is enabled by default, and that `rfs ec -setPolicy` uses if no policy is specified.',
   }),
   userEcPolicies: option({
     key: 'dfs.namenode.ec.userdefined.policy.allowed',

@@ -12,22 +12,22 @@ export const dataTransferOptions = {
     key: 'dfs.data.transfer.protection',
     type: protections(),
     help:
-      'With this, connections to the data port begin with a login by block token. authentication: nothing more. ' +
-      'integrity: data is signed. privacy: data is encrypted. The strongest level that both sides list is used.',
+      'Enables SASL with block tokens on the data port. authentication: authentication only. integrity: data is ' +
+      'also signed. privacy: data is also encrypted. The strongest level that both sides list is used.',
   }),
   encryptDataTransfer: option({
     key: 'dfs.encrypt.data.transfer',
     type: boolean(),
     default: 'false',
     help:
-      'Encrypts all connections to the data port, whatever dfs.data.transfer.protection says. Clients learn this from ' +
-      'the namenode. A client that has this setting refuses a cluster without it.',
+      'Encrypts all connections to the data port, regardless of dfs.data.transfer.protection. Clients get this ' +
+      'setting from the namenode. A client that sets it refuses to use a cluster that does not.',
   }),
   blockTokenProtobuf: option({
     key: 'dfs.block.access.token.protobuf.enable',
     type: boolean(),
     default: 'false',
-    help: 'New block tokens have the protobuf format, which Hadoop 2 cannot read. Datanodes accept both formats.',
+    help: 'Whether new block tokens use the protobuf format, which Hadoop 2 cannot read. Datanodes accept both formats.',
   }),
 };
 
@@ -38,20 +38,20 @@ export const dataPortOptions = {
     type: boolean(),
     default: 'false',
     help:
-      'Datanodes serve a block only to those who have a token for it from a namenode. They follow their namenodes in ' +
-      'this. A datanode that has this setting refuses namenodes without it.',
+      'Whether datanodes require a block token from a namenode for access to a block. Datanodes get this setting ' +
+      'from their namenodes. A datanode that sets it rejects namenodes that do not.',
   }),
   blockKeyIntervalMs: option({
     key: 'dfs.block.access.key.update.interval',
     type: duration('m', 1000),
     default: '600',
-    help: 'How long new block tokens are signed with the same key. It must be the same on all namenodes.',
+    help: 'Interval at which the signing key for block tokens is rotated. It must be the same on all namenodes.',
   }),
   blockTokenLifetimeMs: option({
     key: 'dfs.block.access.token.lifetime',
     type: duration('m', 1000),
     default: '600',
-    help: 'How long a block token can be used to begin a transfer. Clients fetch a new one by themselves.',
+    help: 'Lifetime of a block token, within which a transfer must start. Clients fetch new tokens automatically.',
   }),
   dataCipherSuite: optional({
     key: 'dfs.encrypt.data.transfer.cipher.suites',
@@ -82,7 +82,7 @@ export const dataPortRules: readonly ConfigRule[] = [
     options: [encryptDataTransfer, dataTransferProtection, blockTokens],
     check: (config) =>
       (config.get(encryptDataTransfer) || config.get(dataTransferProtection)) && !config.get(blockTokens)
-        ? `logins at the data port use the keys of block tokens; set ${blockTokens.key} to true`
+        ? `authentication on the data port uses the keys of block tokens; set ${blockTokens.key} to true`
         : undefined,
   },
   {
@@ -96,7 +96,7 @@ export const dataPortRules: readonly ConfigRule[] = [
     options: [blockTokenLifetimeMs, blockKeyIntervalMs],
     check: (config) =>
       config.get(blockTokenLifetimeMs) > MAX_BLOCK_KEYS * config.get(blockKeyIntervalMs)
-        ? `the lifetime of block tokens may be at most ${MAX_BLOCK_KEYS} times the interval of their keys`
+        ? `the lifetime of block tokens must not exceed ${MAX_BLOCK_KEYS} times the key update interval`
         : undefined,
   },
 ];

@@ -15,7 +15,7 @@ export const keyProviderOptions = {
     key: 'hadoop.security.kms.client.timeout',
     type: duration('s', 1),
     default: '60',
-    help: 'How long a call waits for one host of the KMS, in seconds. Then the next host is tried.',
+    help: 'Timeout of a request to one KMS host, in seconds. After it, the next host is tried.',
   }),
   ignoresNamenodeKms: option({
     key: 'dfs.client.ignore.namenode.default.kms.uri',
@@ -31,37 +31,37 @@ export const encryptionZoneOptions = {
     key: 'hadoop.security.kms.client.encrypted.key.cache.size',
     type: integer(1, 10_000),
     default: '500',
-    help: 'How many encrypted keys for new files the leader fetches from the KMS at once, for each key of a zone.',
+    help: 'Number of encrypted keys for new files that the leader prefetches from the KMS, per zone key.',
   }),
   edekCacheLowWatermark: option({
     key: 'hadoop.security.kms.client.encrypted.key.cache.low-watermark',
     type: decimal(0, 1),
     default: '0.3',
-    help: 'The leader fetches more encrypted keys when this share of them is left.',
+    help: 'The leader fetches more encrypted keys when only this fraction remains.',
   }),
   edekCacheExpiryMs: option({
     key: 'hadoop.security.kms.client.encrypted.key.cache.expiry',
     type: duration('ms'),
     default: '43200000',
-    help: 'How long fetched keys are used. For so long after a key was rolled, new files may get its old version.',
+    help: 'How long prefetched keys are cached. For this long after a key is rolled, new files can still get the old version.',
   }),
   zonesPerPage: option({
     key: 'dfs.namenode.list.encryption.zones.num.responses',
     type: integer(1, 10_000),
     default: '100',
-    help: 'The number of encryption zones in one answer.',
+    help: 'Maximum number of encryption zones in one response.',
   }),
   reencryptionsPerPage: option({
     key: 'dfs.namenode.list.reencryption.status.num.responses',
     type: integer(1, 10_000),
     default: '100',
-    help: 'The number of statuses of re-encryptions in one answer.',
+    help: 'Maximum number of re-encryption statuses in one response.',
   }),
   reencryptionBatch: option({
     key: 'dfs.namenode.reencrypt.batch.size',
     type: integer(1),
     default: '1000',
-    help: 'The number of files that are re-encrypted with one call of the KMS and one log entry; 1000 at most.',
+    help: 'Number of files that are re-encrypted per KMS request and log entry; at most 1000.',
   }),
 };
 
@@ -74,6 +74,6 @@ export const keyProviderIsKms: ConfigRule = {
   check: (config) => {
     const uri = config.get(keyProviderOptions.keyProviderPath);
     if (uri === undefined || KMS_URI.test(uri)) return undefined;
-    return 'the address of a KMS is expected, such as kms://https@host:9600/kms; "rfs kms" runs one';
+    return 'expected the address of a KMS, such as kms://https@host:9600/kms; "rfs kms" runs one';
   },
 };

@@ -19,14 +19,14 @@ function whenClosed(options: readonly Option<unknown>[], isMet: (config: Config)
   };
 }
 
-/** Daemons refuse a configuration that closes some ports and leaves others open (DataNode.checkSecureConfig). */
+/** Daemons refuse a configuration that secures only some of their ports (DataNode.checkSecureConfig). */
 export const halfSecureRules: readonly ConfigRule[] = [
   {
     options: [rpcProtection, authentication],
     check: (config) =>
       isSecure(config) || config.get(rpcProtection).includes('authentication')
         ? undefined
-        : `calls can be protected only after a login: set ${authentication.key} too, or the variable RFS_AUTHENTICATION`,
+        : `RPC protection requires authentication: also set ${authentication.key}, or the variable RFS_AUTHENTICATION`,
   },
   whenClosed(
     [tlsDirectory],
@@ -36,17 +36,17 @@ export const halfSecureRules: readonly ConfigRule[] = [
   whenClosed(
     [blockTokens],
     (config) => config.get(blockTokens),
-    `datanodes would serve anybody who knows a block's id: set ${blockTokens.key} to true`,
+    `datanodes would serve any client that knows a block's id: set ${blockTokens.key} to true`,
   ),
   whenClosed(
     [encryptDataTransfer, dataTransferProtection],
     (config) => config.get(encryptDataTransfer) || (config.get(dataTransferProtection) ?? []).length > 0,
-    `anybody could pose as a datanode and collect block tokens: set ${encryptDataTransfer.key} or ${dataTransferProtection.key}`,
+    `anyone could impersonate a datanode and collect block tokens: set ${encryptDataTransfer.key} or ${dataTransferProtection.key}`,
   ),
   whenClosed(
     [encryptDataTransfer],
     (config) => config.get(authentication) !== 'token' || config.get(encryptDataTransfer),
-    `without Kerberos, Hadoop's clients log in at the data port only for encryption: set ${encryptDataTransfer.key} to true`,
+    `without Kerberos, Hadoop's clients authenticate on the data port only if it is encrypted: set ${encryptDataTransfer.key} to true`,
   ),
   whenClosed(
     [httpPolicy],

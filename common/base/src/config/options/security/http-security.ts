@@ -24,12 +24,12 @@ export const httpsOptions = {
     key: 'ssl.client.truststore.location',
     type: text(),
     variable: 'RFS_CA_FILE',
-    help: "The CAs that are trusted for HTTPS besides the usual ones and the cluster's own: PEM, JKS or PKCS12.",
+    help: "CAs that are trusted for HTTPS in addition to the default CAs and the cluster's own: PEM, JKS or PKCS12.",
   }),
   truststorePassword: optional({
     key: 'ssl.client.truststore.password',
     type: text(),
-    help: 'Its password, if it is PKCS12.',
+    help: 'The password of the truststore, if it is PKCS12.',
   }),
 };
 
@@ -43,7 +43,7 @@ export const httpSecurityOptions = {
   keystore: optional({
     key: 'ssl.server.keystore.location',
     type: text(),
-    help: 'The certificate and key for HTTPS and Flight. Without it, those in rfs.tls.directory are used.',
+    help: 'The certificate and key for HTTPS and Flight. If unset, those in rfs.tls.directory are used.',
   }),
   keystoreType: option({
     key: 'ssl.server.keystore.type',
@@ -60,12 +60,12 @@ export const httpSecurityOptions = {
   keystoreKeyPassword: optional({
     key: 'ssl.server.keystore.keypassword',
     type: text(),
-    help: 'The password of the key in a JKS keystore, if it is another one.',
+    help: "The password of the key in a JKS keystore, if it differs from the keystore's password.",
   }),
   keystoreKey: optional({
     key: 'rfs.ssl.server.key.location',
     type: text(),
-    help: 'The private key for a PEM keystore, if it is in a file of its own.',
+    help: 'The private key for a PEM keystore, if it is in a separate file.',
   }),
   spnegoPrincipal: optional({
     key: 'dfs.web.authentication.kerberos.principal',
@@ -75,7 +75,7 @@ export const httpSecurityOptions = {
   spnegoKeytab: optional({
     key: 'dfs.web.authentication.kerberos.keytab',
     type: text(),
-    help: 'The keytab of that principal.',
+    help: 'The keytab of the SPNEGO principal.',
   }),
   filterPrincipal: optional({
     key: 'hadoop.http.authentication.kerberos.principal',
@@ -85,12 +85,12 @@ export const httpSecurityOptions = {
   filterKeytab: optional({
     key: 'hadoop.http.authentication.kerberos.keytab',
     type: text(),
-    help: 'Its keytab, if dfs.web.authentication.kerberos.keytab is not set.',
+    help: 'The keytab for SPNEGO, if dfs.web.authentication.kerberos.keytab is not set.',
   }),
   administrators: optional({
     key: 'dfs.cluster.administrators',
     type: text(),
-    help: 'Who may read instrumentation besides superusers, if it requires that: users, a space, and groups.',
+    help: 'Users and groups, besides superusers, that can read instrumentation endpoints if access is restricted: users, a space, then groups.',
   }),
   instrumentationRequiresAdmin: option({
     key: 'hadoop.security.instrumentation.requires.admin',
@@ -102,23 +102,23 @@ export const httpSecurityOptions = {
     key: 'rfs.http.metrics.anonymous',
     type: boolean(),
     default: 'false',
-    help: 'Whether /metrics can be read without a login. It has no names of users or files.',
+    help: 'Whether /metrics can be read without authentication. It contains no user or file names.',
   }),
   proxyServers: optional({
     key: 'hadoop.proxyservers',
     type: list(),
-    help: 'The IP addresses of HTTP proxies whose header X-Forwarded-For is believed.',
+    help: 'IP addresses of the HTTP proxies whose X-Forwarded-For header is trusted.',
   }),
   sessionMs: option({
     key: 'hadoop.http.authentication.token.validity',
     type: duration('s', 1000),
     default: '36000',
-    help: 'How long the cookie of a login with Kerberos or OIDC is valid.',
+    help: 'Lifetime of the session cookie after a Kerberos or OIDC login.',
   }),
   cookieDomain: optional({
     key: 'hadoop.http.authentication.cookie.domain',
     type: text(),
-    help: 'The domain of that cookie. With it, one login is valid at all namenodes, and goes to all hosts of the domain.',
+    help: 'Domain of the session cookie. If set, one login is valid on all namenodes, and the cookie is sent to all hosts in the domain.',
   }),
   oidcIssuer: optional({
     key: 'rfs.oidc.issuer',
@@ -128,29 +128,29 @@ export const httpSecurityOptions = {
   oidcClientId: optional({
     key: 'rfs.oidc.client-id',
     type: text(),
-    help: 'The client at the provider for the console. Its redirect URIs are /auth/oidc/callback at each namenode.',
+    help: 'The OIDC client ID of the console. Its redirect URIs are /auth/oidc/callback on each namenode.',
   }),
   oidcClientSecret: optional({
     key: 'rfs.oidc.client-secret',
     type: text(),
     variable: 'RFS_OIDC_CLIENT_SECRET',
-    help: 'The secret of that client, unless it is a public one.',
+    help: "The secret of the console's OIDC client, unless it is a public client.",
   }),
   oidcDeviceClientId: optional({
     key: 'rfs.oidc.device-client-id',
     type: text(),
-    help: 'The public client at the provider for "rfs login". By default it is the client of the console.',
+    help: 'The public OIDC client ID for "rfs login". By default, the console\'s client.',
   }),
   oidcAudiences: optional({
     key: 'rfs.oidc.audiences',
     type: list(),
-    help: 'A bearer token must be for one of these audiences. By default they are the two clients.',
+    help: 'Accepted audiences of bearer tokens. By default, the client IDs of the console and of "rfs login".',
   }),
   oidcScopes: option({
     key: 'rfs.oidc.scopes',
     type: text(),
     default: 'openid profile',
-    help: 'The scopes that a login asks for, separated by spaces.',
+    help: 'Space-separated scopes that a login requests.',
   }),
   oidcUserClaim: option({
     key: 'rfs.oidc.user-claim',
@@ -161,13 +161,13 @@ export const httpSecurityOptions = {
   oidcGroupsClaim: optional({
     key: 'rfs.oidc.groups-claim',
     type: text(),
-    help: 'The claim with the groups, such as groups or realm_access.roles. Without it, the namenode looks them up.',
+    help: "The claim with the groups, such as groups or realm_access.roles. If unset, the namenode's group mapping is used.",
   }),
   oidcAllowsSuperusers: option({
     key: 'rfs.oidc.allow-superusers',
     type: boolean(),
     default: 'false',
-    help: 'Whether a login with OIDC may be a superuser, or act for other users.',
+    help: 'Whether a user who logs in with OIDC can be a superuser or impersonate other users.',
   }),
 };
 
@@ -181,7 +181,7 @@ export const httpSecurityRules: readonly ConfigRule[] = [
       config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY' ||
       (config.get(keystore) ?? config.get(securityOptions.tlsDirectory)) !== undefined
         ? undefined
-        : 'HTTPS needs a certificate: name a keystore in ssl-server.xml, or the directory of a cluster certificate',
+        : 'HTTPS requires a certificate: configure a keystore in ssl-server.xml, or the directory of a cluster certificate',
   },
   {
     options: [oidcIssuer, oidcClientId, oidcAudiences, securityOptions.authentication],
@@ -195,7 +195,7 @@ export const httpSecurityRules: readonly ConfigRule[] = [
       const isForUs = config.get(oidcClientId) !== undefined || (config.get(oidcAudiences) ?? []).length > 0;
       return isForUs
         ? undefined
-        : 'a client or an audience is needed, or tokens for any other service would be accepted';
+        : 'a client or an audience is required; otherwise tokens for any other service would be accepted';
     },
   },
 ];

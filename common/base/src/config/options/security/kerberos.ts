@@ -6,7 +6,7 @@ export const kerberosOptions = {
   authToLocal: optional({
     key: 'hadoop.security.auth_to_local',
     type: text(),
-    help: 'Rules that turn a Kerberos principal into a user name. By default: the first part, for the default realm only.',
+    help: 'Rules that map a Kerberos principal to a user name. By default: the first component, for the default realm only.',
   }),
   authToLocalMechanism: option({
     key: 'hadoop.security.auth_to_local.mechanism',
@@ -28,7 +28,7 @@ export const kerberosOptions = {
   namenodeKeytab: optional({
     key: 'dfs.namenode.keytab.file',
     type: text(),
-    help: 'The file with the keys of the namenode. New keys are used without a restart.',
+    help: 'The keytab of the namenode. New keys are used without a restart.',
     scoped: true,
   }),
   datanodePrincipal: optional({
@@ -45,7 +45,7 @@ export const kerberosOptions = {
   journalnodePrincipal: optional({
     key: 'dfs.journalnode.kerberos.principal',
     type: text(),
-    help: "The principal of Apache's journal nodes, from which a cluster that moves in reads its last edits.",
+    help: "The principal of Apache's journal nodes, from which the last edits are read during migration.",
     scoped: true,
   }),
   journalnodePrincipalPattern: optional({
@@ -56,34 +56,34 @@ export const kerberosOptions = {
   datanodeKeytab: optional({
     key: 'dfs.datanode.keytab.file',
     type: text(),
-    help: 'The file with the keys of the datanode. New keys are used without a restart.',
+    help: 'The keytab of the datanode. New keys are used without a restart.',
     scoped: true,
   }),
   rpcProtection: option({
     key: 'hadoop.rpc.protection',
     type: protections(),
     default: 'authentication',
-    help: 'What calls need after the login: nothing more (authentication), signatures (integrity) or encryption (privacy).',
+    help: 'Protection level of RPC connections: authentication only (authentication), signatures (integrity) or encryption (privacy).',
   }),
   unwrappedRequests: option({
     key: 'rfs.rpc.unwrapped-requests.allowed',
     type: boolean(),
     default: 'false',
     help:
-      'Accepts requests without the signature or encryption that the client has agreed to, as Hadoop does. The Go ' +
-      'client needs this. Who can change packets can then add calls to any connection.',
+      'Accepts requests without the negotiated signature or encryption, as Hadoop does. The Go client needs this. ' +
+      'An attacker who can modify packets can then inject calls into any connection.',
   }),
   fallbackToSimple: option({
     key: 'ipc.client.fallback-to-simple-auth-allowed',
     type: boolean(),
     default: 'false',
-    help: 'Whether a secure client also uses servers that ask for no login.',
+    help: 'Whether a secure client falls back to simple authentication with an insecure server.',
   }),
   tokenFiles: optional({
     key: 'hadoop.token.files',
     type: list(),
     variable: 'HADOOP_TOKEN_FILE_LOCATION',
-    help: 'Files with delegation tokens that a client logs in with.',
+    help: 'Files with the delegation tokens with which a client authenticates.',
   }),
 };
 
@@ -93,19 +93,19 @@ export const serviceAclOptions = {
     key: 'hadoop.security.authorization',
     type: boolean(),
     default: 'false',
-    help: 'Whether the lists security.<service>.* are applied.',
+    help: 'Whether service-level authorization (security.<service>.*) is enabled.',
   }),
   serviceUsers: optional({
     key: 'security.<service>.acl',
     type: text(),
     help:
-      'Who may use a protocol such as client.protocol: users separated by commas, a space, then groups. By default the ' +
-      'list of service.authorization.default, or else everybody.',
+      'Users and groups that can use a protocol such as client.protocol: comma-separated users, a space, then ' +
+      'groups. By default the list in service.authorization.default, or else everyone.',
   }),
   serviceBlockedUsers: optional({
     key: 'security.<service>.acl.blocked',
     type: text(),
-    help: 'Who may not use a protocol, even if its list names them.',
+    help: 'Users and groups that are blocked from a protocol, even if its ACL allows them.',
   }),
   serviceHosts: optional({
     key: 'security.<service>.hosts',

@@ -13,7 +13,7 @@ export const kmsOptions = {
     key: 'rfs.kms.dir',
     type: text(),
     flag: 'dir',
-    help: 'The directory with the encrypted keys. Whoever loses it loses all files in encryption zones.',
+    help: 'Directory for the encrypted keys. If it is lost, all files in encryption zones become unreadable.',
   }),
   kmsSecretFile: optional({
     key: 'rfs.kms.secret.file',
@@ -25,7 +25,7 @@ export const kmsOptions = {
     key: 'rfs.kms.acls.file',
     type: text(),
     flag: 'acls',
-    help: 'The ACLs, in the format of kms-acls.xml; by default that file in rfs.kms.dir. Changes hold within seconds.',
+    help: 'The ACLs, in the format of kms-acls.xml; by default that file in rfs.kms.dir. Changes take effect within seconds.',
   }),
   kmsAuditFile: optional({
     key: 'rfs.kms.audit.file',
@@ -44,19 +44,19 @@ export const kmsOptions = {
     type: integer(0, 65_535),
     default: '9600',
     flag: 'port',
-    help: 'Its port. It speaks HTTPS unless dfs.http.policy is HTTP_ONLY.',
+    help: 'The port of the KMS. It uses HTTPS unless dfs.http.policy is HTTP_ONLY.',
   }),
   kmsAuthentication: optional({
     key: 'hadoop.kms.authentication.type',
     type: choice('simple', 'kerberos', 'token'),
-    help: 'The KMS follows hadoop.security.authentication. It does not start if this key says something else.',
+    help: 'The KMS follows hadoop.security.authentication, and refuses to start if this key contradicts it.',
   }),
   kmsAcceptsHdfsTokens: optional({
     key: 'rfs.kms.accept-hdfs-tokens',
     type: boolean(),
     help:
-      "Whether the namenode's delegation tokens are logins at the KMS; by default only without Kerberos. Whoever can " +
-      "get a user's token from the namenode can then use that user's keys.",
+      "Whether the KMS accepts the namenode's delegation tokens; by default only without Kerberos. Anyone who can " +
+      "obtain a user's token from the namenode can then use that user's keys.",
   }),
   kmsTokenRenewMs: option({
     key: 'hadoop.kms.authentication.delegation-token.renew-interval.sec',
@@ -68,7 +68,7 @@ export const kmsOptions = {
     key: 'hadoop.kms.authentication.delegation-token.max-lifetime.sec',
     type: duration('s', 1),
     default: '604800',
-    help: 'After this long it cannot be renewed.',
+    help: 'Maximum lifetime of a KMS delegation token, after which it cannot be renewed.',
   }),
 };
 
@@ -83,7 +83,7 @@ export const kmsRules: readonly ConfigRule[] = [
     check: (config) =>
       config.get(kmsDirectory) !== undefined && config.get(kmsSecretFile) !== undefined
         ? undefined
-        : 'the KMS needs a directory for its keys and a file for its master secret: give --dir and --secret-file',
+        : 'the KMS needs a directory for its keys and a file for its master secret: specify --dir and --secret-file',
   },
   {
     options: [httpsOptions.httpPolicy, kmsHost, securityOptions.authentication],

@@ -17,12 +17,12 @@ export const ldapOptions = {
       LDAP_MAPPING,
     ),
     default: 'org.apache.hadoop.security.JniBasedUnixGroupsMappingWithFallback',
-    help: "With LdapGroupsMapping, groups come from an LDAP server. Otherwise they are those that 'id' prints.",
+    help: "With LdapGroupsMapping, groups come from an LDAP server. Otherwise they come from the 'id' command.",
   }),
   ldapUrls: optional({
     key: `${PREFIX}.url`,
     type: list(),
-    help: 'The LDAP servers, as ldap://host:port or ldaps://host:port. If one fails, the next is asked.',
+    help: 'The LDAP servers, as ldap://host:port or ldaps://host:port. If one fails, the next is tried.',
   }),
   ldapSsl: option({
     key: `${PREFIX}.ssl`,
@@ -33,27 +33,35 @@ export const ldapOptions = {
   ldapTrustStore: optional({
     key: `${PREFIX}.ssl.truststore`,
     type: text(),
-    help: "The CAs of the LDAP servers, as PEM, JKS or PKCS12. Without it, Node.js's own are trusted.",
+    help: 'The CAs of the LDAP servers, as PEM, JKS or PKCS12. If unset, the CAs of Node.js are trusted.',
   }),
   ldapTrustStorePasswordFile: optional({
     key: `${PREFIX}.ssl.truststore.password.file`,
     type: text(),
-    help: 'A file with the password of that trust store. Only PKCS12 needs it.',
+    help: 'A file with the password of the LDAP truststore. Only PKCS12 needs it.',
   }),
   ldapBindUser: optional({
     key: `${PREFIX}.bind.user`,
     type: text(),
-    help: 'The distinguished name with which rfs logs in. Without it, searches are anonymous.',
+    help: 'The distinguished name with which rfs binds. If unset, searches are anonymous.',
   }),
-  ldapBindPassword: optional({ key: `${PREFIX}.bind.password`, type: text(), help: 'The password of that user.' }),
+  ldapBindPassword: optional({ key: `${PREFIX}.bind.password`, type: text(), help: 'The password of the bind user.' }),
   ldapBindPasswordFile: optional({
     key: `${PREFIX}.bind.password.file`,
     type: text(),
-    help: 'A file with the password of that user. A new password is used without a restart.',
+    help: 'A file with the password of the bind user. A new password is used without a restart.',
   }),
-  ldapBase: optional({ key: `${PREFIX}.base`, type: text(), help: 'Where searches for users and groups begin.' }),
-  ldapUserBase: optional({ key: `${PREFIX}.userbase`, type: text(), help: 'Another base for users.' }),
-  ldapGroupBase: optional({ key: `${PREFIX}.groupbase`, type: text(), help: 'Another base for groups.' }),
+  ldapBase: optional({ key: `${PREFIX}.base`, type: text(), help: 'The search base for users and groups.' }),
+  ldapUserBase: optional({
+    key: `${PREFIX}.userbase`,
+    type: text(),
+    help: 'The search base for users, if it differs from the common base.',
+  }),
+  ldapGroupBase: optional({
+    key: `${PREFIX}.groupbase`,
+    type: text(),
+    help: 'The search base for groups, if it differs from the common base.',
+  }),
   ldapUserFilter: option({
     key: `${PREFIX}.search.filter.user`,
     type: text(),
@@ -64,7 +72,7 @@ export const ldapOptions = {
     key: `${PREFIX}.search.filter.group`,
     type: text(),
     default: '(objectClass=group)',
-    help: 'Finds groups. If it names posixGroup and the filter for users posixAccount, groups are those of RFC 2307.',
+    help: 'The search filter for groups. If it contains posixGroup and the user filter contains posixAccount, RFC 2307 groups are used.',
   }),
   ldapGroupFilterArguments: optional({
     key: `${PREFIX}.group.search.filter.pattern`,
@@ -80,19 +88,19 @@ export const ldapOptions = {
   ldapMemberOfAttribute: optional({
     key: `${PREFIX}.search.attr.memberof`,
     type: text(),
-    help: 'The attribute of a user that lists their groups. It saves the search for groups.',
+    help: 'The attribute of a user that lists their groups. It avoids a separate group search.',
   }),
   ldapGroupNameAttribute: option({
     key: `${PREFIX}.search.attr.group.name`,
     type: text(),
     default: 'cn',
-    help: 'The attribute of a group that has its name.',
+    help: "The attribute that holds a group's name.",
   }),
   ldapHierarchyLevels: option({
     key: `${PREFIX}.search.group.hierarchy.levels`,
     type: integer(0, 100),
     default: '0',
-    help: 'How many levels of groups that contain groups count too.',
+    help: 'Number of levels of nested groups to resolve.',
   }),
   ldapPosixUidAttribute: option({
     key: `${PREFIX}.posix.attr.uid.name`,
@@ -110,19 +118,19 @@ export const ldapOptions = {
     key: `${PREFIX}.connection.timeout.ms`,
     type: timeout('ms'),
     default: '60000',
-    help: 'How long connecting to an LDAP server may take.',
+    help: 'Timeout for connecting to an LDAP server.',
   }),
   ldapReadTimeoutMs: option({
     key: `${PREFIX}.read.timeout.ms`,
     type: timeout('ms'),
     default: '60000',
-    help: 'How long the answer of an LDAP server may take.',
+    help: 'Timeout for a response from an LDAP server.',
   }),
   ldapAttempts: option({
     key: `${PREFIX}.num.attempts`,
     type: integer(1, 100),
     default: '3',
-    help: 'How often a look-up is tried. Every server is tried at least once.',
+    help: 'Number of attempts for a lookup. Every server is tried at least once.',
   }),
 };
 
@@ -130,7 +138,7 @@ const { groupMapping, ldapUrls, ldapBindUser, ldapBindPassword, ldapBindPassword
 /** If these were ignored, searches would be anonymous, and might find no groups. */
 const OTHER_LOGINS = ['bind.users', 'bind.password.alias', 'ssl.keystore'].map((name) => `${PREFIX}.${name}`);
 
-/** LDAP needs a server and a login that rfs can do. */
+/** The LDAP mapping needs a server and a login method that rfs supports. */
 export const ldapIsComplete: ConfigRule = {
   options: [groupMapping],
   check: (config) => {
@@ -140,7 +148,7 @@ export const ldapIsComplete: ConfigRule = {
     }
     const other = OTHER_LOGINS.find((key) => config.raw(key)?.trim());
     if (other !== undefined)
-      return `rfs does not have ${other}; use ${ldapBindUser.key} and ${ldapBindPasswordFile.key}`;
+      return `rfs does not support ${other}; use ${ldapBindUser.key} and ${ldapBindPasswordFile.key}`;
     const hasPassword = config.get(ldapBindPassword) ?? config.get(ldapBindPasswordFile);
     return config.get(ldapBindUser) && !hasPassword ? `set ${ldapBindPasswordFile.key} too` : undefined;
   },

@@ -17,7 +17,7 @@ export const portProtectionOptions = {
   portProtection: optional({
     key: 'ingress.port.sasl.prop.<port>',
     type: protections(),
-    help: 'The protection of one of these ports. Without it, the port requires privacy.',
+    help: 'The protection level of one of the configured ports. If unset, the port requires privacy.',
   }),
 };
 
@@ -27,15 +27,15 @@ export const auxiliaryPortOptions = {
     key: 'dfs.namenode.rpc-address.auxiliary-ports',
     type: ports(),
     scoped: true,
-    help: 'More RPC ports, on the same host and with the same protocols. Each can have its own protection.',
+    help: 'Additional RPC ports, on the same host and with the same protocols. Each can have its own protection level.',
   }),
   sendQop: option({
     key: 'dfs.namenode.send.qop.enabled',
     type: boolean(),
     default: 'false',
     help:
-      'Block tokens for a client of an auxiliary port name the protection of its RPC connection. Datanodes use that ' +
-      'level for the client instead of dfs.data.transfer.protection.',
+      'Whether block tokens for clients of an auxiliary port carry the protection level of the RPC connection. ' +
+      'Datanodes then use that level instead of dfs.data.transfer.protection.',
   }),
 };
 
@@ -45,12 +45,12 @@ export const auxiliaryPortRules: readonly ConfigRule[] = [
     options: [auxiliaryPortOptions.sendQop],
     check: (config) =>
       config.get(auxiliaryPortOptions.sendQop) && !isSecure(config)
-        ? 'connections have a level of protection only after a login; set hadoop.security.authentication'
+        ? 'a protection level requires authentication; set hadoop.security.authentication'
         : undefined,
   },
 ];
 
-/** True when the configuration asks for IngressPortBasedResolver. */
+/** True when the configuration selects IngressPortBasedResolver. */
 export function hasPortResolver(config: Config): boolean {
   return config.raw(SASL_RESOLVER_KEY)?.trim() === PORT_RESOLVER;
 }

@@ -9,16 +9,17 @@ export const securityOptions = {
     default: 'simple',
     variable: 'RFS_AUTHENTICATION',
     help:
-      'How callers prove who they are. simple: not at all. kerberos: with a ticket or a delegation token. token: with a ' +
-      'delegation token, which needs no KDC; this value is for daemons, and Hadoop clients keep simple.',
+      'Authentication method. simple: none. kerberos: a Kerberos ticket or a delegation token. token: a delegation ' +
+      'token, which needs no KDC; set this value on daemons only, and keep simple on Hadoop clients.',
   }),
   tlsDirectory: optional({
     key: 'rfs.tls.directory',
     type: text(),
     variable: 'RFS_TLS_DIRECTORY',
     help:
-      'A directory with ca.crt, tls.crt and tls.key: a certificate of a CA that only this cluster uses. Who has one is a ' +
-      'daemon or an administrator, and may act as any user. New files are used without a restart.',
+      'A directory with ca.crt, tls.crt and tls.key: a certificate from a CA that only this cluster uses. The ' +
+      'holder of such a certificate is a daemon or an administrator, and can act as any user. New files are loaded ' +
+      'without a restart.',
   }),
 };
 
@@ -28,13 +29,13 @@ export const tokenOptions = {
     key: 'dfs.namenode.delegation.token.always-use',
     type: boolean(),
     default: 'false',
-    help: 'Gives out delegation tokens in an insecure cluster too, to test programs that use them. It protects nothing.',
+    help: 'Issues delegation tokens even in an insecure cluster, for testing programs that use them. It provides no security.',
   }),
   tokenKeyIntervalMs: option({
     key: 'dfs.namenode.delegation.key.update-interval',
     type: duration('ms', 1),
     default: '86400000',
-    help: 'How long new delegation tokens are signed with the same key.',
+    help: 'Interval at which the signing key for delegation tokens is rotated.',
   }),
   tokenRenewIntervalMs: option({
     key: 'dfs.namenode.delegation.token.renew-interval',
@@ -46,7 +47,7 @@ export const tokenOptions = {
     key: 'dfs.namenode.delegation.token.max-lifetime',
     type: duration('ms', 1),
     default: '604800000',
-    help: 'After this long a delegation token cannot be renewed.',
+    help: 'Maximum lifetime of a delegation token, after which it cannot be renewed.',
   }),
   redirectTokenLifetimeMs: option({
     key: 'rfs.webhdfs.redirect-token.lifetime',
@@ -58,6 +59,6 @@ export const tokenOptions = {
     key: 'rfs.namenode.delegation.token.max-per-user',
     type: integer(1, 2 ** 31 - 1),
     default: '100000',
-    help: 'The most delegation tokens that one user may have at a time.',
+    help: 'Maximum number of delegation tokens per user.',
   }),
 };

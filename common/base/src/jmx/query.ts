@@ -28,10 +28,10 @@ export interface JmxQuery {
 const MALFORMED_GET = { result: 'ERROR', message: 'query format is not as expected.' };
 
 /**
- * The answer to a request (JMXJsonServlet.doGet). The HTTP status is always 200, as with Apache, whose servlet sets
- * another status too late, after the answer has begun.
+ * The response to a request (JMXJsonServlet.doGet). The HTTP status is always 200, as with Apache, whose servlet sets
+ * another status too late, after the response has begun.
  */
-export async function answerJmx<Source>(
+export async function serveJmx<Source>(
   beans: readonly Bean<Source>[],
   source: Source,
   query: JmxQuery,
