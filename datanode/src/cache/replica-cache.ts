@@ -9,7 +9,7 @@ import type { ShortCircuitRegistry } from '../transfer/index.js';
 export interface CacheSettings {
   /** dfs.datanode.max.locked.memory */
   readonly capacityBytes: number;
-  /** How long uncaching waits for clients that read the replica without checksums, and how often it looks. */
+  /** How long uncaching waits for clients that read the replica without checksums, and the polling interval. */
   readonly revocationMs: number;
   readonly revocationPollMs: number;
 }
@@ -29,13 +29,13 @@ interface Replicas {
   readonly reportBad: (block: Block, volume: Volume) => void;
 }
 
-/** A replica from the order to cache it until it is unlocked. */
+/** The state of a replica from the cache command until the replica is unlocked. */
 interface Entry {
-  /** The memory that counts for it, in whole pages. */
+  /** The memory reserved for the replica, in whole pages. */
   reservedBytes: number;
-  /** Ends its verification when it is dropped. */
+  /** Aborts the verification when the replica is dropped. */
   readonly dropped: AbortController;
-  /** Set when its data is locked. */
+  /** Set once the replica's data is locked in memory. */
   unlock?: () => Promise<void>;
   /** Set while uncaching waits for clients. */
   revocation?: Timer;
@@ -47,7 +47,7 @@ interface Entry {
  */
 export class ReplicaCache {
   usedBytes = 0;
-  /** Rises whenever `blocks` changes. */
+  /** Incremented whenever `blocks` changes. */
   version = 0;
   readonly counters = { cached: 0, uncached: 0, failedToCache: 0, failedToUncache: 0 };
   private readonly options: ReplicaCacheOptions;
@@ -78,7 +78,7 @@ export class ReplicaCache {
     const view = store.view(blockId);
     if (view?.state !== 'FINALIZED') return Promise.resolve(this.fail('there is no finalized replica'));
     if (locker === undefined) return Promise.resolve(this.fail('dfs.datanode.max.locked.memory is 0'));
-    if (this.entries.size >= locker.maxFiles) return Promise.resolve(this.fail('vm.max_map_count allows no more'));
+    if (this.entries.size >= locker.maxFiles) return Promise.resolve(this.fail('vm.max_map_count has been reached'));
     const { volume, generationStamp, lengthBytes } = view;
     const block = { poolId: store.poolId, blockId, generationStamp, lengthBytes };
     const entry: Entry = { reservedBytes: 0, dropped: new AbortController() };
@@ -142,10 +142,11 @@ export class ReplicaCache {
       if (!isWanted()) return;
       const lockedBytes = Math.ceil(sizeBytes / locker.pageBytes) * locker.pageBytes;
       if (this.usedBytes + lockedBytes > this.capacityBytes)
-        throw new Error('dfs.datanode.max.locked.memory is used up');
+        throw new Error('dfs.datanode.max.locked.memory is exhausted');
       entry.reservedBytes = lockedBytes;
       this.usedBytes += lockedBytes;
-      // This also reads the file in its disk's own threads. So mlock does not wait for a disk in a thread that all share.
+      // Verification also loads the file into the page cache, using the disk's own threads. As a result, mlock does not
+      // block a shared thread on disk I/O.
       const damage = await findDamage(store, block, volume, entry.dropped.signal);
       if (!isWanted()) return;
       if (damage !== undefined) {
@@ -173,7 +174,7 @@ export class ReplicaCache {
     this.options.slots.setAnchorable(blockId, false);
   }
 
-  /** The namenode repeats its orders, so a reason is logged only when it is new. */
+  /** The namenode repeats its commands, so a reason is logged only when it changes. */
   private fail(reason: string, block?: string): void {
     this.counters.failedToCache++;
     if (reason !== this.lastProblem) this.options.log.warn('a replica could not be cached', { block, reason });

@@ -5,7 +5,7 @@ import { type Block, type CatalogRecord, inspectData, type ReplicaStore, subdirO
 
 const MAX_BLOCKS = 1000;
 
-/** How the finalized replicas of these blocks lie on disk. Other blocks are left out. */
+/** Describes how the finalized replicas of the blocks are stored on disk. Blocks without one are omitted. */
 export async function describeReplicas(
   store: ReplicaStore,
   blocks: readonly Block[],

@@ -11,10 +11,10 @@ import {
   syncFile,
 } from '../store/index.js';
 
-/** What the change of a replica's data file needs. */
+/** The dependencies for rewriting a replica's data file. */
 export interface RewriteContext {
   readonly store: ReplicaStore;
-  /** For each of the two passes over a replica. */
+  /** Throttles each of the two passes over a replica. */
   readonly pace: Pace;
 }
 
@@ -26,8 +26,8 @@ export function finalizedReplica(store: ReplicaStore, block: Block): ReplicaView
 }
 
 /**
- * Syncs the file that is to become the replica's data, and reads it back. Throws unless it matches the replica's
- * checksums, and its digest if that is known. Returns the digest.
+ * Syncs the staged data file of a replica and reads it back. Throws unless the content matches the replica's checksums
+ * and, if one is recorded, its digest. Returns the digest.
  */
 export async function verifyStaged(
   { store, pace }: RewriteContext,

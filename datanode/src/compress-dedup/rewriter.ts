@@ -9,9 +9,9 @@ import { shareReplica } from './share.js';
 
 /** How long a call waits for the end of its rewrite. */
 const WAIT_MS = 5000;
-/** More rewrites than this do not wait. Their callers are told to ask again. */
+/** The maximum number of queued rewrites. Additional callers must retry. */
 const MAX_WAITING = 64;
-/** This many results are kept for callers that have not asked again yet. */
+/** The maximum number of results retained for callers that have not polled yet. */
 const MAX_RESULTS = 1024;
 /** The syncs and renames of a rewrite count as this many bytes, so that small replicas do not keep the disks busy. */
 const REWRITE_COST_BYTES = 256 * 1024;
@@ -19,8 +19,8 @@ const REWRITE_COST_BYTES = 256 * 1024;
 const PASSES = 2;
 
 /**
- * Compresses, decompresses and shares replicas on request, one at a time and at a limited rate. All requests are
- * idempotent. One that resolves to RUNNING goes on, and the same request gets its result later.
+ * Compresses, decompresses and deduplicates replicas on request, one at a time and at a limited rate. All requests are
+ * idempotent. A rewrite that resolves to RUNNING continues, and the caller repeats the request to get the result.
  */
 export class Rewriter {
   private readonly context: RewriteContext;
@@ -32,7 +32,7 @@ export class Rewriter {
 
   /**
    * @param bytesPerSecond counts the lengths of the replicas
-   * @param suspect is told of replicas that could not be rewritten, because damage may be the cause
+   * @param suspect is called for replicas that could not be rewritten, because damage may be the cause
    */
   constructor(store: ReplicaStore, bytesPerSecond: number, suspect: (block: Block, volume: Volume) => void) {
     const throttle = new Throttle(store.clock, PASSES * bytesPerSecond);
@@ -42,22 +42,22 @@ export class Rewriter {
 
   /** See {@link setCodec}. */
   setCodec(block: Block, codec: RfsCodecProto): Promise<Outcome> {
-    return this.ask(`${blockText(block)} as ${codec}`, [block], () => setCodec(this.context, block, codec));
+    return this.request(`${blockText(block)} as ${codec}`, [block], () => setCodec(this.context, block, codec));
   }
 
   /** See {@link shareReplica}. */
   share(block: Block, source: Block): Promise<Outcome> {
     const key = `${blockText(block)} with ${blockText(source)}`;
-    return this.ask(key, [block, source], () => shareReplica(this.context, block, source));
+    return this.request(key, [block, source], () => shareReplica(this.context, block, source));
   }
 
-  /** Gives up all rewrites. */
+  /** Aborts all rewrites. */
   async stop(): Promise<void> {
-    this.stopped.abort(new Error('the datanode stops'));
+    this.stopped.abort(new Error('the datanode is stopping'));
     await this.last;
   }
 
-  private async ask(key: string, blocks: readonly Block[], work: () => Promise<Outcome>): Promise<Outcome> {
+  private async request(key: string, blocks: readonly Block[], work: () => Promise<Outcome>): Promise<Outcome> {
     const rewrite = this.rewrites.get(key) ?? (this.waiting < MAX_WAITING ? this.enqueue(key, blocks, work) : null);
     const hasEnded = await new Promise<boolean>((resolve) => {
       const timer = this.context.store.clock.setTimer(WAIT_MS, () => resolve(false));
@@ -78,7 +78,7 @@ export class Rewriter {
     this.rewrites.set(key, rewrite);
     const ended = (outcome: Outcome | Error): void => {
       this.waiting--;
-      // A later request sees for itself whether that is still so.
+      // A successful result is not cached, so a later request checks the replica's current state.
       if (outcome === Outcome.DONE) this.rewrites.delete(key);
       else if (outcome !== Outcome.INCOMPRESSIBLE && outcome !== Outcome.UNSHAREABLE) this.markSuspect(blocks);
     };

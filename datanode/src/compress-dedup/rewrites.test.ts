@@ -294,7 +294,7 @@ test('a rewrite keeps to the rate, tells that it is running, and makes a damaged
   const clock = store.clock as VirtualClock;
   const suspects: number[] = [];
   const rewriter = new Rewriter(store, 20_000, ({ blockId }) => suspects.push(blockId));
-  const ask = async (id: number): Promise<Outcome> => {
+  const request = async (id: number): Promise<Outcome> => {
     let hasEnded = false;
     const outcome = rewriter.setCodec(block(id), LZ4).finally(() => {
       hasEnded = true;
@@ -304,12 +304,12 @@ test('a rewrite keeps to the rate, tells that it is running, and makes a damaged
       clock.advance(100);
       await new Promise(setImmediate);
     }
-    return (await outcome) === Outcome.RUNNING ? ask(id) : outcome;
+    return (await outcome) === Outcome.RUNNING ? request(id) : outcome;
   };
-  assert.equal(await ask(1), Outcome.DONE);
+  assert.equal(await request(1), Outcome.DONE);
   assert.ok(clock.monotonicMs() > (1000 * TEXT.length) / 20_000);
   flip(dataPath(store, 2), 0);
-  await assert.rejects(ask(2), /does not match its checksum/);
+  await assert.rejects(request(2), /does not match its checksum/);
   await rewriter.stop();
   assert.deepEqual(suspects, [2]);
 });

@@ -4,7 +4,7 @@ import { RfsRewriteOutcomeProto as Outcome, RfsCodecProto } from '@rfs/protocol/
 import { type Block, blockText, type ReplicaView, replaceData, subdirOf } from '../store/index.js';
 import { finalizedReplica, type RewriteContext, verifyStaged } from './rewrite.js';
 
-/** Compresses or decompresses a replica. Clients can read it and even change it meanwhile; then this throws. */
+/** Compresses or decompresses a replica. Clients can read it meanwhile. Throws if a client modifies it. */
 export async function setCodec(context: RewriteContext, block: Block, codec: RfsCodecProto): Promise<Outcome> {
   const { store, pace } = context;
   const view = finalizedReplica(store, block);

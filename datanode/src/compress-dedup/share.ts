@@ -12,8 +12,8 @@ import {
 import { finalizedReplica, type RewriteContext, verifyStaged } from './rewrite.js';
 
 /**
- * Replaces the data file of `block` by a hard link to that of `source`, if their bytes are equal. If that is on another
- * volume, the checksums move there.
+ * Replaces the data file of `block` with a hard link to the data file of `source`, if their contents are equal. If the
+ * source is on another volume, the meta file of `block` moves to that volume.
  */
 export async function shareReplica(context: RewriteContext, block: Block, source: Block): Promise<Outcome> {
   const { store } = context;
@@ -29,7 +29,7 @@ export async function shareReplica(context: RewriteContext, block: Block, source
   const staged = { data, meta: `${data}.meta` };
   try {
     if (!(await linkTo(store, sourceView, staged.data))) return Outcome.UNSHAREABLE;
-    // With no checksums, or very few, a compressed file would be taken for a plain one of another length.
+    // With few or no checksums, a compressed file could be mistaken for a plain file of a different length.
     const linked = await inspectData(store.files, { data: staged.data, meta: paths.meta });
     if (linked?.lengthBytes !== view.lengthBytes) return Outcome.UNSHAREABLE;
     const pair = { one: paths.data, other: staged.data, lengthBytes: view.lengthBytes };
@@ -47,8 +47,8 @@ export async function shareReplica(context: RewriteContext, block: Block, source
 }
 
 /**
- * The link comes before the comparison. A file with two links is never changed, so what is compared stays as it is.
- * Returns false when the file system allows no further link.
+ * Creates the hard link before the comparison. A file with two links is never modified in place, so the compared
+ * content cannot change. Returns false if the file has reached the file system's link limit.
  */
 function linkTo(store: ReplicaStore, source: ReplicaView, staged: string): Promise<boolean> {
   return store.serialized(source.blockId, async () => {

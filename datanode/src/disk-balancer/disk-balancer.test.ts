@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
+import type { FileSystem } from '../store/index.js';
 import { block, bytes, content, stored } from '../store/store.fixture.js';
 import { dataPath } from '../transfer/client.fixture.js';
 import { TestNode } from '../transfer/node.fixture.js';
@@ -59,10 +60,10 @@ test('damaged replicas are reported and stay, and errors of the target do not bl
   await node.end();
 
   const other = await lopsided();
-  const { open } = store.files;
+  const inOrder = store.files.inOrder!.bind(store.files);
   const readOnly = Object.assign(new Error('read-only'), { code: 'EROFS' });
-  t.mock.method(store.files, 'open', (...[path, mode]: Parameters<typeof open>) =>
-    mode === 'create' ? Promise.reject(readOnly) : open(path, mode),
+  t.mock.method(store.files as Required<FileSystem>, 'inOrder', (steps: Parameters<typeof inOrder>[0]) =>
+    steps.some((step) => step.kind === 'open' && step.mode === 'create') ? Promise.reject(readOnly) : inOrder(steps),
   );
   await new DiskBalancer(other.pool, SETTINGS).balance();
   await other.store.serialized(1 as BlockId, () => Promise.resolve());

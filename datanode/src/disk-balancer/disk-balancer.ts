@@ -5,9 +5,9 @@ import { blockText, type Volume } from '../store/index.js';
 import { moveBetweenVolumes, type PoolService } from '../workers/index.js';
 import { isUneven, targetFor } from './plan.js';
 
-/** The time between two looks at volumes that are even, or that could not be made so. */
+/** The interval between checks while the volumes are balanced or cannot be balanced. */
 const REST_MS = 60_000;
-/** After this many failed moves, the balancer rests. */
+/** The disk balancer pauses after this many failed moves. */
 const MAX_ERRORS = 5;
 /** The syncs and renames of a move count as this many bytes, so that small replicas do not keep the disks busy. */
 const MOVE_COST_BYTES = 256 * 1024;
@@ -15,13 +15,13 @@ const MOVE_COST_BYTES = 256 * 1024;
 export interface DiskBalancerSettings {
   readonly enabled: boolean;
   readonly bytesPerSecond: number;
-  /** A volume is filled while its used share, from 0 to 1, is more than this below the mean of its storage type. */
+  /** A volume receives replicas while its utilization (0 to 1) is more than this below the mean of its storage type. */
   readonly threshold: number;
 }
 
 /**
  * Fills a volume that is much emptier than the others of its storage type, one replica at a time. Unlike HDFS's
- * DiskBalancer it needs no plan from an operator, and it has no state: after a restart it just goes on.
+ * DiskBalancer it needs no plan from an operator, and it has no state: after a restart it simply resumes.
  */
 export class DiskBalancer {
   movedBytes = 0;
@@ -29,8 +29,8 @@ export class DiskBalancer {
   private readonly settings: DiskBalancerSettings;
   private readonly pacer: ScanPacer;
   private readonly throttle: Throttle;
-  /** The part of the replicas that is looked at next. So replicas that cannot be moved do not hold up the others. */
-  private part = 0;
+  /** The replica map shard to examine next. It rotates, so that unmovable replicas do not block the others. */
+  private shard = 0;
   private running: Promise<void> | null = null;
 
   constructor(service: PoolService, settings: DiskBalancerSettings) {
@@ -40,7 +40,7 @@ export class DiskBalancer {
     this.throttle = new Throttle(service.clock, settings.bytesPerSecond);
   }
 
-  /** True while a volume is to be filled. */
+  /** True while a volume is underutilized. */
   get hasWork(): boolean {
     return this.settings.enabled && isUneven(this.service.store.volumes, this.settings.threshold);
   }
@@ -49,26 +49,26 @@ export class DiskBalancer {
     this.running ??= this.run();
   }
 
-  /** The volumes have changed. */
-  nudge(): void {
-    this.pacer.nudge();
+  /** Wakes the disk balancer after the set of volumes has changed. */
+  wake(): void {
+    this.pacer.wake();
   }
 
-  /** Gives up the move that is running. */
+  /** Aborts the running move. */
   async stop(): Promise<void> {
     this.pacer.stop();
     await this.running;
   }
 
-  /** Looks at each replica at most once, and moves those that make the volumes more even. Shared ones stay. */
+  /** Examines each replica at most once, and moves it if that improves the balance. Shared replicas are not moved. */
   async balance(): Promise<void> {
     const { store, log } = this.service;
     const before = this.movedBytes;
     let errors = 0;
-    for (let left = store.finalizedParts; left > 0 && errors < MAX_ERRORS && this.goesOn; left--) {
+    for (let left = store.finalizedShardCount; left > 0 && errors < MAX_ERRORS && this.goesOn; left--) {
       const blockIds: BlockId[] = [];
-      store.walkFinalized(this.part, ({ blockId }) => blockIds.push(blockId));
-      this.part = (this.part + 1) % store.finalizedParts;
+      store.walkFinalized(this.shard, ({ blockId }) => blockIds.push(blockId));
+      this.shard = (this.shard + 1) % store.finalizedShardCount;
       for (const blockId of blockIds) {
         const view = store.view(blockId);
         if (view?.state !== 'FINALIZED' || view.volume.savings.isShared(blockId)) continue;
@@ -77,7 +77,7 @@ export class DiskBalancer {
         if (!(await this.move(blockId, target))) errors++;
         if (errors === MAX_ERRORS || !this.goesOn) break;
       }
-      await new Promise<void>(store.files.endOfTurn);
+      await new Promise<void>(store.files.endOfIteration);
     }
     const bytes = this.movedBytes - before;
     if (bytes > 0) log.info('moved replicas to emptier volumes', { bytes, isDone: !this.hasWork });

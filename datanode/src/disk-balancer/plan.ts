@@ -1,16 +1,17 @@
 import type { Volume } from '../store/index.js';
 
-/** What decides where replicas should be. */
+/** The properties of a volume that balancing decisions use. */
 export type VolumeLoad = Pick<Volume, 'storageType' | 'failure' | 'usedBytes' | 'capacityBytes' | 'availableBytes'>;
 
-/** True when a volume's used share is more than `threshold` below the mean of its storage type. */
+/** True when a volume's utilization is more than `threshold` below the mean of its storage type. */
 export function isUneven(volumes: readonly VolumeLoad[], threshold: number): boolean {
   return volumes.some((volume) => works(volume) && shareOf(volume) < meanShare(volume, volumes) - threshold);
 }
 
 /**
- * The volume to which a replica should move; undefined when it should stay. It leaves a volume above the mean for the
- * emptiest one, but only if that stays the emptier of the two. So no replica moves to and fro.
+ * Returns the volume to which a replica should move, or undefined if it should stay. A replica moves from a volume
+ * above the mean utilization to the emptiest volume, but only if the target remains the emptier of the two. This
+ * prevents replicas from moving back and forth.
  */
 export function targetFor<V extends VolumeLoad>(
   { volume: source, lengthBytes }: { readonly volume: V; readonly lengthBytes: number },

@@ -10,14 +10,14 @@ import type { ReconstructionQueue } from '../workers/index.js';
 const MS_PER_SECOND = 1e3;
 const NS_PER_SECOND = 1e9;
 
-/** The times of a datanode's operations, in seconds. */
+/** The latencies of a datanode's operations, in seconds. */
 export interface Latencies {
   readonly transfers: TransferLatencies;
   readonly reports: ReportLatencies;
   readonly disks: DiskLatencies;
 }
 
-/** What the bean DataNodeActivity shows. */
+/** The data source of the DataNodeActivity bean. */
 export interface ActivitySource {
   readonly counters: TransferCounters;
   readonly latencies: Latencies;
@@ -27,7 +27,7 @@ export interface ActivitySource {
   readonly monotonicMs: () => number;
 }
 
-/** Returns what reads the counters and latencies of the bean DataNodeActivity (DataNodeMetrics). */
+/** Returns a function that reads the counters and latencies of the bean DataNodeActivity (DataNodeMetrics). */
 export function dataNodeActivity(source: ActivitySource): () => JmxObject {
   const { counters } = source;
   const { transfers, reports, disks } = source.latencies;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { answerJmx } from '@rfs/base/jmx';
+import { serveJmx } from '@rfs/base/jmx';
 import { Metrics, ProcessActivity } from '@rfs/base/metrics';
 import { VirtualClock } from '@rfs/base/system';
 import { declareLatencies } from '../node/latencies.js';
@@ -62,7 +62,7 @@ const SOURCE: BeanSource = {
 };
 
 const read = async (name: string) =>
-  JSON.parse(await answerJmx(datanodeBeans(SOURCE), undefined, { qry: `Hadoop:service=DataNode,name=${name}` }))
+  JSON.parse(await serveJmx(datanodeBeans(SOURCE), undefined, { qry: `Hadoop:service=DataNode,name=${name}` }))
     .beans[0];
 
 test('beans count directories that could not be opened among the failed ones', async () => {

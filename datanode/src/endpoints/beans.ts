@@ -84,7 +84,7 @@ function dataNodeInfo(source: BeanSource): JmxObject {
   };
 }
 
-/** BPServiceActor.getActorInfoMap. All values are texts, and times are in seconds. */
+/** BPServiceActor.getActorInfoMap. All values are strings, and times are in seconds. */
 function namenodeContacts(pool: BlockPoolService): readonly JmxObject[] {
   const seconds = (ms = 0): string => String(Math.trunc(ms / MS_PER_SECOND));
   const actors = pool.namenodes.filter(({ isSpare }) => !isSpare);
@@ -101,7 +101,7 @@ function namenodeContacts(pool: BlockPoolService): readonly JmxObject[] {
   });
 }
 
-/** The attributes that both beans about the replicas have. */
+/** The attributes that the two FSDatasetState beans have in common. */
 function datasetState(source: BeanSource) {
   const failed = failures(source);
   const working = volumes(source);

@@ -1,21 +1,21 @@
-import type { ConfAnswer } from '@rfs/base/config';
+import type { ConfResponse } from '@rfs/base/config';
 import type { JmxQuery } from '@rfs/base/jmx';
 import type { Channel } from '@rfs/base/threads';
 import type { HttpPlugin } from '@rfs/protocol/http';
 
-/** What the main thread knows for the pages of the HTTP port. */
+/** The calls to the main thread that supply the content of the HTTP pages. */
 export interface PageCalls {
   /** All metrics in Prometheus's text format. */
   metrics(): Promise<{ readonly type: string; readonly text: string }>;
   jmx(query: JmxQuery): Promise<string>;
-  conf(accept: string | undefined, name: string | undefined): ConfAnswer;
+  conf(accept: string | undefined, name: string | undefined): ConfResponse;
   /** True after a namenode has registered this datanode. */
   isReady(): boolean;
 }
 
 /**
  * The routes /jmx, /conf, /metrics and /health of a worker.
- * @param flight where this datanode serves Arrow Flight. Flight servers ask for it, to send readers here
+ * @param flight where this datanode serves Arrow Flight. Flight servers query the address in order to redirect readers
  */
 export function datanodePages(
   main: Pick<Channel<PageCalls>, 'call'>,

@@ -7,9 +7,9 @@ import { describeReplicas } from '../compress-dedup/index.js';
 import { SOFTWARE_VERSION } from '../reports/index.js';
 import { blockText, type FoundReplica, type ReplicaStore, restoreTrash } from '../store/index.js';
 import { blockFromProto, storageTypeToProto, toRead } from '../transfer/index.js';
-import { answer, ready, readyStore } from './answer.js';
 import { privileged } from './guard.js';
 import type { IpcNode } from './ipc-node.js';
+import { ready, readyStore, respond } from './respond.js';
 
 const NOTHING = {};
 /**
@@ -17,15 +17,18 @@ const NOTHING = {};
  */
 const CONFIG_VERSION = 'core-3.0.0,hdfs-1';
 
-/** A datanode balances its disks by itself, and takes no plans. This is HDFS's answer when its disk balancer is off. */
+/**
+ * The datanode balances its disks automatically and accepts no plans. HDFS responds like this when its disk balancer is
+ * disabled.
+ */
 const noDiskBalancer = (call: RpcCall<unknown>): void =>
   call.fail(failure('DiskBalancerException', 'Disk Balancer is not enabled.'));
 
-/** The calls that clients and `dfsadmin` make to a datanode (DataNode's part of ClientDatanodeProtocol). */
+/** The calls that clients and `dfsadmin` make to a datanode (DataNode's implementation of ClientDatanodeProtocol). */
 export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): void {
-  const orders = privileged<typeof protocols.clientDatanode.methods>(node.superusers, {
+  const adminCalls = privileged<typeof protocols.clientDatanode.methods>(node.superusers, {
     refreshNamenodes: (call) =>
-      void answer(call, async () => {
+      void respond(call, async () => {
         await node.refreshNamenodes();
         return NOTHING;
       }),
@@ -41,23 +44,25 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
       call.reply(NOTHING);
     },
     evictWriters: (call) =>
-      void answer(call, async () => {
+      void respond(call, async () => {
         await readyStore(node).stopWriters();
         return NOTHING;
       }),
     getVolumeReport: (call) =>
-      void answer(call, async () => ({ volumeInfo: await volumeReport(readyStore(node), node) })),
-    rfsGetReplicaTrash: (call) => void answer(call, async () => trashReport(readyStore(node), 0)),
+      void respond(call, async () => ({ volumeInfo: await volumeReport(readyStore(node), node) })),
+    rfsGetReplicaTrash: (call) => void respond(call, async () => trashReport(readyStore(node), 0)),
     rfsRestoreReplicaTrash: (call) =>
-      void answer(call, async () => trashReport(readyStore(node), await restoreTrash(readyStore(node)))),
+      void respond(call, async () => trashReport(readyStore(node), await restoreTrash(readyStore(node)))),
     rfsDescribeReplicas: (call, { blocks }) =>
-      void answer(call, async () => ({
+      void respond(call, async () => ({
         replicas: await describeReplicas(readyStore(node), blocks.map(blockFromProto)),
       })),
     rfsSetCodec: (call, { block, codec }) =>
-      void answer(call, async () => ({ outcome: await ready(node.rewriter()).setCodec(blockFromProto(block), codec) })),
+      void respond(call, async () => ({
+        outcome: await ready(node.rewriter()).setCodec(blockFromProto(block), codec),
+      })),
     rfsShareReplica: (call, { block, source }) =>
-      void answer(call, async () => ({
+      void respond(call, async () => ({
         outcome: await ready(node.rewriter()).share(blockFromProto(block), blockFromProto(source)),
       })),
     ...reconfigurationCalls(node.settings),
@@ -71,9 +76,9 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
     },
   });
   table.add(protocols.clientDatanode, {
-    ...orders,
+    ...adminCalls,
     getReplicaVisibleLength: (call, { block }) =>
-      void answer(call, async () => {
+      void respond(call, async () => {
         const store = readyStore(node);
         const refusal = node.access.checkLogin(call.tokenIdentifier, toRead({ block }, 0), call.clientAddress);
         if (refusal !== undefined) throw new FailureError(failure('InvalidToken', refusal.message));
@@ -123,8 +128,8 @@ async function volumeReport(store: ReplicaStore, node: IpcNode): Promise<Datanod
   const count = ({ volume }: FoundReplica): void => {
     counts[volume]!++;
   };
-  for (let part = 0; part < store.finalizedParts; part++) {
-    store.walkFinalized(part, count);
+  for (let shard = 0; shard < store.finalizedShardCount; shard++) {
+    store.walkFinalized(shard, count);
     await node.pause();
   }
   return store.volumes

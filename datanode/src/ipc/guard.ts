@@ -9,8 +9,8 @@ type Handle = (call: RpcCall<never>, request: never) => void;
 const NOT_BY_TOKEN = failure('AccessControlException', 'A block token gives access to its block, and to nothing else');
 
 /**
- * Lets only the users of `policy` call these methods, and nobody who has logged in with a block token. A superuser's
- * block token may have crossed the network in the clear.
+ * Restricts the methods to the users that `policy` allows, and rejects callers that authenticated with a block token. A
+ * superuser's block token may have been sent over the network unencrypted.
  */
 export function privileged<Methods extends MethodSet>(
   policy: ServicePolicy,

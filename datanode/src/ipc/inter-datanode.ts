@@ -3,16 +3,16 @@ import { type Handlers, type ProtocolTable, protocols } from '@rfs/protocol/rpc'
 import { stateToProto } from '../reports/index.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../store/index.js';
 import { blockFromProto } from '../transfer/index.js';
-import { answer, readyStore } from './answer.js';
 import { privileged } from './guard.js';
 import type { IpcNode } from './ipc-node.js';
+import { readyStore, respond } from './respond.js';
 
 /** The calls that the primary datanode of a block recovery makes to the others (InterDatanodeProtocol). */
 export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcNode): void {
   const handlers: Handlers<typeof protocols.interDatanode.methods> = {
-    initReplicaRecovery: (call, { block: order }) =>
-      void answer(call, async () => {
-        const found = await initReplicaRecovery(readyStore(node), blockFromProto(order.block.b), order.newGenStamp);
+    initReplicaRecovery: (call, { block: command }) =>
+      void respond(call, async () => {
+        const found = await initReplicaRecovery(readyStore(node), blockFromProto(command.block.b), command.newGenStamp);
         if (found === null) return { replicaFound: false };
         return {
           replicaFound: true,
@@ -21,7 +21,7 @@ export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcNode): v
         };
       }),
     updateReplicaUnderRecovery: (call, { block, recoveryId, newLength, newBlockId }) =>
-      void answer(call, async () => {
+      void respond(call, async () => {
         const volume = await updateReplicaUnderRecovery(
           readyStore(node),
           blockFromProto(block),

@@ -4,32 +4,32 @@ import type { Rewriter } from '../compress-dedup/index.js';
 import type { ReplicaStore } from '../store/index.js';
 import type { AccessControl } from '../transfer/index.js';
 
-/** What the RPC port needs from its datanode. */
+/** The dependencies of the datanode's RPC server. */
 export interface IpcNode {
-  /** The replicas; null until a namenode has told which namespace it serves. */
+  /** The replica store; null until the handshake with a namenode has identified the namespace. */
   store(): ReplicaStore | null;
   /** Null as long as {@link store} is. */
   rewriter(): Rewriter | null;
-  /** Decides who may ask about which block. */
+  /** Authorizes access to blocks. */
   readonly access: AccessControl;
-  /** Decides who may give orders to the datanode. */
+  /** Authorizes administrative commands. */
   readonly superusers: ServicePolicy;
-  /** Decides who may run datanodes. Datanodes ask each other to recover blocks. */
+  /** Authorizes calls from other datanodes, which are made for block recovery. */
   readonly datanodes: ServicePolicy;
   readonly settings: Reconfiguration;
   /** Reads the list of namenodes again from the configuration. Rejects when that is invalid. */
   refreshNamenodes(): Promise<void>;
   /** How long the datanode has been running. */
   uptimeMs(): number;
-  /** Ends the current slice of a long task, so that other work can run. */
+  /** Yields to the event loop during a long task. */
   pause(): Promise<void>;
   /** Bytes per second that the balancer may use. */
   balancerBandwidth(): number;
   /**
-   * Makes a report due now. Returns false when there is no namenode of that name.
+   * Triggers a block report. Returns false when there is no namenode of that name.
    * @param namenode `host:port` of the only namenode to report to
    */
   triggerReport(incremental: boolean, namenode: string | undefined): boolean;
-  /** Stops the datanode after there was time to send the answer. */
+  /** Shuts the datanode down after a delay that allows the response to be sent. */
   shutDown(forUpgrade: boolean): void;
 }

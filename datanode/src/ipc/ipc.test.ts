@@ -9,8 +9,8 @@ import { DATANODE_USER, IpcFixture } from './ipc.fixture.js';
 
 type Methods = typeof protocols.clientDatanode.methods;
 
-/** The answer, or the code of the refusal. */
-async function ask<Name extends keyof Methods & string>(
+/** The response, or the code of the refusal. */
+async function send<Name extends keyof Methods & string>(
   node: IpcFixture,
   name: Name,
   request: MessageOf<Methods[Name]['request']>,
@@ -26,13 +26,13 @@ test('the visible length of an open block is what the pipeline has acknowledged'
   const writer = await create(node.replicas.store, block(5, 1002));
   await writer.write(data, checksumsOf(FORMAT, data));
   const visible = (id: number, stamp: number) =>
-    ask(node, 'getReplicaVisibleLength', { block: blockToProto(block(id, stamp)) });
+    send(node, 'getReplicaVisibleLength', { block: blockToProto(block(id, stamp)) });
   assert.deepEqual(await visible(5, 1002), { length: 3000 });
   assert.deepEqual(await visible(5, 1001), { length: 3000 });
   assert.equal(await visible(5, 1003), 'IOException');
   assert.equal(await visible(6, 1002), 'ReplicaNotFoundException');
   const foreign = { ...blockToProto(block(5, 1002)), poolId: 'BP-other' };
-  assert.equal(await ask(node, 'getReplicaVisibleLength', { block: foreign }), 'ReplicaNotFoundException');
+  assert.equal(await send(node, 'getReplicaVisibleLength', { block: foreign }), 'ReplicaNotFoundException');
   node.registered = false;
   assert.equal(await visible(5, 1002), 'RetriableException');
   node.registered = true;
@@ -44,27 +44,27 @@ test('operators can see the version and the volumes', async () => {
   await stored(node.replicas.store, block(7), bytes(600));
   await stored(node.replicas.store, block(8), bytes(400));
   const localInfo = { softwareVersion: '3.4.1', configVersion: 'core-3.0.0,hdfs-1', uptime: 61 };
-  assert.deepEqual(await ask(node, 'getDatanodeInfo', {}), { localInfo });
-  const report = await ask(node, 'getVolumeReport', {});
+  assert.deepEqual(await send(node, 'getDatanodeInfo', {}), { localInfo });
+  const report = await send(node, 'getVolumeReport', {});
   assert.ok(typeof report !== 'string');
   const [volume] = node.replicas.store.volumes;
   assert.equal(report.volumeInfo.length, 1);
   const { path, numBlocks, reservedSpace, usedSpace } = report.volumeInfo[0]!;
   assert.deepEqual([path, numBlocks, reservedSpace, usedSpace], [volume?.directory, 2, 0, volume?.usedBytes]);
-  assert.deepEqual(await ask(node, 'getBalancerBandwidth', {}), { bandwidth: 12_345 });
+  assert.deepEqual(await send(node, 'getBalancerBandwidth', {}), { bandwidth: 12_345 });
   await node.end();
 });
 
-test('only superusers may give orders to the datanode', async () => {
+test('only superusers may send admin commands to the datanode', async () => {
   const node = await IpcFixture.start();
   const orders = async (user?: string) => [
-    await ask(node, 'triggerBlockReport', { incremental: false }, user),
-    await ask(node, 'triggerBlockReport', { incremental: true, nnAddress: 'stranger:1' }, user),
-    await ask(node, 'refreshNamenodes', {}, user),
-    await ask(node, 'deleteBlockPool', { blockPool: 'BP-1', force: true }, user),
-    await ask(node, 'shutdownDatanode', { forUpgrade: true }, user),
-    await ask(node, 'evictWriters', {}, user),
-    await ask(node, 'getVolumeReport', {}, user),
+    await send(node, 'triggerBlockReport', { incremental: false }, user),
+    await send(node, 'triggerBlockReport', { incremental: true, nnAddress: 'stranger:1' }, user),
+    await send(node, 'refreshNamenodes', {}, user),
+    await send(node, 'deleteBlockPool', { blockPool: 'BP-1', force: true }, user),
+    await send(node, 'shutdownDatanode', { forUpgrade: true }, user),
+    await send(node, 'evictWriters', {}, user),
+    await send(node, 'getVolumeReport', {}, user),
   ];
   assert.deepEqual(await orders('joe'), Array(7).fill('AccessControlException'));
   assert.deepEqual(node.orders, []);
@@ -77,7 +77,7 @@ test('evictWriters stops the writer of every open replica', async () => {
   const node = await IpcFixture.start();
   const { replica } = await create(node.replicas.store, block(9));
   assert.notEqual(replica.owner, null);
-  assert.deepEqual(await ask(node, 'evictWriters', {}), {});
+  assert.deepEqual(await send(node, 'evictWriters', {}), {});
   assert.equal(replica.owner, null);
   await node.end();
 });
@@ -87,11 +87,11 @@ test('only datanodes may ask other datanodes to recover blocks', async () => {
   await stored(node.replicas.store, block(7), bytes(600));
   const recover = async (user: string) => {
     const request = { block: blockToProto(block(7)), recoveryId: 2000, newLength: 0 };
-    const answer = await callAsync(node.client(user), protocols.interDatanode, 'updateReplicaUnderRecovery', request);
-    return answer instanceof Failure ? answer.code : 'done';
+    const response = await callAsync(node.client(user), protocols.interDatanode, 'updateReplicaUnderRecovery', request);
+    return response instanceof Failure ? response.code : 'done';
   };
   assert.equal(await recover('joe'), 'AccessControlException');
   assert.notEqual(await recover(DATANODE_USER), 'AccessControlException');
-  assert.equal(await ask(node, 'shutdownDatanode', { forUpgrade: false }, DATANODE_USER), 'AccessControlException');
+  assert.equal(await send(node, 'shutdownDatanode', { forUpgrade: false }, DATANODE_USER), 'AccessControlException');
   await node.end();
 });

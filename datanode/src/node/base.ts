@@ -11,7 +11,7 @@ import { declareLatencies } from './latencies.js';
 import { recordRefusals } from './metrics.js';
 import { accessSettings } from './settings.js';
 
-/** What all layers of a datanode are built on. */
+/** The services that all layers of a datanode share. */
 export interface DatanodeBase {
   readonly config: Config;
   readonly env: DatanodeEnv;
@@ -25,7 +25,7 @@ export interface DatanodeBase {
   readonly access: AccessControl;
 }
 
-/** Opens the metrics, and what finds out who is calling. */
+/** Creates the metrics and the services for authentication and group mapping. */
 export function openBase(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): DatanodeBase {
   const { clock, log } = env;
   const metrics = new Metrics();

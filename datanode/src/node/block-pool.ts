@@ -4,7 +4,7 @@ import type { DatanodeCommandProto, RecoveringBlockProto } from '@rfs/protocol/m
 import type { ReplicaCache } from '../cache/index.js';
 import { Rewriter } from '../compress-dedup/index.js';
 import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
-import { AsyncDeleter, type BlockPoolService, type Commander, CommandProcessor } from '../reports/index.js';
+import { AsyncDeleter, type BlockPoolService, CommandProcessor, type IssuerLookup } from '../reports/index.js';
 import { Scanners, type ScanSettings } from '../scanner/index.js';
 import {
   blockText,
@@ -30,22 +30,22 @@ export interface BlockPoolOptions extends Pick<PoolService, 'workers' | 'counter
   readonly files: FileSystem;
   readonly directories: StorageDirectories;
   readonly choice: VolumeChoosingPolicy;
-  /** How many volumes may fail; -1 for all but one. */
+  /** How many volumes may fail; -1 means all but one. */
   readonly toleratedFailures: number;
   readonly diskBalancer: DiskBalancerSettings;
 
   readonly cache: ReplicaCache;
   readonly scan: ScanSettings;
   readonly reconstruction: ReconstructionSettings;
-  /** The limit for compressing and sharing replicas. */
+  /** The rate limit for compressing and deduplicating replicas. */
   readonly rewriteBytesPerSecond: number;
   /** How long replicas stay in the trash. */
   readonly trashIntervalMs: number;
-  readonly recover: (order: RecoveringBlockProto, store: ReplicaStore, commander: Commander) => Promise<void>;
+  readonly recover: (command: RecoveringBlockProto, store: ReplicaStore, findIssuer: IssuerLookup) => Promise<void>;
   readonly fatal: (error: Error) => void;
 }
 
-/** The parts of a datanode that exist after it knows its namespace: the replicas, and everything that works on them. */
+/** The components of a datanode that require a known namespace: the replica store and the services that use it. */
 export class BlockPool {
   readonly store: ReplicaStore;
   readonly service: PoolService;
@@ -92,7 +92,7 @@ export class BlockPool {
       reconstructions: this.reconstructions,
       pulls: this.pulls,
       cache: options.cache,
-      recover: (order, commander) => options.recover(order, store, commander),
+      recover: (command, findIssuer) => options.recover(command, store, findIssuer),
       log,
     });
   }
@@ -123,12 +123,12 @@ export class BlockPool {
           counters.add('blocksRemoved', 1);
           events.deleted(blockId, generationStamp, volume);
         },
-        mistaken: (view) => events.mistaken(view),
+        reportAgain: (view) => events.reportAgain(view),
         fileSkipped: (path, error) => log.warn('a file that cannot be used was skipped', { path, error }),
         volumeFailed: (volume, volumes) => volumeFailed(volume, volumes, events, options),
       },
     });
-    // Loading reports no replicas, so this object exists before it is first used.
+    // Loading the store emits no replica events, so the queue is created before its first use.
     const digests = new DigestQueue(store, (block, error) => {
       log.warn('a replica could not be read for its digest', { block: blockText(block), error });
       const view = store.view(block.blockId);
@@ -163,11 +163,11 @@ export class BlockPool {
     return new BlockPool(namespace, service, digests, scanners, options);
   }
 
-  execute(command: DatanodeCommandProto, commander: Commander): void {
-    this.commands.execute(command, commander);
+  execute(command: DatanodeCommandProto, findIssuer: IssuerLookup): void {
+    this.commands.execute(command, findIssuer);
   }
 
-  /** Adds and removes volumes, so that they are those of `wanted`. Only one change may run at a time. */
+  /** Adds and removes volumes, to match `wanted`. Only one change may run at a time. */
   async changeVolumes(wanted: readonly VolumeLocation[]): Promise<VolumeChanges> {
     const { directories, log } = this.options;
     const changes = await changeVolumes({ store: this.store, directories, namespace: this.namespace }, wanted);
@@ -177,7 +177,7 @@ export class BlockPool {
     }
     for (const directory of changes.removed) log.info('removed a volume', { directory });
     for (const problem of changes.problems) log.warn('a volume could not be changed', { problem });
-    this.diskBalancer.nudge();
+    this.diskBalancer.wake();
     return changes;
   }
 
@@ -198,7 +198,7 @@ export class BlockPool {
 
 /**
  * The namenodes learn about the failed volume with the next heartbeat. If more volumes have failed than are tolerated,
- * the datanode ends.
+ * the datanode exits.
  */
 function volumeFailed(
   volume: Volume,

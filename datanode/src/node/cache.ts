@@ -41,7 +41,7 @@ function publish(metrics: Metrics, cache: ReplicaCache): void {
   metrics.measure('rfs_datanode_cached_replicas', 'Replicas that are locked in memory.', () => cache.blocks.size);
   metrics.measureTotal(
     'rfs_datanode_cache_failures_total',
-    'Orders to cache a replica that have failed.',
+    'Cache commands that failed.',
     () => counters.failedToCache,
   );
 }

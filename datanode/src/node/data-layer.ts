@@ -26,7 +26,7 @@ import type { DatanodeBase } from './base.js';
 import { BlockPool } from './block-pool.js';
 import { openCache } from './cache.js';
 import type { Disks } from './disks.js';
-import { newLatencyParts } from './latencies.js';
+import { newLatencyShards } from './latencies.js';
 import {
   publishDiskBalancerMetrics,
   publishMetrics,
@@ -49,16 +49,16 @@ import {
 import { openShortCircuit, publishShortCircuitMetrics } from './short-circuit.js';
 import { DATA_PORT, type DatanodeWorkers, DOMAIN_SOCKET, type HttpSide, type WorkerData } from './worker-data.js';
 
-/** The replicas of a datanode, and the workers that move their bytes. */
+/** The replicas of a datanode, and the workers that transfer their data. */
 export class DataLayer {
   readonly counters: TransferCounters;
   /** Limits the bytes that the balancer moves. */
   readonly balancing: Throttle;
   readonly namenodes: BlockPoolService;
-  /** How fast other datanodes take data. */
+  /** The write latencies of other datanodes. */
   readonly peers: PeerLatencies;
   readonly cache: ReplicaCache;
-  /** Null until a namenode has named the block pool. */
+  /** Null until the handshake with a namenode has identified the block pool. */
   pool: BlockPool | null = null;
   /** Set by `listen`. */
   threads!: DatanodeWorkers;
@@ -66,11 +66,11 @@ export class DataLayer {
   private readonly disks: Disks;
   private readonly slots: ShortCircuitRegistry;
   private readonly shared: SharedLimits;
-  /** The numeric address or the wildcard on which the data port is open. `listen` sets it, and the port. */
+  /** The IP address or wildcard on which the data port listens. `listen` sets this field and `dataPort`. */
   dataHost = '';
   private dataPort = 0;
 
-  /** @param address is asked only after all ports are open */
+  /** @param address is called only after all ports are open */
   constructor(base: DatanodeBase, disks: Disks, address: () => DatanodeAddress) {
     const { config, env, access } = base;
     const { clock } = env;
@@ -96,10 +96,10 @@ export class DataLayer {
         access.addKeys(keys);
         this.updateWorkers();
       },
-      execute: (command, commander) => this.pool?.execute(command, commander),
+      execute: (command, findIssuer) => this.pool?.execute(command, findIssuer),
       followTrial: (isFinalized) => this.pool?.trashEmptier.follow(isFinalized),
       isPendingDeletion: (blockId, generationStamp) =>
-        this.pool?.deletions.isOrdered(blockId, generationStamp) ?? false,
+        this.pool?.deletions.isPending(blockId, generationStamp) ?? false,
       verify: (block) => this.pool?.scanners.verify(block),
       fatal: env.fatal,
     });
@@ -139,7 +139,7 @@ export class DataLayer {
     const { config, env, metrics, latencies, access } = this.base;
     const { clock, log, threads } = env;
     const count = workerCount(config);
-    const parts = Array.from({ length: count }, () => newLatencyParts(latencies));
+    const shards = Array.from({ length: count }, () => newLatencyShards(latencies));
     const datanodes = new ClusterDatanodes(() => this.namenodes.namenodes, clock, log);
     const deps = {
       pool: () => this.service,
@@ -155,7 +155,7 @@ export class DataLayer {
       data: (index): WorkerData => ({
         shared: this.shared,
         state: this.workerState(),
-        latencies: parts[index]!,
+        latencies: shards[index]!,
         threads,
         http: http.data,
       }),

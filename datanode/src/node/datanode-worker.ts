@@ -1,14 +1,14 @@
-/** The program of a datanode's worker thread, and its composition root. */
+/** The entry point and composition root of a datanode's worker thread. */
 import { clientOptions, datanodeOptions } from '@rfs/base/config';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { runWorker, type WorkerService } from '@rfs/base/threads';
 import { openTracer } from '@rfs/base/tracing';
-import { maxKeptReplicas, nodeFiles, QueuedFiles } from '../store/index.js';
+import { maxKeptReplicas, QueuedFiles, systemFiles } from '../store/index.js';
 import { NodeTransferSocket, nodeNetwork, openDomainPeer } from '../transfer/index.js';
 import { DataWorker, WORKER_ERRORS } from '../workers/index.js';
 import { openHttpServer } from './http-server.js';
 import { latenciesOf } from './latencies.js';
-import { accessSettings, bandwidths, diskTimeouts, transferSettings, unitReadSettings } from './settings.js';
+import { accessSettings, bandwidths, diskTimeouts, stripedReadSettings, transferSettings } from './settings.js';
 import { DATA_PORT, type DatanodeWorkerCalls, type DatanodeWorkerContext, DOMAIN_SOCKET } from './worker-data.js';
 
 async function start(context: DatanodeWorkerContext): Promise<WorkerService<DatanodeWorkerCalls>> {
@@ -22,7 +22,7 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
   }
   const latencies = latenciesOf(data.latencies);
   const files = new QueuedFiles({
-    ...{ files: nodeFiles, clock, threads: data.threads, workers, thread },
+    ...{ files: systemFiles, clock, threads: data.threads, workers, thread },
     timeouts: diskTimeouts(config),
     latencies: latencies.disks,
   });
@@ -35,7 +35,7 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
     settings: config.live(transferSettings),
     access: accessSettings(config),
     bandwidths: config.live(bandwidths),
-    client: unitReadSettings(config),
+    client: stripedReadSettings(config),
     keptReplicas: maxKeptReplicas(await files.descriptorLimit()),
   });
   worker.calls.update(data.state);

@@ -1,6 +1,6 @@
 import { datanodeOptions as options } from '@rfs/base/config';
 import type { FailedDirectory } from '../reports/index.js';
-import { nodeFiles, QueuedFiles, StorageDirectories } from '../store/index.js';
+import { QueuedFiles, StorageDirectories, systemFiles } from '../store/index.js';
 import type { DatanodeBase } from './base.js';
 import { diskTimeouts, toleratedFailures, volumeLocations, workerCount } from './settings.js';
 
@@ -12,12 +12,12 @@ export interface Disks {
   readonly failedDirectories: () => FailedDirectory[];
 }
 
-/** Locks the data directories. Their replicas are read later, when a namenode has named the block pool. */
+/** Locks the data directories. Their replicas are read later, when the block pool is known. */
 export async function openDisks({ config, env, lifecycle, latencies }: DatanodeBase): Promise<Disks> {
   const { clock, random, log, threads } = env;
 
   const files = new QueuedFiles({
-    files: nodeFiles,
+    files: systemFiles,
     clock,
     timeouts: diskTimeouts(config),
     threads,

@@ -4,7 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
 import type { Credentials } from '@rfs/protocol/rpc';
 
-/** Everything from outside that a datanode needs. */
+/** The external dependencies of a datanode. */
 export interface DatanodeEnv {
   readonly clock: Clock;
   readonly random: Random;
@@ -14,15 +14,17 @@ export interface DatanodeEnv {
   readonly defer: (action: () => void) => void;
   /** Reads the configuration again from its files. Throws ConfigError if it is invalid. */
   readonly reread: () => Config;
-  /** The user that runs this process. With Kerberos, the start replaces it by the short name of the principal. */
+  /** The user that runs this process. With Kerberos, it is replaced at startup by the principal's short name. */
   readonly user: string;
-  /** Set at the start, from the keytab and the certificate. */
+  /** Set at startup, from the keytab and the certificate. */
   readonly credentials?: Credentials | undefined;
-  /** Called when the datanode cannot continue and the process must end. */
+  /** Called when the datanode cannot continue and the process must exit. */
   readonly fatal: (error: Error) => void;
   /** The number of threads of this process for disk calls. */
   readonly threads: number;
-  /** Gets a function that tells whether a hanging disk blocks a thread. A normal exit would wait for all threads. */
+  /**
+   * Registers a function that reports whether a hung disk blocks a thread. A normal exit would wait for that thread.
+   */
   readonly mayHang: (isHeld: () => boolean) => void;
   /** Shuts the process down, because an operator requested it over RPC. */
   readonly shutDown?: () => void;

@@ -9,7 +9,7 @@ import {
   datanodeOptions as options,
   settingsOf,
 } from '@rfs/base/config';
-import { answerJmx } from '@rfs/base/jmx';
+import { serveJmx } from '@rfs/base/jmx';
 import { openProcessMetrics } from '@rfs/base/metrics';
 import { spnegoOf } from '@rfs/protocol/http';
 import { datanodeBeans } from '../endpoints/index.js';
@@ -21,9 +21,9 @@ import { resolveHost } from './unlisted.js';
 import type { DatanodeWorkers, HttpSide } from './worker-data.js';
 
 /**
- * What the workers' HTTP servers need from the main thread: the contents of pages, and the parts of logins that must be
- * the same for all. Throws StartRefused.
- * @param address is asked only after all ports are open
+ * Creates the main-thread services of the workers' HTTP servers: page content, and the authentication state that all
+ * workers share. Throws StartRefused.
+ * @param address is called only after all ports are open
  */
 export async function openHttpSide(
   { config, env, lifecycle, metrics, latencies, failedLogins, groups }: DatanodeBase,
@@ -65,7 +65,7 @@ export async function openHttpSide(
       metrics: async () => ({ type: metrics.contentType, text: await metrics.text() }),
       jmx(query) {
         beans ??= makeBeans(address());
-        return answerJmx(beans, undefined, query);
+        return serveJmx(beans, undefined, query);
       },
       conf: (accept, name) => confPage(settingsOf(config, options), accept, name),
       isReady: () => namenodes.namenodes.some((actor) => actor.isRegistered),
@@ -99,7 +99,7 @@ export async function openHttpPorts(
   return { host, port: ports.http || ports.https, httpPort: ports.http, httpsPort: ports.https };
 }
 
-/** The ports that dfs.http.policy asks for. */
+/** The ports that dfs.http.policy requires. */
 function addressesOf(config: Config): ReadonlyMap<'http' | 'https', Address> {
   const policy = config.get(httpsOptions.httpPolicy);
   const addresses = new Map<'http' | 'https', Address>();

@@ -15,7 +15,7 @@ import type { DatanodeEnv } from './env.js';
 import { openWebHdfs } from './webhdfs.js';
 import type { DatanodeWorkerContext } from './worker-data.js';
 
-/** Running requests get this much of the time in which a datanode must close. Replicas and disks need the rest. */
+/** The share of the shutdown timeout for draining requests. The rest is for closing replicas and disks. */
 const DRAIN_MS = 1000;
 
 /** A worker's HTTP server: WebHDFS, and the pages whose contents the main thread has. Throws StartRefused. */

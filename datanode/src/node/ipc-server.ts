@@ -19,7 +19,7 @@ import { volumeLocations } from './settings.js';
 
 /**
  * Opens the RPC port, for clients and other datanodes. Resolves to its address.
- * @param refreshNamenodes carries out `dfsadmin -refreshNamenodes`
+ * @param refreshNamenodes implements `dfsadmin -refreshNamenodes`
  */
 export async function openIpcServer(
   base: DatanodeBase,
@@ -32,7 +32,7 @@ export async function openIpcServer(
   const startedMs = clock.monotonicMs();
   const address = config.get(options.ipcAddress);
   const superusers = superuserRule(config, env.user);
-  // The step runs also with the same value as before, because a disk that had failed may have been replaced.
+  // The step runs even if the value is unchanged, because a failed disk may have been replaced.
   const steps = { [options.dataDirs.key]: (newer: Config) => useVolumes(newer, data.pool, namenodes) };
   const reconfiguration = new Reconfiguration({ config, options, reread, clock, log, steps });
   lifecycle.add('reconfiguration', () => reconfiguration.idle());
@@ -67,7 +67,7 @@ async function listenRpc(base: DatanodeBase, { host, port }: Address, node: IpcN
   const { config, groups, failedLogins } = base;
   const { clock, log, credentials } = base.env;
   const limits = rpcLimitsFrom(config);
-  // A datanode reads these rules only at start. That is so in Apache's datanode too.
+  // Like Apache's datanode, this datanode reads the proxy user rules and service ACLs only at startup.
   const { authorize } = await Impersonation.open(config, groups, log);
   const acls = await ServiceAcls.open(config, groups, log);
   const security = rpcSecurity(config, {
@@ -91,12 +91,12 @@ async function listenRpc(base: DatanodeBase, { host, port }: Address, node: IpcN
   });
 }
 
-/** Makes the volumes those of `config`. Resolves to false when they were so already. */
+/** Adds and removes volumes to match `config`. Resolves to false if nothing changed. */
 async function useVolumes(config: Config, pool: BlockPool | null, namenodes: BlockPoolService): Promise<boolean> {
-  if (pool === null) throw new Error('This datanode has not reached a namenode yet. Try again then, or restart it');
+  if (pool === null) throw new Error('This datanode has not contacted a namenode yet. Try again later, or restart it');
   const { added, removed, problems } = await pool.changeVolumes(volumeLocations(config));
   const isChanged = added.length + removed.length > 0;
-  // Only after a registration does a namenode take a storage that a heartbeat leaves out for gone. A full report follows.
+  // A namenode removes a storage that is missing from a heartbeat only after a registration. A full report follows.
   if (isChanged) for (const actor of namenodes.namenodes) actor.registerAgain();
   if (problems.length > 0) throw new Error(problems.join('\n'));
   return isChanged;

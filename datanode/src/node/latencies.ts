@@ -1,10 +1,9 @@
-import { type HistogramPart, HistogramSeries, LATENCY_BUCKETS, type Metrics } from '@rfs/base/metrics';
+import { HistogramSeries, type HistogramShard, LATENCY_BUCKETS, type Metrics } from '@rfs/base/metrics';
 import type { Latencies } from '../endpoints/index.js';
 
-/** Declares the histograms of the times that the operations of a datanode take. */
+/** Declares the latency histograms of a datanode's operations. */
 export function declareLatencies(metrics: Metrics): Latencies {
-  const help =
-    'Time of requests on the data port, of calls to namenodes, of writes and syncs, and until a packet is acknowledged';
+  const help = 'Latency of data port requests, calls to namenodes, writes, syncs and packet acknowledgments';
   const family = metrics.histograms('rfs_datanode_operation_seconds', help, 'operation', LATENCY_BUCKETS);
   return {
     transfers: {
@@ -26,17 +25,17 @@ export function declareLatencies(metrics: Metrics): Latencies {
 
 /** The histograms that workers add to. */
 type WorkerLatencies = Pick<Latencies, 'transfers' | 'disks'>;
-/** One worker's shared memory for them. */
-export type LatencyParts = { [Group in keyof WorkerLatencies]: Record<keyof WorkerLatencies[Group], HistogramPart> };
+/** The shared memory of one worker's histograms. */
+export type LatencyShards = { [Group in keyof WorkerLatencies]: Record<keyof WorkerLatencies[Group], HistogramShard> };
 
-export function newLatencyParts({ transfers, disks }: WorkerLatencies): LatencyParts {
-  const partOf = (series: HistogramSeries) => series.newPart();
+export function newLatencyShards({ transfers, disks }: WorkerLatencies): LatencyShards {
+  const partOf = (series: HistogramSeries) => series.newShard();
   return { transfers: mapValues(transfers, partOf), disks: mapValues(disks, partOf) };
 }
 
-/** The histograms of a worker. What it observes shows in those of the main thread. */
-export function latenciesOf({ transfers, disks }: LatencyParts): WorkerLatencies {
-  const seriesOf = ({ bounds, cells }: HistogramPart) => new HistogramSeries(bounds, cells);
+/** Creates the histograms of a worker. Their observations are included in the main thread's histograms. */
+export function latenciesOf({ transfers, disks }: LatencyShards): WorkerLatencies {
+  const seriesOf = ({ bounds, cells }: HistogramShard) => new HistogramSeries(bounds, cells);
   return { transfers: mapValues(transfers, seriesOf), disks: mapValues(disks, seriesOf) };
 }
 

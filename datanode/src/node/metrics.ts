@@ -35,7 +35,7 @@ export function publishVolumeMetrics(
   );
   metrics.measure(
     'rfs_datanode_sharing_saved_bytes',
-    'Space that replicas save because they share their data with others.',
+    'Space saved by deduplicated replicas.',
     sum((volume) => volume.savings.sharingBytes),
   );
   metrics.measure(
@@ -45,7 +45,7 @@ export function publishVolumeMetrics(
   );
   metrics.measure(
     'rfs_datanode_trash_replicas',
-    'Replicas in the trash, which rfs dfsadmin -replicaTrash restore brings back.',
+    'Replicas in the trash, which rfs dfsadmin -replicaTrash restore can restore.',
     sum((volume) => volume.trash.replicas),
   );
   metrics.measure(
@@ -60,7 +60,7 @@ export function publishVolumeMetrics(
   );
 }
 
-/** Publishes how well the reports are divided among the nameservices of a federation. */
+/** Publishes how many replica changes had to be reported to all nameservices of a federation. */
 export function publishReportMetrics(metrics: Metrics, owners: ReplicaOwners): void {
   metrics.measureTotal(
     'rfs_datanode_broadcast_replicas_total',
@@ -73,7 +73,7 @@ export function publishReportMetrics(metrics: Metrics, owners: ReplicaOwners): v
 export function publishDiskBalancerMetrics(metrics: Metrics, balancer: () => DiskBalancer | undefined): void {
   metrics.measure(
     'rfs_datanode_volumes_uneven',
-    '1 while a volume is so much emptier than the others that it is filled from them.',
+    '1 while replicas are being moved to a volume that is much emptier than the others.',
     () => Number(balancer()?.hasWork ?? false),
   );
   metrics.measureTotal(
@@ -110,11 +110,7 @@ export function publishMetrics(
   deletions: () => AsyncDeleter | undefined,
 ): void {
   metrics.measure('rfs_datanode_replicas', 'Finalized replicas.', () => store()?.finalizedCount ?? 0);
-  metrics.measure(
-    'rfs_datanode_deletions_waiting',
-    'Replicas that wait to be deleted.',
-    () => deletions()?.pending ?? 0,
-  );
+  metrics.measure('rfs_datanode_deletions_waiting', 'Replicas pending deletion.', () => deletions()?.pending ?? 0);
   metrics.measure('rfs_datanode_transfers', 'Requests that are being served on the data port.', () => counters.active);
   metrics.measure('rfs_datanode_writers', 'Blocks that are being received.', () => counters.writers);
   metrics.measure(
@@ -138,7 +134,7 @@ export function publishMetrics(
   metrics.measureTotal('rfs_datanode_blocks_written_total', 'Replicas finalized.', () => counters.blocksWritten);
   metrics.measureTotal(
     'rfs_datanode_corrupt_total',
-    'Damaged replicas that readers have found.',
+    'Corrupt replicas that readers have found.',
     () => counters.corruptFound,
   );
 }
@@ -149,15 +145,15 @@ export function publishReconstructionMetrics(metrics: Metrics, worker: () => Rec
     metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
   metrics.measure(
     'rfs_datanode_reconstructions',
-    'Reconstructions and parity checks that run or wait.',
+    'Running and queued reconstructions and parity checks.',
     () => worker()?.pending ?? 0,
   );
   total(
     'rfs_datanode_reconstructed_internal_blocks_total',
     'Internal blocks of block groups that were reconstructed and sent.',
-    'units',
+    'internalBlocks',
   );
-  total('rfs_datanode_reconstructed_bytes_total', 'Bytes of these internal blocks.', 'bytes');
+  total('rfs_datanode_reconstructed_bytes_total', 'Bytes of reconstructed internal blocks.', 'bytes');
   total('rfs_datanode_reconstructions_failed_total', 'Reconstructions that failed, for any reason.', 'failed');
   total(
     'rfs_datanode_reconstructions_invalid_total',
@@ -172,18 +168,22 @@ export function publishReconstructionMetrics(metrics: Metrics, worker: () => Rec
   );
 }
 
-/** Publishes the counters of repairs, and of copies from several holders. */
+/** Publishes the counters of repairs, and of replications from multiple source datanodes. */
 export function publishPullMetrics(metrics: Metrics, worker: () => PullQueue | undefined): void {
   const total = (name: string, help: string, counter: keyof PullQueue['counters']) =>
     metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
-  total('rfs_datanode_repairs_total', 'Damaged or outdated replicas that were repaired.', 'repairs');
-  total('rfs_datanode_pulled_copies_total', 'New replicas that were fetched from several holders.', 'copies');
-  total('rfs_datanode_pulls_failed_total', 'Repairs and such copies that failed.', 'failed');
-  total('rfs_datanode_pull_fetched_bytes_total', 'Bytes that they fetched from other datanodes.', 'fetchedBytes');
+  total('rfs_datanode_repairs_total', 'Corrupt or outdated replicas that were repaired.', 'repairs');
+  total('rfs_datanode_pulled_copies_total', 'New replicas that were fetched from several source datanodes.', 'copies');
+  total('rfs_datanode_pulls_failed_total', 'Failed repairs and multi-source copies.', 'failed');
+  total(
+    'rfs_datanode_pull_fetched_bytes_total',
+    'Bytes that repairs and multi-source copies fetched from other datanodes.',
+    'fetchedBytes',
+  );
   total('rfs_datanode_pull_reused_bytes_total', 'Bytes that repairs took from the old replica.', 'reusedBytes');
   total(
     'rfs_datanode_pull_holders_left_total',
-    'Holders that a pull left because they were slow or failed.',
-    'holdersLeft',
+    'Source datanodes that a pull dropped because they were slow or failed.',
+    'abandonedSources',
   );
 }

@@ -9,19 +9,19 @@ import type { DataLayer } from './data-layer.js';
 import { actorTimes } from './settings.js';
 import { resolveHost, unlistedNamenodes } from './unlisted.js';
 
-/** The actors decide when to try again, so the connections themselves accept every attempt at once. */
+/** The actors control retries, so the connections have no backoff of their own. */
 const NO_PAUSE = { firstMs: 0, maxMs: 0 };
 /**
- * The time limit for connecting, as a multiple of the silence limit. TCP repeats lost packets at ever longer intervals,
- * so a new attempt succeeds earlier.
+ * The connect timeout, as a multiple of the RPC silence timeout. TCP retransmits with exponential backoff, so a new
+ * connection attempt succeeds sooner than a pending one.
  */
-const CONNECT_SILENCES = 2;
+const CONNECT_TIMEOUT_FACTOR = 2;
 
 /** The connections of a datanode to its namenodes (BlockPoolManager). */
 export interface NamenodeConnections {
   /**
-   * Connects to the namenodes that `newer` lists, and leaves those that neither it nor the namenodes themselves list.
-   * Throws ConfigError when it names none.
+   * Connects to the namenodes that `newer` lists, and disconnects from those that neither `newer` nor the namenodes
+   * list. Throws ConfigError if `newer` lists no namenode.
    */
   refresh(newer: Config): Promise<void>;
   stop(): Promise<void>;
@@ -37,15 +37,15 @@ export function reportToNamenodes(
   const { namenodes: pool, counters, cache } = data;
   const times = config.live(actorTimes);
   const stallMs = config.get(options.rpcSilenceMs);
-  const connectTimeoutMs = Math.min(config.get(options.rpcConnectTimeoutMs), CONNECT_SILENCES * stallMs);
+  const connectTimeoutMs = Math.min(config.get(options.rpcConnectTimeoutMs), CONNECT_TIMEOUT_FACTOR * stallMs);
   // After a network failure, a connection can stay silent for a long time although the network works again.
   const livenessProbe: LivenessProbe = {
     silenceMs: stallMs,
-    answerMs: stallMs,
-    ask: (client, done, timeoutMs) =>
+    responseMs: stallMs,
+    probe: (client, done, timeoutMs) =>
       client.call(protocols.datanode, 'versionRequest', {}, done, { timeoutMs, isProbe: true }),
   };
-  /** By host:port, what ends the work for a namenode. */
+  /** The function that disconnects from each namenode, by host:port. */
   const leaves = new Map<string, () => Promise<void>>();
   let members: readonly string[] = [];
   let noteNamenodes: (told: readonly string[]) => void;
@@ -58,7 +58,7 @@ export function reportToNamenodes(
         host,
         port,
         bindAddress: callingAddress(data.dataHost),
-        // After one fallback to IPv6, it would be advertised at an address that Hadoop's clients cannot use.
+        // After a fallback to IPv6, the datanode would be advertised at an address that Hadoop's clients cannot use.
         avoidsIpv6: true,
         user,
         credentials: env.credentials,
@@ -100,7 +100,7 @@ export function reportToNamenodes(
     leaves.set(name, async () => {
       leaves.delete(name);
       const stopped = actor.stop();
-      // Closing the connection ends the calls on it.
+      // Closing the connection aborts its pending calls.
       client.close();
       await stopped;
       pool.remove(actor);
@@ -112,7 +112,7 @@ export function reportToNamenodes(
     noteNamenodes = unlistedNamenodes(listed, resolveHost, (address) => {
       const namenode = formatAddress(address);
       if (stopping || leaves.has(namenode)) return;
-      log.info('connects also to an address of a namenode that is not in the settings', { namenode });
+      log.info('also connecting to a namenode address that is not in the configuration', { namenode });
       reportTo(address);
     });
     for (const address of listed) reportTo(address);
@@ -125,7 +125,7 @@ export function reportToNamenodes(
       const wanted = new Set([...listed.map(formatAddress), ...members]);
       const unwanted = [...leaves].filter(([name]) => !wanted.has(name));
       await Promise.all(unwanted.map(([, leave]) => leave()));
-      log.info('read the list of namenodes again', { namenodes: [...leaves.keys()] });
+      log.info('reloaded the list of namenodes', { namenodes: [...leaves.keys()] });
     },
     async stop() {
       stopping = true;

@@ -17,12 +17,12 @@ export interface RunningDatanode {
   close(): Promise<void>;
 }
 
-/** The time in which all parts together must close. */
+/** The timeout for closing all components. */
 const CLOSE_TIMEOUT_MS = 3000;
 
 /**
- * Builds a datanode from its configuration. Its parts are opened in order and closed in reverse order. Resolves when
- * its ports are open.
+ * Builds a datanode from its configuration. Its components are opened in order and closed in reverse order. Resolves
+ * when its ports are open.
  */
 export async function startDatanode(config: Config, env: DatanodeEnv): Promise<RunningDatanode> {
   const lifecycle = new Lifecycle(env.clock, env.log, CLOSE_TIMEOUT_MS);

@@ -3,7 +3,7 @@ import type { Logger } from '@rfs/base/log';
 import type { CommitBlockSynchronizationRequestProto, RecoveringBlockProto } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
 import { LocalPeer, RemotePeer, recoverBlock } from '../recovery/index.js';
-import type { Commander } from '../reports/index.js';
+import type { IssuerLookup } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
 
 export interface RecoverySettings {
@@ -18,18 +18,18 @@ export interface RecoverySettings {
  */
 export function recoverWith(settings: RecoverySettings) {
   const { datanodeUuid, remote, log } = settings;
-  const commit = async (commander: Commander, request: CommitBlockSynchronizationRequestProto): Promise<void> => {
-    const caller = commander();
+  const commit = async (findIssuer: IssuerLookup, request: CommitBlockSynchronizationRequestProto): Promise<void> => {
+    const caller = findIssuer();
     if (caller === undefined) throw new Error('no namenode is active');
-    const answer = await callAsync(caller, protocols.datanode, 'commitBlockSynchronization', request);
-    if (answer instanceof Failure) throw new FailureError(answer);
+    const response = await callAsync(caller, protocols.datanode, 'commitBlockSynchronization', request);
+    if (response instanceof Failure) throw new FailureError(response);
   };
-  return (order: RecoveringBlockProto, store: ReplicaStore, commander: Commander): Promise<void> => {
+  return (command: RecoveringBlockProto, store: ReplicaStore, findIssuer: IssuerLookup): Promise<void> => {
     const local = new LocalPeer(store);
-    return recoverBlock(order, {
+    return recoverBlock(command, {
       log,
       peerFor: (id) => (id.datanodeUuid === datanodeUuid ? local : new RemotePeer(id, remote)),
-      commit: (request) => commit(commander, request),
+      commit: (request) => commit(findIssuer, request),
     });
   };
 }

@@ -4,7 +4,7 @@ import type { ScanCounters } from '../scanner/index.js';
 const SCAN_METRICS: readonly (readonly [name: string, help: string, counter: keyof ScanCounters])[] = [
   ['verified_total', 'Replicas that the block scanner has read and found good.', 'verified'],
   ['verified_bytes_total', 'Bytes that the block scanner has read and found good.', 'verifiedBytes'],
-  ['damaged_total', 'Replicas that the block scanner has found damaged.', 'damaged'],
+  ['damaged_total', 'Replicas that the block scanner has found corrupt.', 'damaged'],
   ['unread_total', 'Replicas that the block scanner could not read.', 'unread'],
   ['rounds_total', 'How many times the block scanner has read all replicas of a volume.', 'rounds'],
   ['missing_total', 'Replicas whose files were missing on disk.', 'missing'],
@@ -13,7 +13,10 @@ const SCAN_METRICS: readonly (readonly [name: string, help: string, counter: key
   ['removed_total', 'Removed files that belonged to no replica.', 'removed'],
 ];
 
-/** Publishes the counters of the scanners as metrics. @param counters undefined until the replicas are open */
+/**
+ * Publishes the counters of the scanners as metrics.
+ * @param counters undefined until the replicas are open
+ */
 export function publishScanMetrics(metrics: Metrics, counters: () => ScanCounters | undefined): void {
   for (const [name, help, counter] of SCAN_METRICS) {
     metrics.measureTotal(`rfs_datanode_scan_${name}`, help, () => counters()?.[counter] ?? 0);

@@ -20,10 +20,10 @@ import type { ReconstructionSettings } from '../workers/index.js';
 /** One worker moves about 1 GB/s, and less with encryption. So a fast disk needs several. */
 const WORKERS_PER_DISK = 4;
 const MAX_DEFAULT_WORKERS = 32;
-/** A worker's heap and buffers, with its share of the main thread's. */
+/** The memory per worker: its heap and buffers, plus its share of the main thread's memory. */
 const WORKER_BYTES = 256 << 20;
 
-/** rfs.datanode.workers. By default one core is left for the main thread, and for the threads that call disks. */
+/** rfs.datanode.workers. By default one core is left for the main thread, and for the threads that perform disk I/O. */
 export function workerCount(config: Config, cores = usableCores()): number {
   const forDisks = WORKERS_PER_DISK * config.get(options.dataDirs).length;
   return (
@@ -33,7 +33,7 @@ export function workerCount(config: Config, cores = usableCores()): number {
 }
 
 export function diskTimeouts(config: Config): DiskTimeouts {
-  // This must be shorter than the client's timeout. Otherwise the client would blame a neighbour in the pipeline.
+  // The stall timeout must be shorter than the client's timeout, or the client would blame a neighbouring datanode.
   return { stallMs: config.get(options.socketTimeoutMs) / 2, failureMs: config.get(options.diskTimeoutMs) };
 }
 
@@ -70,10 +70,14 @@ export function accessSettings(config: Config): AccessSettings {
   };
 }
 
-/** The settings with which the datanode reads internal blocks from others. */
-export function unitReadSettings(config: Config): ClientSettings {
+/** The settings with which the datanode reads internal blocks from other datanodes. */
+export function stripedReadSettings(config: Config): ClientSettings {
   const useDatanodeHostname = config.get(options.useHostname);
-  return { ...clientSettings(config), useDatanodeHostname, slowUnitMs: config.get(options.unitReadTimeoutMs) };
+  return {
+    ...clientSettings(config),
+    useDatanodeHostname,
+    slowInternalBlockMs: config.get(options.stripedReadTimeoutMs),
+  };
 }
 
 export function reconstructionSettings(config: Config): ReconstructionSettings {

@@ -2,12 +2,9 @@ import type { Clock } from '@rfs/base/env';
 import type { BlockPoolService } from '../reports/index.js';
 import type { TransferCounters } from '../transfer/index.js';
 
-/**
- * Clients may still come with pipelines that they got before the namenodes knew about the shutdown. They have this long
- * to arrive.
- */
+/** The grace period for clients whose pipelines were allocated before the namenodes learned of the shutdown. */
 const ARRIVAL_MS = 300;
-/** Writers that are not done by then are disconnected and must recover their pipeline. */
+/** Writers that have not finished within this time are disconnected and must recover their pipeline. */
 const LEAVE_MS = 2000;
 const POLL_MS = 20;
 

@@ -10,11 +10,11 @@ export const resolveHost: Resolve = async (host) => {
 };
 
 /**
- * Finds namenodes that the settings of this datanode do not list, because they were added or have moved to another
- * machine. A namenode without the reports of all datanodes would stay in safe mode as soon as it leads. In a machine with
- * several networks, a namenode may be found that the settings list at another address (BlockPoolService.reporterTo).
- * @param found gets each of them once
- * @returns takes host:port of all namenodes, as often as they are told
+ * Discovers namenodes that are missing from this datanode's configuration because they were added or have moved.
+ * Without block reports from all datanodes, such a namenode would stay in safe mode once it became the leader. A
+ * multihomed namenode may be discovered although it is configured at another address (BlockPoolService.reporterTo).
+ * @param found called once for each discovered namenode
+ * @returns a function to call with the host:port of all namenodes, whenever a namenode lists them
  */
 export function unlistedNamenodes(
   listed: readonly Address[],
@@ -24,7 +24,7 @@ export function unlistedNamenodes(
   const known = new Set(listed.map(formatAddress));
   const examine = async (text: string, { host, port }: Address): Promise<void> => {
     const numeric = await resolve(host);
-    // The settings may have another name for the same namenode.
+    // The configuration may have another name for the same namenode.
     const others = await Promise.all(listed.filter((other) => other.port === port).map((other) => resolve(other.host)));
     if (numeric === undefined) known.delete(text);
     else if (!others.includes(numeric)) found({ host, port });

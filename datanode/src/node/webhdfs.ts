@@ -8,10 +8,10 @@ import { callingAddress } from './addresses.js';
 import type { DatanodeEnv } from './env.js';
 import type { DatanodeWorkerContext, KnownNamenode } from './worker-data.js';
 
-/** For this long, a worker does not ask the main thread again which namenodes there are. */
+/** How long a worker caches the list of namenodes that it gets from the main thread. */
 const NAMENODES_KNOWN_MS = 1000;
 
-/** A worker's part of WebHDFS. It is a DFS client that reads and writes this datanode's replicas without the network. */
+/** The WebHDFS service of a worker. It uses a DFS client that accesses local replicas without the network. */
 export function openWebHdfs(
   { config, log, lifecycle, main, count: workers }: DatanodeWorkerContext,
   { clock, random, tracer, credentials }: Pick<DatanodeEnv, 'clock' | 'random' | 'tracer' | 'credentials'>,
@@ -27,7 +27,7 @@ export function openWebHdfs(
     untilMs = clock.monotonicMs() + NAMENODES_KNOWN_MS;
   };
   const callFrom = callingAddress(dataHost);
-  // Another nameservice's files can be used while the configured one is down.
+  // The files of other nameservices remain accessible while the configured nameservice is down.
   const unlisted = (authority: string): Address[] | undefined => {
     const named = namenodes.find(({ name, nameservice }) => name === authority && nameservice !== '');
     const others = namenodes.filter((each) => each !== named && each.nameservice === named?.nameservice);
@@ -53,7 +53,7 @@ export function openWebHdfs(
     defaultAuthority: ownAuthority(config),
     async isOwnNamenode(authority) {
       await learnNamenodes();
-      // The settings may name other clusters too, which must not get the tokens of this one.
+      // The configuration may also name other clusters, which must not receive this cluster's tokens.
       return (
         unlisted(authority) !== undefined ||
         (isConfigured(authority, config) && (!isSecure(config) || isOwn(authority)))

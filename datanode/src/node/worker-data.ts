@@ -6,17 +6,17 @@ import type { FailedLogin } from '@rfs/protocol/users';
 import type { PageCalls } from '../endpoints/index.js';
 import type { MainCalls } from '../transfer/index.js';
 import type { SharedLimits, WorkerCalls, WorkerState } from '../workers/index.js';
-import type { LatencyParts } from './latencies.js';
+import type { LatencyShards } from './latencies.js';
 
 /** The kinds of connections that the main thread hands to workers, besides `http` and `https`. */
 export const DATA_PORT = 'data';
 export const DOMAIN_SOCKET = 'domain socket';
 
-/** What a worker gets at its start. */
+/** The data that a worker receives at startup. */
 export interface WorkerData {
   readonly shared: SharedLimits;
   readonly state: WorkerState;
-  readonly latencies: LatencyParts;
+  readonly latencies: LatencyShards;
   /** The number of threads of this process for disk calls. */
   readonly threads: number;
   readonly http: HttpData;
@@ -39,23 +39,23 @@ export interface KnownNamenode {
   readonly nameservice: string;
 }
 
-/** What a worker's HTTP server may ask the main thread. */
+/** The calls from a worker's HTTP server to the main thread. */
 interface HttpCalls extends PageCalls {
   namenodes(): readonly KnownNamenode[];
-  /** Only with `hasSpnego`. */
+  /** Available only if `hasSpnego` is true. */
   negotiate: Negotiate;
   groupsOf(user: string): Promise<readonly string[] | Failure>;
   loginFailed(login: FailedLogin): void;
 }
 
-/** The main thread's part of the HTTP ports. */
+/** The main-thread side of the HTTP servers. */
 export interface HttpSide {
   readonly data: HttpData;
   readonly calls: HttpCalls;
 }
 
 export interface DatanodeWorkerCalls extends WorkerCalls {
-  /** Lets running HTTP requests end, and closes idle connections. */
+  /** Waits for running HTTP requests to finish, and closes idle connections. */
   closeHttp(): Promise<void>;
 }
 

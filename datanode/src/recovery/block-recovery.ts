@@ -44,10 +44,7 @@ export function planRecovery<T extends { readonly info: RecoveryInfo }>(
   return { participants: eligible.filter(({ info }) => info.lengthBytes >= lengthBytes), lengthBytes };
 }
 
-/**
- * True when at least one candidate surely has all acknowledged data. Then the datanodes that do not answer are not
- * needed.
- */
+/** True if at least one candidate certainly has all acknowledged data, so unresponsive datanodes are not needed. */
 function isCertain(candidates: readonly Candidate[]): boolean {
   return candidates.some(({ info }) => info.originalState !== 'RWR');
 }
@@ -56,19 +53,19 @@ function isCertain(candidates: readonly Candidate[]): boolean {
  * Recovers a block as its primary datanode (BlockRecoveryWorker.RecoveryTaskContiguous). Throws when the recovery
  * fails.
  */
-export async function recoverBlock(order: RecoveringBlockProto, options: RecoveryOptions): Promise<void> {
-  if (order.ecPolicy !== undefined) return recoverGroup(order, policyFromMessage(order.ecPolicy), options);
-  const block = blockFromProto(order.block.b);
-  const members = order.block.locs.map(({ id }) => ({ id, order }));
+export async function recoverBlock(command: RecoveringBlockProto, options: RecoveryOptions): Promise<void> {
+  if (command.ecPolicy !== undefined) return recoverGroup(command, policyFromMessage(command.ecPolicy), options);
+  const block = blockFromProto(command.block.b);
+  const members = command.block.locs.map(({ id }) => ({ id, command }));
   await withReplicas(members, options, (found) =>
-    synchronize(order, block, usable(found, members.length, block), options),
+    synchronize(command, block, usable(found, members.length, block), options),
   );
 }
 
 /** The replicas that can take part. Throws if they do not allow a decision. */
-function usable({ replicas, failed }: Found, asked: number, block: Block): Candidate[] {
+function usable({ replicas, failed }: Found, requested: number, block: Block): Candidate[] {
   const candidates = replicas.filter(({ info }) => info.originalState !== 'TEMPORARY');
-  if (failed === asked) throw new Error(`All datanodes failed: block=${blockText(block)}`);
+  if (failed === requested) throw new Error(`All datanodes failed: block=${blockText(block)}`);
   if (replicas.length > 0 && candidates.length === 0) {
     throw new Error(
       `Found ${replicas.length} replica(s) for block ${blockText(block)} but none is in RWR or better state.`,
@@ -77,19 +74,19 @@ function usable({ replicas, failed }: Found, asked: number, block: Block): Candi
   if (failed > 0 && !isCertain(candidates)) {
     // The unresponsive datanodes may have more data. The namenode will try again, without datanodes that are dead.
     throw new Error(
-      `${failed} of ${asked} datanodes do not answer, and the others may lack bytes of ${blockText(block)}`,
+      `${failed} of ${requested} datanodes do not respond, and the others may lack bytes of ${blockText(block)}`,
     );
   }
   return candidates;
 }
 
 async function synchronize(
-  order: RecoveringBlockProto,
+  command: RecoveringBlockProto,
   block: Block,
   candidates: readonly Candidate[],
   options: RecoveryOptions,
 ): Promise<void> {
-  const recoveryId = order.newGenStamp as GenerationStamp;
+  const recoveryId = command.newGenStamp as GenerationStamp;
   const result = {
     block: blockToProto(block),
     newGenStamp: recoveryId,
@@ -98,12 +95,12 @@ async function synchronize(
     newTargetStorages: [] as string[],
   };
   if (candidates.length === 0) {
-    // No datanode that was asked has any data of the block. The namenode knows whether all datanodes were asked.
+    // None of the queried datanodes has data of the block. The namenode knows whether all datanodes were queried.
     await options.commit({ ...result, newLength: 0, deleteBlock: true });
     return;
   }
-  const agreement = planRecovery(candidates, order.truncateBlock?.numBytes);
-  const newBlockId = (order.truncateBlock?.blockId ?? block.blockId) as BlockId;
+  const agreement = planRecovery(candidates, command.truncateBlock?.numBytes);
+  const newBlockId = (command.truncateBlock?.blockId ?? block.blockId) as BlockId;
   const newLength = agreement.lengthBytes;
   for (const { id, peer, info } of agreement.participants) {
     try {

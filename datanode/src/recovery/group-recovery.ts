@@ -1,62 +1,76 @@
 import type { GenerationStamp } from '@rfs/base/ids';
-import { unitsOf } from '@rfs/client/reading';
-import { type ErasureCodingPolicy, NO_DATANODE, safeStripes, unitIndex, widthOf } from '@rfs/protocol/erasure-coding';
+import { internalBlocksOf } from '@rfs/client/reading';
+import {
+  type ErasureCodingPolicy,
+  indexInGroup,
+  NO_DATANODE,
+  safeStripes,
+  widthOf,
+} from '@rfs/protocol/erasure-coding';
 import type { RecoveringBlockProto } from '@rfs/protocol/messages';
 import { blockText } from '../store/index.js';
 import { blockFromProto } from '../transfer/index.js';
 import { type Candidate, type Found, type RecoveryOptions, withReplicas } from './replicas.js';
 
 /**
- * Recovers a block group whose writer has stopped (BlockRecoveryWorker.RecoveryTaskStriped). It keeps the whole stripes
- * that `dataUnits` internal blocks have (the safe length). No writer was promised more, since a group cannot be
- * flushed. A group without a whole stripe is deleted. (HDFS can never recover one that has too few internal blocks.)
- * Throws when the recovery fails.
+ * Recovers a block group whose writer has stopped (BlockRecoveryWorker.RecoveryTaskStriped). Recovery keeps the full
+ * stripes that are present in `dataUnits` internal blocks (the safe length). No more data was guaranteed to the writer,
+ * because a group cannot be flushed. A group without a full stripe is deleted. (HDFS can never recover a group with too
+ * few internal blocks.) Throws if the recovery fails.
  */
 export function recoverGroup(
-  order: RecoveringBlockProto,
+  command: RecoveringBlockProto,
   policy: ErasureCodingPolicy,
   options: RecoveryOptions,
 ): Promise<void> {
-  const members = unitsOf({ ...order.block, blockIndices: order.blockIndices }, policy)
+  const members = internalBlocksOf({ ...command.block, blockIndices: command.blockIndices }, policy)
     .flat()
-    .map((unit) => ({ id: unit.locs[0]!.id, order: { newGenStamp: order.newGenStamp, block: unit } }));
-  if (members.length < order.block.locs.length)
-    throw new Error('the order does not say which internal block each datanode has');
-  return withReplicas(members, options, (found) => synchronize(order, policy, found, options));
+    .map((internalBlock) => ({
+      id: internalBlock.locs[0]!.id,
+      command: { newGenStamp: command.newGenStamp, block: internalBlock },
+    }));
+  if (members.length < command.block.locs.length)
+    throw new Error('the command does not specify which internal block each datanode has');
+  return withReplicas(members, options, (found) => synchronize(command, policy, found, options));
 }
 
 async function synchronize(
-  order: RecoveringBlockProto,
+  command: RecoveringBlockProto,
   policy: ErasureCodingPolicy,
   { replicas, failed }: Found,
   { log, commit }: RecoveryOptions,
 ): Promise<void> {
   const { dataUnits, cellSizeBytes } = policy;
-  const group = blockFromProto(order.block.b);
-  const recoveryId = order.newGenStamp as GenerationStamp;
-  const result = { block: order.block.b, newGenStamp: recoveryId, closeFile: true };
-  const units = longestFirst(replicas);
+  const group = blockFromProto(command.block.b);
+  const recoveryId = command.newGenStamp as GenerationStamp;
+  const result = { block: command.block.b, newGenStamp: recoveryId, closeFile: true };
+  const internalBlocks = longestFirst(replicas);
   const stripes = safeStripes(
     policy,
-    units.map(({ info }) => info),
+    internalBlocks.map(({ info }) => info),
     group.lengthBytes,
   );
   if (stripes === 0) {
     // The namenode will try again, without datanodes that are dead.
-    const mayHaveCell = failed + units.filter(({ info }) => info.lengthBytes >= cellSizeBytes).length;
+    const mayHaveCell = failed + internalBlocks.filter(({ info }) => info.lengthBytes >= cellSizeBytes).length;
     if (failed > 0 && mayHaveCell >= dataUnits)
-      throw new Error(`${failed} datanodes that may have stripes of ${blockText(group)} do not answer`);
+      throw new Error(`${failed} datanodes that may have stripes of ${blockText(group)} do not respond`);
     return commit({ ...result, newLength: 0, deleteBlock: true, newTaragets: [], newTargetStorages: [] });
   }
-  const newUnitBytes = stripes * cellSizeBytes;
+  const newInternalBlockBytes = stripes * cellSizeBytes;
   const newTaragets = new Array(widthOf(policy)).fill(NO_DATANODE);
   const newTargetStorages = new Array(widthOf(policy)).fill('');
   let recovered = 0;
-  for (const { id, peer, info } of units.filter(({ info }) => info.lengthBytes >= newUnitBytes)) {
+  for (const { id, peer, info } of internalBlocks.filter(({ info }) => info.lengthBytes >= newInternalBlockBytes)) {
     const old = { ...group, ...info };
     try {
-      newTargetStorages[unitIndex(info.blockId)] = await peer.update(old, recoveryId, info.blockId, newUnitBytes);
-      newTaragets[unitIndex(info.blockId)] = id;
+      newTargetStorages[indexInGroup(info.blockId)] = await peer.update(
+        old,
+        recoveryId,
+        info.blockId,
+        newInternalBlockBytes,
+      );
+      newTaragets[indexInGroup(info.blockId)] = id;
       recovered++;
     } catch (error) {
       log.warn('a replica could not be recovered', { block: blockText(old), datanode: id.ipAddr, error });
@@ -64,7 +78,7 @@ async function synchronize(
   }
   if (recovered < dataUnits)
     throw new Error(`Cannot recover ${blockText(group)}: only ${recovered} internal blocks are left`);
-  const newLength = newUnitBytes * dataUnits;
+  const newLength = newInternalBlockBytes * dataUnits;
   log.info('recovered a block', { block: blockText(group), recoveryId, lengthBytes: newLength });
   await commit({ ...result, newLength, deleteBlock: false, newTaragets, newTargetStorages });
 }

@@ -22,7 +22,7 @@ import { LocalPeer, RemotePeer, type ReplicaPeer } from './replica-peer.js';
 const REMOTE = { user: USER, clock: systemClock, random: seededRandom(1), timeoutMs: 60_000, useHostname: false };
 const NO_TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 
-function order(
+function command(
   ids: readonly DatanodeIDProto[],
   blockId: number,
   recoveryId: number,
@@ -74,7 +74,7 @@ test('after a writer has disappeared, its replicas get the same content on all d
     await writer.write(data.subarray(0, length), checksumsOf(FORMAT, data.subarray(0, length)));
   }
   const ids = nodes.map((node) => node.id);
-  const committed = await recover(nodes[0], order(ids, 5, 1002));
+  const committed = await recover(nodes[0], command(ids, 5, 1002));
   assert.deepEqual(committed, {
     block: blockToProto(block(5)),
     newGenStamp: 1002,
@@ -92,12 +92,12 @@ test('after a writer has disappeared, its replicas get the same content on all d
   for (const node of nodes) await node.end();
 });
 
-test('datanodes that do not answer or do not have the block are left out', async () => {
+test('datanodes that do not respond or do not have the block are left out', async () => {
   const nodes = await cluster();
   for (const node of nodes.slice(0, 2)) await stored(node.replicas.store, block(6), bytes(700));
   const ids = nodes.map((node) => node.id);
   await nodes[1].hangUp();
-  const committed = await recover(nodes[0], order(ids, 6, 1002));
+  const committed = await recover(nodes[0], command(ids, 6, 1002));
   assert.deepEqual([committed?.newLength, committed?.newTaragets], [700, [ids[0]]]);
   for (const node of nodes) await node.end();
 });
@@ -107,7 +107,7 @@ test('a block without any data on any datanode is deleted', async () => {
   await create(nodes[1].replicas.store, block(7));
   const committed = await recover(
     nodes[0],
-    order(
+    command(
       nodes.map((node) => node.id),
       7,
       1002,
@@ -117,12 +117,12 @@ test('a block without any data on any datanode is deleted', async () => {
   for (const node of nodes) await node.end();
 });
 
-test('a block is not deleted while a datanode that may have it does not answer', async () => {
+test('a block is not deleted while a datanode that may have it does not respond', async () => {
   const nodes = await cluster();
   const ids = nodes.map((node) => node.id);
   await create(nodes[0].replicas.store, block(7));
   await nodes[1].hangUp();
-  await assert.rejects(recover(nodes[0], order(ids, 7, 1002)), /1 of 3 datanodes do not answer/);
+  await assert.rejects(recover(nodes[0], command(ids, 7, 1002)), /1 of 3 datanodes do not respond/);
   for (const node of nodes) await node.end();
 });
 
@@ -130,9 +130,9 @@ test('an older recovery does not disturb a newer one', async () => {
   const nodes = await cluster();
   const ids = nodes.map((node) => node.id);
   for (const node of nodes) await stored(node.replicas.store, block(8), bytes(700));
-  await new RemotePeer(ids[2]!, REMOTE).init(order(ids, 8, 1005));
-  assert.equal(await recover(nodes[0], order(ids, 8, 1004)), undefined);
-  assert.equal((await recover(nodes[0], order(ids, 8, 1006)))?.newGenStamp, 1006);
+  await new RemotePeer(ids[2]!, REMOTE).init(command(ids, 8, 1005));
+  assert.equal(await recover(nodes[0], command(ids, 8, 1004)), undefined);
+  assert.equal((await recover(nodes[0], command(ids, 8, 1006)))?.newGenStamp, 1006);
   for (const node of nodes) await node.end();
 });
 
@@ -141,8 +141,8 @@ test('truncate shortens a replica in place, or copies it when a snapshot needs t
   const ids = nodes.map((node) => node.id);
   const data = bytes(3000);
   for (const id of [9, 10]) for (const node of nodes) await stored(node.replicas.store, block(id), data);
-  const inPlace = await recover(nodes[0], order(ids, 9, 1002, { blockId: 9, genStamp: 1002, numBytes: 1000 }));
-  const copied = await recover(nodes[0], order(ids, 10, 1002, { blockId: 11, genStamp: 1002, numBytes: 777 }));
+  const inPlace = await recover(nodes[0], command(ids, 9, 1002, { blockId: 9, genStamp: 1002, numBytes: 1000 }));
+  const copied = await recover(nodes[0], command(ids, 10, 1002, { blockId: 11, genStamp: 1002, numBytes: 777 }));
   assert.deepEqual([inPlace?.newLength, copied?.newLength], [1000, 777]);
   for (const { replicas } of nodes) {
     assert.deepEqual(await content(replicas.store, 9), data.subarray(0, 1000));
@@ -196,7 +196,7 @@ test('nothing is committed when no replica could be updated', async () => {
   };
   const id = { ipAddr: '127.0.0.1', hostName: 'host', datanodeUuid: 'x', xferPort: 1, infoPort: 2, ipcPort: 3 };
   const attempt = (at: 'init' | 'update') =>
-    recoverBlock(order([id, id], 1, 1002), {
+    recoverBlock(command([id, id], 1, 1002), {
       log: silentLogger,
       peerFor: () => refusing(at),
       commit: () => assert.fail('committed'),
@@ -219,7 +219,7 @@ async function recoverUnits(t: TestContext, lengths: readonly number[], ackedByt
     await writer.write(bytes(length), checksumsOf(FORMAT, bytes(length)));
   }
   const ecPolicy = { id: 64, cellSize: 1024, schema: { codecName: 'xor', dataUnits: 2, parityUnits: 1, options: [] } };
-  const reversed = order(nodes.map(({ id }) => id).reverse(), groupId(1), 1002);
+  const reversed = command(nodes.map(({ id }) => id).reverse(), groupId(1), 1002);
   reversed.block.b.numBytes = ackedBytes;
   const committed = await recover(nodes[0], { ...reversed, ecPolicy, blockIndices: Uint8Array.of(2, 1, 0) });
   const views = nodes.map(({ replicas }, index) => replicas.store.view(internalBlockId(groupId(1), index)));

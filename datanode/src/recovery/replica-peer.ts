@@ -13,10 +13,10 @@ import {
 } from '../store/index.js';
 import { blockFromProto, blockToProto } from '../transfer/index.js';
 
-/** A datanode that takes part in a recovery: this one or another one. */
+/** A local or remote datanode that takes part in a recovery. */
 export interface ReplicaPeer {
   /** Returns null when the datanode has no replica of the block. */
-  init(order: RecoveringBlockProto): Promise<RecoveryInfo | null>;
+  init(command: RecoveringBlockProto): Promise<RecoveryInfo | null>;
   /** Returns the id of the storage that has the recovered replica. */
   update(oldBlock: Block, recoveryId: GenerationStamp, newBlockId: BlockId, newBytes: number): Promise<string>;
   close(): void;
@@ -30,8 +30,8 @@ export class LocalPeer implements ReplicaPeer {
     this.store = store;
   }
 
-  init(order: RecoveringBlockProto): Promise<RecoveryInfo | null> {
-    return initReplicaRecovery(this.store, blockFromProto(order.block.b), order.newGenStamp);
+  init(command: RecoveringBlockProto): Promise<RecoveryInfo | null> {
+    return initReplicaRecovery(this.store, blockFromProto(command.block.b), command.newGenStamp);
   }
 
   async update(oldBlock: Block, recoveryId: GenerationStamp, newBlockId: BlockId, newBytes: number): Promise<string> {
@@ -79,8 +79,8 @@ export class RemotePeer implements ReplicaPeer {
     });
   }
 
-  async init(order: RecoveringBlockProto): Promise<RecoveryInfo | null> {
-    const { replicaFound, state, block } = await this.call('initReplicaRecovery', { block: order });
+  async init(command: RecoveringBlockProto): Promise<RecoveryInfo | null> {
+    const { replicaFound, state, block } = await this.call('initReplicaRecovery', { block: command });
     if (!replicaFound || block === undefined) return null;
     const originalState = state === undefined ? undefined : ORIGINAL_STATES[state];
     if (originalState === undefined) throw new Error(`a replica in state ${state} cannot be recovered`);
@@ -105,8 +105,8 @@ export class RemotePeer implements ReplicaPeer {
     name: Name,
     request: MessageOf<Methods[Name]['request']>,
   ): Promise<MessageOf<Methods[Name]['response']>> {
-    const answer = await callAsync(this.client, protocols.interDatanode, name, request);
-    if (answer instanceof Failure) throw new FailureError(answer);
-    return answer as MessageOf<Methods[Name]['response']>;
+    const response = await callAsync(this.client, protocols.interDatanode, name, request);
+    if (response instanceof Failure) throw new FailureError(response);
+    return response as MessageOf<Methods[Name]['response']>;
   }
 }

@@ -11,7 +11,7 @@ import type { ReplicaPeer } from './replica-peer.js';
 
 export interface RecoveryOptions {
   readonly log: Logger;
-  /** Returns the connection to a datanode of the order. */
+  /** Returns the connection to a datanode listed in the recovery command. */
   readonly peerFor: (id: DatanodeIDProto) => ReplicaPeer;
   /** Reports the result to the active namenode. */
   readonly commit: (request: CommitBlockSynchronizationRequestProto) => Promise<void>;
@@ -25,18 +25,18 @@ export interface Candidate {
 }
 
 export interface Found {
-  /** Those that are neither stale nor empty. */
+  /** The replicas that are neither stale nor empty. */
   readonly replicas: readonly Candidate[];
-  /** The number of datanodes that gave no answer. */
+  /** The number of datanodes that did not respond. */
   readonly failed: number;
 }
 
 /**
- * Stops all writers, asks each datanode for the replica of its order, and lets `decide` go on with them. It is not
- * called when a newer recovery is already running.
+ * Initializes replica recovery on each datanode, which stops its writer, and passes the replicas to `decide`. `decide`
+ * is not called if a newer recovery is already running.
  */
 export async function withReplicas(
-  members: readonly { readonly id: DatanodeIDProto; readonly order: RecoveringBlockProto }[],
+  members: readonly { readonly id: DatanodeIDProto; readonly command: RecoveringBlockProto }[],
   { log, peerFor }: RecoveryOptions,
   decide: (found: Found) => Promise<void>,
 ): Promise<void> {
@@ -44,15 +44,15 @@ export async function withReplicas(
   const replicas: Candidate[] = [];
   let failed = 0;
   try {
-    for (const { id, order, peer } of peers) {
-      const block = blockFromProto(order.block.b);
+    for (const { id, command, peer } of peers) {
+      const block = blockFromProto(command.block.b);
       try {
-        const info = await peer.init(order);
+        const info = await peer.init(command);
         if (info !== null && info.generationStamp >= block.generationStamp && info.lengthBytes > 0)
           replicas.push({ id, peer, info });
       } catch (error) {
         if (error instanceof FailureError && error.failure.code === 'RecoveryInProgressException') {
-          log.info('a newer recovery is already running', { block: blockText(block), recoveryId: order.newGenStamp });
+          log.info('a newer recovery is already running', { block: blockText(block), recoveryId: command.newGenStamp });
           return;
         }
         failed++;

@@ -1,12 +1,13 @@
 /**
- * The result of a namenode's message about its role: the namenode is now the active one and the last one was another, its
- * claim is older than the accepted one, or neither.
+ * The effect of a namenode's reported HA state: `taken` if it replaces another namenode as the active one, `older` if
+ * its claim is older than the accepted claim, and `nothing new` otherwise.
  */
 export type ClaimVerdict = 'taken' | 'older' | 'nothing new';
 
 /**
- * Chooses the namenode that this datanode obeys (BPOfferService.updateActorStatesFromHeartbeat). It is the one that
- * claims to be active with a higher transaction id than all earlier claims, as long as it keeps claiming that.
+ * Tracks which namenode is active (BPOfferService.updateActorStatesFromHeartbeat). A namenode is accepted when it
+ * claims the active state with a higher transaction id than all earlier claims, and for as long as it repeats the
+ * claim.
  */
 export class ActiveNamenodeTracker<Namenode> {
   private chosen: Namenode | null = null;
@@ -31,13 +32,15 @@ export class ActiveNamenodeTracker<Namenode> {
     this.chosen ??= namenode;
   }
 
-  /** From now on, `by` speaks for the same namenode as `namenode` did. */
+  /** Replaces `namenode` with `by`, which represents the same namenode at another address. */
   replace(namenode: Namenode, by: Namenode): void {
     if (this.chosen === namenode) this.chosen = by;
     if (this.lastChosen === namenode) this.lastChosen = by;
   }
 
-  /** The namenode is no longer reached this way. It may go on at another address, with the same transaction id. */
+  /**
+   * Removes a namenode's address. The namenode may claim the active state at another one with the same transaction id.
+   */
   forget(namenode: Namenode): void {
     if (this.chosen === namenode) this.chosen = null;
     if (this.lastChosen !== namenode) return;
@@ -45,12 +48,12 @@ export class ActiveNamenodeTracker<Namenode> {
     this.lastClaim--;
   }
 
-  /** Handles the role in the answer to a heartbeat. */
+  /** Processes the HA state in a heartbeat response. */
   onHeartbeatResponse(namenode: Namenode, claims: boolean, txid: number): ClaimVerdict {
     let verdict: ClaimVerdict = 'nothing new';
     if (claims && this.chosen !== namenode) {
-      // A leader that was unsure about its role for a moment may continue with the same id. In an idle cluster it gets
-      // no newer id.
+      // A leader that briefly stopped claiming the active state may resume with the same transaction id, because the id
+      // does not advance in an idle cluster.
       if (txid < this.lastClaim || (txid === this.lastClaim && namenode !== this.lastChosen)) return 'older';
       this.chosen = namenode;
       if (namenode !== this.lastChosen) verdict = 'taken';

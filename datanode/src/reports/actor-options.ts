@@ -16,7 +16,7 @@ export interface ActorTimes {
   readonly splitThreshold: number;
 }
 
-/** In seconds, how long it takes to collect a report, to send it and to get the answer. */
+/** The time to build a report, send it and receive the response, in seconds. */
 export interface ReportLatencies {
   readonly heartbeat: HistogramSeries;
   readonly incremental: HistogramSeries;
@@ -36,6 +36,9 @@ export interface ActorOptions {
   readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'version' | 'blocks'>;
   readonly failedDirectories: () => readonly FailedDirectory[];
   readonly defer: (action: () => void) => void;
-  /** Gets host:port of every namenode of every nameservice, with each heartbeat. Apache's namenodes do not tell this. */
+  /**
+   * Called after each heartbeat with the host:port of all namenodes of all nameservices. Apache's namenodes send no
+   * list.
+   */
   readonly onNamenodeList: (addresses: readonly string[]) => void;
 }

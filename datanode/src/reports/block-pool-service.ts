@@ -33,54 +33,57 @@ import { type DatanodeAddress, datanodeId, registrationOf } from './identity.js'
 import { ReplicaOwners } from './replica-owners.js';
 import type { ReplicaFinder } from './report-scope.js';
 
-/** The free space of volumes is requested at most once in this time. */
+/** How long the free space of the volumes is cached. */
 const SPACE_FRESH_MS = 1000;
-/** The most failed pulls that wait for a nameservice without an active namenode. */
+/** The maximum number of failed pulls queued for a nameservice that has no active namenode. */
 const MAX_FAILED_PULLS = 1024;
 
-/** Finds the active namenode of the nameservice that has given a command; undefined while it has none. */
-export type Commander = () => RpcCaller | undefined;
+/** Finds the active namenode of the nameservice that issued a command; undefined while it has none. */
+export type IssuerLookup = () => RpcCaller | undefined;
 
-/** The transaction ids and member numbers of one nameservice say nothing about another. */
+/** The state kept per nameservice. Transaction ids and member numbers are not comparable across nameservices. */
 interface Nameservice {
   readonly choice: ActiveNamenodeTracker<Actor>;
   readonly failedPulls: BlockProto[];
-  /** The Raft group of each namenode whose last answer has claimed the active role. */
+  /** The Raft group incarnation of each namenode whose last response claimed the active state. */
   readonly incarnations: Map<Actor, number>;
-  /** Namenodes of two Raft groups are active. Each would delete the replicas of the other, so none is obeyed. */
+  /**
+   * True if namenodes of two Raft groups are active. Each would delete the other's replicas, so all commands are
+   * ignored.
+   */
   isSplit: boolean;
 }
 
 export interface BlockPoolServiceOptions {
   readonly log: Logger;
   readonly nowMs: () => number;
-  /** The cluster that the data directories had at the start. */
+  /** The cluster id stored in the data directories at startup. */
   readonly storedClusterId?: string | undefined;
   /** The address is known when the ports are open. */
   readonly address: () => DatanodeAddress;
-  /** Opens the replicas of the namespace. Called once, after the first answer of a namenode. */
+  /** Opens the replicas of the namespace. Called once, after the first response from a namenode. */
   readonly open: (namespace: NamespaceIdentity) => Promise<ReplicaStore>;
-  /** Carries out a command of an active namenode. */
-  readonly execute: (command: DatanodeCommandProto, commander: Commander) => void;
-  /** Takes the block keys of a namenode. Throws if the datanode must not serve this namenode. */
+  /** Executes a command of an active namenode. */
+  readonly execute: (command: DatanodeCommandProto, findIssuer: IssuerLookup) => void;
+  /** Installs the block keys of a namenode. Throws if the datanode must not serve this namenode. */
   readonly addKeys: (keys: ExportedBlockKeysProto) => void;
-  /** True for a replica that a namenode has ordered to delete. */
+  /** True for a replica that a namenode has commanded this datanode to delete. */
   readonly isPendingDeletion: ReplicaTest;
-  /** Checks a replica before all others. */
+  /** Verifies a replica with the highest priority. */
   readonly verify: (block: Block) => void;
-  /** Takes the status of a trial or a rolling upgrade. */
+  /** Called with the status of a trial or a rolling upgrade. */
   readonly followTrial: (isFinalized: boolean) => void;
   /** Called when the datanode cannot serve this namespace. */
   readonly fatal: (error: Error) => void;
 }
 
-/** How a datanode stands with a namenode. */
+/** The state of the datanode's connection to a namenode. */
 export interface NamenodeContact {
   /** host:port */
   readonly namenode: string;
-  /** True while the datanode is registered and the namenode answers. */
+  /** True while the datanode is registered and the namenode responds. */
   readonly connected: boolean;
-  /** Ms since the last answered heartbeat and the last full report; undefined before the first one. */
+  /** Time since the last successful heartbeat and the last full report, in ms; undefined before the first one. */
   readonly heartbeatMs: number | undefined;
   readonly reportMs: number | undefined;
 }
@@ -111,7 +114,7 @@ export interface Actor {
 
 /**
  * The namespace that a datanode serves, with all its namenodes (BPOfferService). A replica is reported to all namenodes
- * of its owner. Only the active one of each nameservice is obeyed.
+ * of the nameservice that owns it. Commands are accepted only from the active namenode of each nameservice.
  */
 export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'fileSkipped'> {
   readonly owners = new ReplicaOwners((id) => (this.opened?.view(id) ?? null) !== null);
@@ -135,17 +138,17 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   /** Forgets an actor that has stopped. */
   remove(actor: Actor): void {
     this.actors = this.actors.filter((other) => other !== actor);
-    this.dismiss(actor);
+    this.deregister(actor);
   }
 
-  /** The actor no longer speaks for its nameservice. */
-  dismiss(actor: Actor): void {
+  /** Removes the actor from the HA state of its nameservice. */
+  deregister(actor: Actor): void {
     const { choice, incarnations } = this.nameserviceOf(actor);
     choice.forget(actor);
     incarnations.delete(actor);
   }
 
-  /** Null until a namenode has told which namespace it serves. */
+  /** Null until the handshake with a namenode has identified the namespace. */
   get store(): ReplicaStore | null {
     return this.opened;
   }
@@ -168,8 +171,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /**
-   * A namenode can be known at several addresses, with an actor for each. Returns the one that reports to it: the one that
-   * does so already, or else `asking`.
+   * Returns the actor that reports to a namenode. A namenode known at several addresses has one actor per address. The
+   * actor that is already reporting is preferred; otherwise the result is `asking`.
    */
   reporterTo(member: number, asking: Actor): Actor {
     const all = this.actors.filter((actor) => actor.member === member && actor.nameservice === asking.nameservice);
@@ -179,8 +182,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /**
-   * Prepares the shutdown of this datanode. Tells all namenodes at once that it has no free space, so that any kind of
-   * namenode stops creating pipelines through it.
+   * Prepares for shutdown by immediately reporting zero free space to all namenodes, so that both rfs and Apache
+   * namenodes stop placing pipelines on this datanode.
    */
   announceShutdown(): void {
     this.shuttingDown = true;
@@ -202,8 +205,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /**
-   * The last heartbeats to the namenodes of the other nameservices. An answer that is on its way may order the
-   * deletion of a surplus replica whose block has moved since. The new owner must not get that replica in a full report.
+   * Returns the latest heartbeats to the namenodes of the other nameservices. A response in flight may command the
+   * deletion of an excess replica whose block has since moved to another nameservice. The destination nameservice must
+   * not receive that replica in a full report.
    */
   heartbeatsToOthers({ nameservice }: Actor): Promise<unknown>[] {
     const others = this.actors.filter((actor) => actor.nameservice !== nameservice && actor.isReporting);
@@ -216,9 +220,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /**
-   * A namenode has told which namespace it serves. The first time, this opens the replicas. Later, it only checks that
-   * the namespace is the same.
-   * @returns the registration to send. Throws if the namespace is another one
+   * Processes the namespace information from a namenode's handshake. The first call opens the replica store. Later
+   * calls only check that the namespace is the same.
+   * @returns the registration to send. Throws if the namespace differs
    */
   async accept(actor: Actor, info: NamespaceInfoProto): Promise<DatanodeRegistrationProto> {
     const namespace = {
@@ -246,12 +250,15 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     return registrationOf(this.options.address(), namespace);
   }
 
-  /** A namenode has accepted the registration. Throws if it lacks the block tokens that this datanode requires. */
+  /**
+   * Processes a registration response. Throws if this datanode requires block tokens and the namenode has them
+   * disabled.
+   */
   registered({ keys }: DatanodeRegistrationProto): void {
     this.options.addKeys(keys);
   }
 
-  /** Handles the role of the namenode in its answer to a heartbeat. */
+  /** Processes the HA state in a namenode's heartbeat response. */
   onActiveClaim(actor: Actor, { state, txid }: NNHAStatusHeartbeatProto, incarnationId?: number): void {
     const { options } = this;
     this.checkSplit(actor, state === HaState.ACTIVE ? incarnationId : undefined);
@@ -270,15 +277,17 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     }
   }
 
-  /** Handles the status of a rolling upgrade in the answer to a heartbeat, before the commands in it. */
+  /**
+   * Processes the rolling upgrade status in a heartbeat response. Called before the response's commands are executed.
+   */
   onUpgradeStatus(actor: Actor, status: RollingUpgradeStatusProto | undefined): void {
     if (status?.blockPoolId === this.poolId && this.isActive(actor))
       this.options.followTrial(status.finalized === true);
   }
 
   /**
-   * Handles a command. New keys and the command to register again are taken from every namenode, all others only from
-   * the active one (processCommandFromActor).
+   * Processes a command. Key updates and the command to register again are accepted from every namenode, all other
+   * commands only from the active one (processCommandFromActor).
    */
   processCommands(actor: Actor, command: DatanodeCommandProto): void {
     const { choice } = this.nameserviceOf(actor);
@@ -294,8 +303,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /**
-   * The volumes with their free space from the last request. A new request is started in the background, so that no
-   * heartbeat waits for a disk.
+   * Returns the volumes with their cached free space, and refreshes it in the background, so that heartbeats never wait
+   * for a disk.
    */
   volumes(): readonly Volume[] {
     const volumes = this.opened?.volumes ?? [];
@@ -326,25 +335,27 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     for (const actor of this.actors) actor.queueDigest(volume, info);
   }
 
-  /** A replica that a namenode suspected was read and is good. */
+  /** Reports that a replica has passed the verification that a namenode requested. */
   verified(block: Block, volume: Volume, digest: Uint8Array): void {
     const info = { ...receivedInfo(block, digest, ''), rfsVerified: true };
     for (const actor of this.actors) actor.queueDigest(volume, info);
   }
 
-  /** Every nameservice is told. Those that have not ordered the pull ignore it. */
+  /** Reports a failed pull to every nameservice. Nameservices that did not command the pull ignore the report. */
   pullFailed({ blockId, generationStamp }: Block): void {
     for (const { failedPulls } of this.nameservices.values()) {
       if (failedPulls.length < MAX_FAILED_PULLS) failedPulls.push({ blockId, genStamp: generationStamp });
     }
   }
 
-  /** The failures for the next heartbeat. Only the active namenode gets them. If they are lost, its orders time out. */
+  /**
+   * Returns the failed pulls for the next heartbeat to the active namenode. If they are lost, the commands time out.
+   */
   takeFailedPulls(actor: Actor): BlockProto[] {
     return this.isActive(actor) ? this.nameserviceOf(actor).failedPulls.splice(0) : [];
   }
 
-  /** Checks replicas for a namenode, but only for the active one. */
+  /** Verifies replicas at the request of a namenode. Requests from standby namenodes are ignored. */
   verify(actor: Actor, blocks: readonly BlockProto[]): void {
     if (!this.isActive(actor)) return;
     for (const { blockId, genStamp: generationStamp, numBytes } of blocks) {
@@ -356,8 +367,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     this.report(volume, { block: { blockId, genStamp: generationStamp, numBytes: 0 }, status: BlockStatus.DELETED });
   }
 
-  /** Reports a replica again. */
-  mistaken(view: ReplicaView): void {
+  /** Reports a replica again, because a namenode has outdated information about it. */
+  reportAgain(view: ReplicaView): void {
     this.report(view.volume, this.stateOf(view));
   }
 
@@ -391,7 +402,11 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     if (nameservice.isSplit === wasSplit) return;
     const facts = { namenodes: [...incarnations.keys()].map(({ name }) => name) };
     if (wasSplit) this.options.log.info('only one Raft group is active again', facts);
-    else this.options.log.error('namenodes of two Raft groups are active; none is obeyed. See "rfs doctor"', facts);
+    else
+      this.options.log.error(
+        'namenodes of two Raft groups are active; commands from both are ignored. See "rfs doctor"',
+        facts,
+      );
   }
 
   private nameserviceOf({ nameservice: name }: Actor): Nameservice {

@@ -7,12 +7,12 @@ import { ClusterDatanodes } from './cluster-datanodes.js';
 
 const datanode = (xferPort: number) => ({ ipAddr: '10.0.0.1', hostName: 'one', xferPort });
 
-/** A namenode that answers in the next turn. It hangs when `answer` returns undefined. */
-function namenode(answer: (method: string) => unknown) {
+/** A namenode that answers in the next turn. It hangs when `respond` returns undefined. */
+function namenode(respond: (method: string) => unknown) {
   const calls: string[] = [];
   const call = (_protocol: unknown, method: string, _request: unknown, done: (result: unknown) => void): void => {
     calls.push(method);
-    const result = answer(method);
+    const result = respond(method);
     if (result !== undefined) setImmediate(done, result);
   };
   return { name: 'nn', calls, caller: { call } as RpcCaller };
@@ -24,7 +24,7 @@ function clusterOf(...namenodes: ReturnType<typeof namenode>[]) {
   return { cluster, clock, warnings };
 }
 
-test('a new datanode is known at once, also while one namenode hangs, and costs no further calls', async () => {
+test('a new datanode is known at once, also while one namenode hangs, and costs no additional calls', async () => {
   const datanodes = [datanode(1)];
   const working = namenode(() => ({ datanodes: [...datanodes] }));
   const { cluster } = clusterOf(
@@ -39,19 +39,19 @@ test('a new datanode is known at once, also while one namenode hangs, and costs 
   assert.equal(working.calls.length, 2);
 });
 
-test('many unknown addresses share one question, and a removed datanode is forgotten', async () => {
+test('many unknown addresses share one query, and a removed datanode is forgotten', async () => {
   let datanodes = [datanode(1)];
   const one = namenode(() => ({ datanodes }));
   const { cluster, clock } = clusterOf(one);
-  const answers = await Promise.all(Array.from({ length: 100 }, (_, port) => cluster.has('one', port)));
-  assert.deepEqual([answers.filter(Boolean).length, one.calls.length], [1, 1]);
+  const responses = await Promise.all(Array.from({ length: 100 }, (_, port) => cluster.has('one', port)));
+  assert.deepEqual([responses.filter(Boolean).length, one.calls.length], [1, 1]);
   datanodes = [];
   clock.advance(11 * 60_000);
   assert.equal(await cluster.has('one', 2), false);
   assert.equal(await cluster.has('one', 1), false);
 });
 
-test("Apache's namenode is asked for its report, and only its refusal lifts the check", async () => {
+test("Apache's namenode is requested its report, and only its refusal lifts the check", async () => {
   let report: unknown = { di: [{ id: datanode(1) }] };
   const unknownMethod = failure('RpcNoSuchMethodException', 'Unknown method');
   const { cluster, warnings } = clusterOf(

@@ -5,14 +5,14 @@ import { type DatanodeIDProto, DatanodeReportTypeProto } from '@rfs/protocol/mes
 import { callAsync, protocols } from '@rfs/protocol/rpc';
 import type { Actor } from './block-pool-service.js';
 
-/** An address that no namenode has listed for this long is forgotten at the next answer. */
+/** An address that no namenode has listed for this long is removed when the next response arrives. */
 const KEEP_MS = 10 * 60_000;
 
 type Namenode = Pick<Actor, 'name' | 'caller'>;
 
 /**
- * The data ports of the cluster's datanodes, as the namenodes list them. Callers name the targets of pipelines and
- * copies, and a datanode must not carry its tokens, or a caller's bytes, to any other address.
+ * The data transfer addresses of the cluster's datanodes, as listed by the namenodes. Callers choose the targets of
+ * pipelines and copies, and a datanode must not send its tokens or a caller's data to any address outside this list.
  */
 export class ClusterDatanodes {
   private readonly namenodes: () => readonly Namenode[];
@@ -20,9 +20,9 @@ export class ClusterDatanodes {
   private readonly log: Pick<Logger, 'warn'>;
   /** When each address was last listed, by `ip:port` and by `host:port`. */
   private readonly listedMs = new Map<string, number>();
-  /** Each namenode gets one question at a time. */
+  /** The pending request to each namenode. There is at most one. */
   private readonly questions = new Map<Namenode, Promise<void>>();
-  /** True when one of Apache's namenodes does not list its datanodes for this one. */
+  /** True if an Apache namenode refuses to list its datanodes for this datanode. */
   private isListRefused = false;
 
   constructor(namenodes: () => readonly Namenode[], clock: Pick<Clock, 'monotonicMs'>, log: Pick<Logger, 'warn'>) {
@@ -36,33 +36,33 @@ export class ClusterDatanodes {
     const address = `${host}:${port}`;
     const listedMs = this.listedMs.get(address);
     if (listedMs !== undefined && this.clock.monotonicMs() - listedMs > KEEP_MS) {
-      for (const namenode of this.namenodes()) void this.ask(namenode);
+      for (const namenode of this.namenodes()) void this.request(namenode);
     }
     const isKnown = () => this.isListRefused || this.listedMs.has(address);
     if (isKnown()) return true;
     return new Promise((resolve) => {
-      const answers = this.namenodes().map(async (namenode) => {
-        // The answer to an earlier question may be from before the datanode has registered.
+      const responses = this.namenodes().map(async (namenode) => {
+        // The response to an earlier request may predate the registration of the target datanode.
         await this.questions.get(namenode);
-        if (!isKnown()) await this.ask(namenode);
+        if (!isKnown()) await this.request(namenode);
         if (isKnown()) resolve(true);
       });
-      void Promise.all(answers).then(() => resolve(false));
+      void Promise.all(responses).then(() => resolve(false));
     });
   }
 
-  private ask(namenode: Namenode): Promise<void> {
-    const question =
+  private request(namenode: Namenode): Promise<void> {
+    const query =
       this.questions.get(namenode) ??
       this.listOf(namenode).then((datanodes) => {
         this.questions.delete(namenode);
         if (datanodes !== undefined) this.note(datanodes);
       });
-    this.questions.set(namenode, question);
-    return question;
+    this.questions.set(namenode, query);
+    return query;
   }
 
-  /** Undefined when the namenode does not tell. */
+  /** Requests the list of datanodes from a namenode. Returns undefined if the namenode does not provide it. */
   private async listOf({ name, caller }: Namenode): Promise<DatanodeIDProto[] | undefined> {
     const own = await callAsync(caller, protocols.datanode, 'rfsListDatanodes', {});
     if (!isFailure(own)) return own.datanodes;

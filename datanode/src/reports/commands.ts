@@ -13,12 +13,12 @@ import {
 import type { ReplicaCache } from '../cache/index.js';
 import { type Block, blockText, settledState } from '../store/index.js';
 import type { PoolService, PullQueue, ReconstructionQueue } from '../workers/index.js';
-import type { Commander } from './block-pool-service.js';
+import type { IssuerLookup } from './block-pool-service.js';
 import type { AsyncDeleter } from './deletions.js';
 
 /**
- * The most copies to other datanodes at the same time. The default of dfs.namenode.replication.max-streams-hard-limit
- * is lower.
+ * The maximum number of concurrent replications to other datanodes. The default of
+ * dfs.namenode.replication.max-streams-hard-limit is lower.
  */
 const MAX_COPIES = 64;
 
@@ -28,13 +28,13 @@ export interface CommandOptions {
   readonly reconstructions: ReconstructionQueue;
   readonly pulls: PullQueue;
   readonly cache: ReplicaCache;
-  readonly recover: (order: RecoveringBlockProto, commander: Commander) => Promise<void>;
+  readonly recover: (command: RecoveringBlockProto, findIssuer: IssuerLookup) => Promise<void>;
   readonly log: Logger;
 }
 
 /**
- * Carries out the commands of the active namenode (BPOfferService.processCommandFromActive). Callers do not wait for
- * the result.
+ * Executes the commands of the active namenode (BPOfferService.processCommandFromActive). Callers do not wait for the
+ * result.
  */
 export class CommandProcessor {
   private readonly options: CommandOptions;
@@ -43,7 +43,7 @@ export class CommandProcessor {
     this.options = options;
   }
 
-  execute(command: DatanodeCommandProto, commander: Commander): void {
+  execute(command: DatanodeCommandProto, findIssuer: IssuerLookup): void {
     const { log, service, reconstructions, pulls } = this.options;
     switch (command.cmdType) {
       case CommandType.BlockCommand:
@@ -53,20 +53,20 @@ export class CommandProcessor {
         if (command.blkIdCmd !== undefined) this.cacheCommand(command.blkIdCmd);
         return;
       case CommandType.BlockRecoveryCommand:
-        for (const order of command.recoveryCmd?.blocks ?? []) void this.recover(order, commander);
+        for (const task of command.recoveryCmd?.blocks ?? []) void this.recover(task, findIssuer);
         return;
       case CommandType.BlockECReconstructionCommand:
-        for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) reconstructions.add(order);
+        for (const task of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) reconstructions.add(task);
         return;
       case CommandType.RfsPullCommand:
-        for (const order of command.rfsPullCmd?.pulls ?? []) void pulls.add(order);
+        for (const task of command.rfsPullCmd?.pulls ?? []) void pulls.add(task);
         return;
       case CommandType.BalancerBandwidthCommand:
         if ((command.balancerCmd?.bandwidth ?? 0) > 0)
           service.balancing.bytesPerSecond = command.balancerCmd!.bandwidth;
         return;
       default:
-        // The other commands are for upgrades, which this datanode does not have.
+        // The other commands are for upgrades, which this datanode does not implement.
         log.debug('a command has no effect here', { command: command.cmdType });
     }
   }
@@ -112,7 +112,7 @@ export class CommandProcessor {
     if (targets.length === 0 || !this.canSend(block) || service.counters.copies >= MAX_COPIES) return;
     service.counters.add('copies', 1);
     try {
-      const order = {
+      const task = {
         block,
         targets,
         targetStorageTypes: command.targetStorageTypes[index]?.storageTypes ?? [],
@@ -120,7 +120,7 @@ export class CommandProcessor {
         stage: Stage.PIPELINE_SETUP_CREATE,
         clientName: '',
       };
-      await service.workers.run((worker) => worker.call('copy', order));
+      await service.workers.run((worker) => worker.call('copy', task));
       log.debug('copied a replica', { block: blockText(block), to: targets[0]?.id.ipAddr });
     } catch (error) {
       log.warn('a replica could not be copied', { block: blockText(block), to: targets[0]?.id.ipAddr, error });
@@ -140,7 +140,7 @@ export class CommandProcessor {
     const state = settledState(store.openReplica(block.blockId));
     if (view === null || state !== 'FINALIZED' || view.generationStamp !== block.generationStamp) {
       log.info('an invalid block cannot be sent', { block: blockText(block), state: view?.state });
-      if (view !== null) store.events.mistaken(view);
+      if (view !== null) store.events.reportAgain(view);
       return false;
     }
     if (view.lengthBytes >= block.lengthBytes) return true;
@@ -148,11 +148,11 @@ export class CommandProcessor {
     return false;
   }
 
-  private async recover(order: RecoveringBlockProto, commander: Commander): Promise<void> {
+  private async recover(command: RecoveringBlockProto, findIssuer: IssuerLookup): Promise<void> {
     try {
-      await this.options.recover(order, commander);
+      await this.options.recover(command, findIssuer);
     } catch (error) {
-      this.options.log.warn('a block could not be recovered', { blockId: idToText(order.block.b.blockId), error });
+      this.options.log.warn('a block could not be recovered', { blockId: idToText(command.block.b.blockId), error });
     }
   }
 }

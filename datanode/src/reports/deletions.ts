@@ -3,12 +3,12 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { invalidate, type ReplicaStore, type Volume } from '../store/index.js';
 
 /**
- * The most replicas that are deleted from a volume at the same time. File systems handle few deletions at once, and
- * transfers need the disk too.
+ * The maximum number of concurrent deletions per volume. File systems handle few deletions at once, and transfers need
+ * the disk too.
  */
 const PARALLEL = 4;
 
-interface Order {
+interface Deletion {
   readonly blockId: BlockId;
   readonly generationStamp: GenerationStamp;
   readonly toTrash: boolean;
@@ -16,7 +16,7 @@ interface Order {
 
 /** The deletions that wait for one volume. */
 interface Lane {
-  readonly waiting: RingBuffer<Order>;
+  readonly waiting: RingBuffer<Deletion>;
   workers: number;
 }
 
@@ -29,7 +29,7 @@ export class AsyncDeleter {
   private readonly failed: (blockId: BlockId, error: Error) => void;
   private readonly lanes = new Map<Volume | undefined, Lane>();
   /** The generation stamps of replicas that wait for deletion or are being deleted, by block. */
-  private readonly ordered = new Map<BlockId, GenerationStamp>();
+  private readonly pendingStamps = new Map<BlockId, GenerationStamp>();
 
   constructor(store: ReplicaStore, failed: (blockId: BlockId, error: Error) => void) {
     this.store = store;
@@ -43,20 +43,20 @@ export class AsyncDeleter {
   }
 
   /**
-   * True when the replica will be deleted soon. Full reports leave it out. Otherwise, if the namenode that ordered this
-   * is no longer the leader, the new leader would count this replica and might have the others deleted.
+   * True if the replica is pending deletion. Full reports omit such replicas. Otherwise, after a failover, the new
+   * leader would count this replica and might delete the other replicas as excess.
    */
-  isOrdered(blockId: BlockId, generationStamp: GenerationStamp): boolean {
-    return this.ordered.get(blockId) === generationStamp;
+  isPending(blockId: BlockId, generationStamp: GenerationStamp): boolean {
+    return this.pendingStamps.get(blockId) === generationStamp;
   }
 
   /**
-   * Orders a deletion. The namenode repeats an order when it has not heard about the result for a while.
+   * Queues a deletion. The namenode repeats the command if the deletion is not reported in time.
    * @param toTrash true when the namenode does not know the block
    */
   add(blockId: BlockId, generationStamp: GenerationStamp, toTrash: boolean): void {
-    if (this.isOrdered(blockId, generationStamp)) return;
-    this.ordered.set(blockId, generationStamp);
+    if (this.isPending(blockId, generationStamp)) return;
+    this.pendingStamps.set(blockId, generationStamp);
     const volume = this.store.view(blockId)?.volume;
     let lane = this.lanes.get(volume);
     if (lane === undefined) {
@@ -70,30 +70,30 @@ export class AsyncDeleter {
   /** Drops the deletions that have not begun. The namenode will request them again. */
   clear(): void {
     for (const { waiting } of this.lanes.values()) waiting.clear();
-    this.ordered.clear();
+    this.pendingStamps.clear();
   }
 
   private async work(lane: Lane): Promise<void> {
     const { waiting } = lane;
     lane.workers++;
-    for (let order = waiting.shift(); order !== undefined; order = waiting.shift()) {
+    for (let deletion = waiting.shift(); deletion !== undefined; deletion = waiting.shift()) {
       try {
-        const isDone = await invalidate(this.store, order.blockId, order.generationStamp, order.toTrash);
-        if (!isDone) this.correct(order.blockId);
+        const isDone = await invalidate(this.store, deletion.blockId, deletion.generationStamp, deletion.toTrash);
+        if (!isDone) this.correct(deletion.blockId);
       } catch (error) {
-        this.failed(order.blockId, error as Error);
+        this.failed(deletion.blockId, error as Error);
       }
-      if (this.isOrdered(order.blockId, order.generationStamp)) this.ordered.delete(order.blockId);
+      if (this.isPending(deletion.blockId, deletion.generationStamp)) this.pendingStamps.delete(deletion.blockId);
     }
     lane.workers--;
   }
 
   /**
-   * There is no replica with the stamp of the order. If there is another one, the namenodes are told about it. Otherwise
-   * the namenode would wait for the deletion until the next full report.
+   * Handles a deletion command whose generation stamp matches no replica. If a replica with another stamp exists, it is
+   * reported. Otherwise the namenode would wait for the deletion until the next full report.
    */
   private correct(blockId: BlockId): void {
     const view = this.store.view(blockId);
-    if (view !== null) this.store.events.mistaken(view);
+    if (view !== null) this.store.events.reportAgain(view);
   }
 }

@@ -4,14 +4,14 @@ import type { RfsReplicaDigestsProto } from '@rfs/protocol/messages';
 import { type CatalogRecord, type ReplicaStore, SUBDIR_COUNT, type Volume } from '../store/index.js';
 
 /** A heartbeat has at most this many records plus those of one directory: some hundred kilobytes. */
-const PART_RECORDS = 4000;
-/** How many bytes of a digest a namenode keeps. */
-const PRINT_BYTES = 8;
+const RECORDS_PER_HEARTBEAT = 4000;
+/** The number of leading bytes of a digest that a namenode stores as its fingerprint. */
+const FINGERPRINT_BYTES = 8;
 
 /**
- * Sends the digests of its replicas to one namenode, some with each heartbeat, so that no heartbeat and no full report
- * takes longer. Starts again after each full report, because a namenode ignores digests of replicas that it does not
- * know yet.
+ * Sends the digests of the datanode's replicas to one namenode, one batch per heartbeat, so that neither heartbeats nor
+ * full reports are delayed. Restarts after each full report, because a namenode ignores the digests of unknown
+ * replicas.
  */
 export class DigestReporter {
   private readonly store: () => ReplicaStore | null;
@@ -21,10 +21,10 @@ export class DigestReporter {
   private active = false;
   /** True when another round must follow this one. */
   private again = false;
-  private part: RfsReplicaDigestsProto[] = [];
+  private chunk: RfsReplicaDigestsProto[] = [];
   private reading: Promise<void> | null = null;
 
-  /** @param isWanted returns true for the replicas that the namenode gets */
+  /** @param isWanted returns true for the replicas that are reported to the namenode */
   constructor(store: () => ReplicaStore | null, isWanted: (blockId: BlockId) => boolean) {
     this.store = store;
     this.isWanted = isWanted;
@@ -41,13 +41,13 @@ export class DigestReporter {
 
   /** The digests for the next heartbeat. */
   get next(): RfsReplicaDigestsProto[] {
-    return this.part;
+    return this.chunk;
   }
 
-  /** The namenode has received these digests. */
-  sent(part: readonly RfsReplicaDigestsProto[]): void {
-    if (part.length === 0 || part !== this.part) return;
-    this.part = [];
+  /** Records that the namenode has received a batch, and starts to read the next one. */
+  sent(chunk: readonly RfsReplicaDigestsProto[]): void {
+    if (chunk.length === 0 || chunk !== this.chunk) return;
+    this.chunk = [];
     this.readOn();
   }
 
@@ -59,15 +59,15 @@ export class DigestReporter {
 
   private readOn(): void {
     const store = this.store();
-    if (store === null || !this.active || this.part.length > 0) return;
+    if (store === null || !this.active || this.chunk.length > 0) return;
     this.reading ??= this.read(store).finally(() => {
       this.reading = null;
     });
   }
 
   private async read(store: ReplicaStore): Promise<void> {
-    const part = new Part();
-    while (this.active && part.count < PART_RECORDS) {
+    const chunk = new Chunk();
+    while (this.active && chunk.count < RECORDS_PER_HEARTBEAT) {
       const volume = store.volumes[this.volume];
       if (volume === undefined) {
         this.active = this.again;
@@ -77,16 +77,16 @@ export class DigestReporter {
       }
       if (volume.failure !== null || this.subdir === SUBDIR_COUNT) {
         // A message may have digests of only one volume.
-        if (part.count > 0) break;
+        if (chunk.count > 0) break;
         this.volume++;
         this.subdir = 0;
         continue;
       }
       const subdir = this.subdir++;
-      part.volume = volume;
+      chunk.volume = volume;
       try {
         const records = await volume.catalog.load(subdir);
-        part.add(
+        chunk.add(
           store,
           records.filter(({ blockId }) => this.isWanted(blockId)),
         );
@@ -96,13 +96,13 @@ export class DigestReporter {
         this.subdir = 0;
       }
     }
-    this.part = part.protos();
+    this.chunk = chunk.protos();
     // When a round ends, the next one may begin at once.
-    if (this.part.length === 0 && this.active) await this.read(store);
+    if (this.chunk.length === 0 && this.active) await this.read(store);
   }
 }
 
-class Part {
+class Chunk {
   count = 0;
   volume: Volume | null = null;
   private readonly writer = new ByteWriter(4096);
@@ -119,7 +119,7 @@ class Part {
       this.writer.zigzagId(blockId);
       this.writer.varint64(lengthBytes);
       this.writer.varint64(generationStamp);
-      this.writer.bytes(digest.subarray(0, PRINT_BYTES));
+      this.writer.bytes(digest.subarray(0, FINGERPRINT_BYTES));
       this.count++;
     }
   }

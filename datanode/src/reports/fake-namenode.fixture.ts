@@ -25,18 +25,18 @@ export class FakeNamenode implements RpcCaller {
   incarnationId = 0;
   reachable = true;
   namespaceId = 7;
-  /** These commands are sent with the next answer to a heartbeat. */
+  /** These commands are sent with the next response to a heartbeat. */
   commands: DatanodeCommandProto[] = [];
-  /** These blocks are sent with the next answer to a heartbeat. */
+  /** These blocks are sent with the next response to a heartbeat. */
   verify: BlockProto[] = [];
-  /** The next answers to heartbeats ask for a full report. */
+  /** The next responses to heartbeats ask for a full report. */
   wantsReport = false;
   comparesDigests = false;
   member: number | undefined;
   nameservice: string | undefined;
   /** The number of its nameservice in a federation. */
   number: number | undefined;
-  /** These checks are sent with the next answer to a heartbeat. */
+  /** These checks are sent with the next response to a heartbeat. */
   checks: RfsReplicaChecksProto | undefined;
   /** Answers are on their way until this resolves. */
   delay: Promise<void> | undefined;
@@ -49,11 +49,11 @@ export class FakeNamenode implements RpcCaller {
     request: MessageOf<Methods[Name]['request']>,
     done: CallDone<MessageOf<Methods[Name]['response']>>,
   ): void {
-    const answer = this.reachable ? this.answer(name, request) : failure('ConnectException', 'nobody is there');
+    const response = this.reachable ? this.respond(name, request) : failure('ConnectException', 'nobody is there');
     const { delay } = this;
     setImmediate(async () => {
       if (delay !== undefined) await delay;
-      done(answer as MessageOf<Methods[Name]['response']>, -1);
+      done(response as MessageOf<Methods[Name]['response']>, -1);
       for (const resume of this.waiting.splice(0)) resume();
     });
   }
@@ -67,7 +67,7 @@ export class FakeNamenode implements RpcCaller {
     return this.calls.filter((call) => call === name).length;
   }
 
-  private answer(name: string, request: unknown): unknown | HdfsFailure {
+  private respond(name: string, request: unknown): unknown | HdfsFailure {
     this.calls.push(name);
     switch (name) {
       case 'versionRequest':

@@ -63,12 +63,11 @@ export class VolumeReport {
 export type ReplicaTest = (blockId: BlockId, generationStamp: GenerationStamp) => boolean;
 
 /**
- * All replicas, with one report for each volume. They are collected in slices, and other work runs between the slices.
- * A change during that time may be missing from the report, so incremental reports for these changes must be sent after
- * it.
- * @param isPendingDeletion returns true for finalized replicas to leave out
- * @param isWanted returns true for the replicas that the namenode gets
- * @param pause ends the current slice
+ * Builds a full block report, with one storage report per volume. The replicas are collected in time slices. A
+ * concurrent change may be missing from the report, so its incremental report must be sent afterwards.
+ * @param isPendingDeletion returns true for finalized replicas to omit
+ * @param isWanted returns true for the replicas that are reported to the namenode
+ * @param pause yields to the event loop
  */
 export async function fullReport(
   store: ReplicaStore,
@@ -84,14 +83,14 @@ export async function fullReport(
     if (!isWanted(blockId, generationStamp) || isPendingDeletion(blockId, generationStamp)) return;
     reports.get(volume)?.add(blockId, lengthBytes, generationStamp, ReplicaStateProto.FINALIZED);
   };
-  for (let part = 0; part < store.finalizedParts; part++) {
-    store.walkFinalized(part, visit);
+  for (let shard = 0; shard < store.finalizedShardCount; shard++) {
+    store.walkFinalized(shard, visit);
     await pause();
   }
   return [...reports.values()].map((report) => report.proto());
 }
 
-/** Reports the replicas without a known owner to all nameservices again. They are found in slices. */
+/** Reports the replicas without a known owner to all nameservices again. Runs in time slices. */
 export async function repeatUnowned(
   store: ReplicaStore,
   owners: ReplicaOwners,
@@ -102,8 +101,8 @@ export async function repeatUnowned(
     if (owners.of(blockId) === undefined && count++ <= MAX_RECHECKS) owners.recheck(blockId, () => true);
   };
   for (const replica of store.openReplicas()) visit(replica);
-  for (let part = 0; part < store.finalizedParts && count <= MAX_RECHECKS; part++) {
-    store.walkFinalized(part, visit);
+  for (let shard = 0; shard < store.finalizedShardCount && count <= MAX_RECHECKS; shard++) {
+    store.walkFinalized(shard, visit);
     await pause();
   }
   if (count > MAX_RECHECKS) for (const recipient of owners.recipients) recipient.overflow();

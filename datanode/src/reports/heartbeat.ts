@@ -21,7 +21,7 @@ export interface DatanodeLoad {
   /** Bytes of blocks sent to readers and received since the start. */
   readonly readBytes: number;
   readonly writtenBytes: number;
-  /** Other datanodes that take data much more slowly than the rest. */
+  /** Other datanodes that receive data much more slowly than their peers. */
   readonly slowPeers: SlowPeerReportProto[];
   readonly parity?: RfsParityFindingsProto | undefined;
 }
@@ -85,7 +85,7 @@ function storageReport(volume: Volume, shuttingDown: boolean): StorageReportProt
   };
 }
 
-/** What is known about the failed ones of `volumes` and about `failedDirectories`; undefined when nothing has failed. */
+/** Summarizes the failed volumes and `failedDirectories`. Returns undefined if nothing has failed. */
 export function failureSummary(
   volumes: readonly Volume[],
   failedDirectories: readonly FailedDirectory[],

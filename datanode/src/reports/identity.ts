@@ -7,7 +7,7 @@ export const SOFTWARE_VERSION = '3.4.1';
 /** The current DataNodeLayoutVersion, as it is sent in an unsigned field. */
 const LAYOUT_VERSION_UNSIGNED = -57 >>> 0;
 
-/** The identity of this datanode for namenodes, without the parts that depend on the namespace. */
+/** The identity of this datanode for namenodes, without the fields that depend on the namespace. */
 export interface DatanodeAddress {
   readonly ipAddress: string;
   readonly hostName: string;

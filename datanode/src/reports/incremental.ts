@@ -41,13 +41,15 @@ export class IncrementalReports {
     blocks.set(blockId, info);
   }
 
-  /** Adds the present state of a replica. An event that says the same stays, because it may have a digest or a hint. */
+  /**
+   * Adds the current state of a replica. An equivalent pending event is kept, because it may carry a digest or a hint.
+   */
   restate(volume: ReportedVolume, info: ReceivedDeletedBlockInfoProto): void {
     const event = this.pending.get(volume)?.get(info.block.blockId as BlockId);
     if (event?.status !== info.status || event.block.genStamp !== info.block.genStamp) this.add(volume, info);
   }
 
-  /** Returns everything as a report. Later events belong to the next report. */
+  /** Removes and returns all pending events. Later events belong to the next report. */
   take(): Map<ReportedVolume, ReceivedDeletedBlockInfoProto[]> {
     const taken = new Map<ReportedVolume, ReceivedDeletedBlockInfoProto[]>();
     for (const [volume, blocks] of this.pending) taken.set(volume, [...blocks.values()]);
@@ -71,7 +73,7 @@ export class IncrementalReports {
     }
   }
 
-  /** Drops the events of a volume that has failed. A namenode would take them for a sign that the volume is back. */
+  /** Drops the events of a failed volume. A namenode would conclude from them that the volume has recovered. */
   drop(volume: ReportedVolume): void {
     this.pending.delete(volume);
   }

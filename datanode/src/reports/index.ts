@@ -1,6 +1,6 @@
 export { ActiveNamenodeTracker } from './active-namenode.js';
 export type { ActorTimes, ReportLatencies } from './actor-options.js';
-export type { Commander, NamenodeContact } from './block-pool-service.js';
+export type { IssuerLookup, NamenodeContact } from './block-pool-service.js';
 export { BlockPoolService } from './block-pool-service.js';
 export { ClusterDatanodes } from './cluster-datanodes.js';
 export { CommandProcessor } from './commands.js';

@@ -25,22 +25,22 @@ import { callNamenode, NamenodeUnreachable } from './namenode-call.js';
 import { type Recheck, ReportScope } from './report-scope.js';
 import { WakeableSleep } from './wakeable-sleep.js';
 
-/**
- * The pause before a namenode that does not answer is tried again. It is short, because the namenode may just be
- * starting.
- */
+/** The retry delay for an unresponsive namenode. It is short, because the namenode may be starting. */
 const PAUSE_MS = 75;
-/** After an outage of this length, the pauses are longer. */
+/** After an outage of this length, the longer retry delay applies. */
 const SHORT_OUTAGE_MS = 5000;
 const LONG_PAUSE_MS = 1000;
-/** The most changes of replicas that wait for one namenode. Beyond that, it gets a full report instead. */
+/** The maximum number of replica changes queued for one namenode. On overflow, a full report is sent instead. */
 const MAX_PENDING_CHANGES = 32_768;
 /**
- * A replica whose write has begun is reported after this long, or with another change. A small one is finalized by then, and needs
- * only one report. HDFS waits for the next heartbeat (IncrementalBlockReportManager.notifyNamenodeBlock).
+ * A replica whose write has begun is reported after this long, or with another change. A small replica is finalized by
+ * then, and needs only one report. HDFS waits for the next heartbeat
+ * (IncrementalBlockReportManager.notifyNamenodeBlock).
  */
 const RECEIVING_DELAY_MS = 200;
-/** The most damaged replicas that wait for one namenode. Readers and the block scanner find the others again. */
+/**
+ * The maximum number of corrupt replicas queued for one namenode. Readers and the block scanner rediscover the rest.
+ */
 const MAX_PENDING_BAD_BLOCKS = 4096;
 
 /**
@@ -49,9 +49,9 @@ const MAX_PENDING_BAD_BLOCKS = 4096;
  */
 export class NamenodeActor implements Actor {
   readonly name: string;
-  /** Empty for the root group of a federation, and for a group that belongs to none. */
+  /** Empty for the root group of a federation, and for a Raft group that is not federated. */
   nameservice = '';
-  /** Settles when the last heartbeat has failed, or when the commands in its answer were accepted. */
+  /** Settles when the last heartbeat has failed, or when the commands in its response were accepted. */
   lastHeartbeat: Promise<unknown> = Promise.resolve();
   /** The number of the namenode in its group. Apache's namenodes have none. */
   member: number | undefined;
@@ -60,7 +60,7 @@ export class NamenodeActor implements Actor {
   private readonly alarm: WakeableSleep;
   private readonly reports = new IncrementalReports();
   private readonly scope: ReportScope;
-  /** The recheck that the next incremental report answers. */
+  /** The recheck whose result the next incremental report carries. */
   private recheck: Recheck | undefined;
   private readonly badBlocks: LocatedBlockProto[] = [];
   private readonly digests: DigestReporter;
@@ -78,9 +78,11 @@ export class NamenodeActor implements Actor {
   private heartbeatAtMs: number | undefined;
   private reportAtMs: number | undefined;
   private leaseId = 0n;
-  /** The version of the cache that the namenode knows. Undefined when it may still know that of an earlier process. */
+  /**
+   * The cache version last reported to the namenode. Undefined while the namenode may have a previous process's report.
+   */
   private cacheVersion: number | undefined;
-  /** Since when the namenode has not answered; null while it answers. */
+  /** The time at which the namenode stopped responding; null while it responds. */
   private outageMs: number | null = null;
   /** The error that was logged last. It is logged again only after a call has succeeded. */
   private lastError = '';
@@ -122,7 +124,7 @@ export class NamenodeActor implements Actor {
     };
   }
 
-  /** True while the namenode answers, unless another actor reports to it. */
+  /** True while the namenode responds, unless another actor reports to it. */
   get isReporting(): boolean {
     return !this.spare && this.outageMs === null;
   }
@@ -147,12 +149,12 @@ export class NamenodeActor implements Actor {
     await this.digests.stop();
   }
 
-  /** There is something to report. During an outage, the next attempt is early enough. */
+  /** Wakes the actor because there is something to report. During an outage, the report waits for the next retry. */
   wake(): void {
     if (this.outageMs === null) this.alarm.wakeUp();
   }
 
-  /** A replica has changed. Unless another nameservice owns it, the namenode is told as soon as possible. */
+  /** Queues a replica change for the next incremental report, unless another nameservice owns the replica. */
   queueReplica(volume: Volume, info: ReceivedDeletedBlockInfoProto): void {
     if (this.spare || !this.scope.has(info.block.blockId as BlockId)) return;
     const isFirst = this.reports.isEmpty;
@@ -164,13 +166,13 @@ export class NamenodeActor implements Actor {
     if (size >= MAX_PENDING_CHANGES / 2) this.incrementalDueMs = 0;
     if (size > MAX_PENDING_CHANGES) {
       this.reports.clear();
-      // After a registration, the namenode does not rely on what it knows of this datanode until the full report.
+      // After a registration, the namenode treats this datanode's replicas as stale until the next full report.
       this.registered = false;
     }
     this.wake();
   }
 
-  /** The digest of a replica that the namenode already knows was computed. */
+  /** Queues the newly computed digest of a replica that was already reported. */
   queueDigest(volume: Volume, info: ReceivedDeletedBlockInfoProto): void {
     if (this.comparesDigests) this.queueReplica(volume, info);
   }
@@ -188,8 +190,7 @@ export class NamenodeActor implements Actor {
   }
 
   /**
-   * The connection has ended, probably because the namenode's process has. It may be starting again and needs a report, so
-   * the next heartbeat is sent soon.
+   * Schedules an early heartbeat after the connection is lost. The namenode may be restarting and need a block report.
    */
   connectionLost(): void {
     if (!this.registered || this.outageMs !== null) return;
@@ -204,8 +205,9 @@ export class NamenodeActor implements Actor {
   }
 
   /**
-   * This namenode leads, and does not know which replicas a previous leader has had deleted, until it gets a full report
-   * from the time of its own leadership. (DatanodeDescriptor.markStaleAfterFailover waits for the next regular report.)
+   * Schedules a full report for a newly elected leader. Until the leader receives a full report in its own term, it
+   * does not know which replicas its predecessor deleted. (DatanodeDescriptor.markStaleAfterFailover waits for the next
+   * regular report.)
    */
   reportToLeader(): void {
     const { clock, times } = this.options;
@@ -237,11 +239,11 @@ export class NamenodeActor implements Actor {
     }
   }
 
-  /** Does what is due. Returns the monotonic time at which the next call is due, in ms. */
+  /** Makes the calls that are due. Returns the monotonic time at which the next call is due, in ms. */
   private async step(): Promise<number> {
     const nowMs = this.options.clock.monotonicMs();
-    const mustTell = this.service.isShuttingDown && !this.announcedShutdown;
-    if (nowMs >= this.heartbeatDueMs || mustTell) {
+    const mustAnnounce = this.service.isShuttingDown && !this.announcedShutdown;
+    if (nowMs >= this.heartbeatDueMs || mustAnnounce) {
       this.lastHeartbeat = this.heartbeat(nowMs);
       await this.lastHeartbeat;
       const { capacityBytes, version } = this.options.cache;
@@ -264,7 +266,7 @@ export class NamenodeActor implements Actor {
 
   private readonly pause = (): Promise<void> => new Promise(this.options.defer);
 
-  /** Other reports go on while a recheck waits for the other nameservices. */
+  /** Other reports continue while a recheck waits for the other nameservices. */
   private planRecheck(): void {
     if (this.scope.takeOverflow()) this.triggerBlockReport();
     const recheck = this.scope.begin();
@@ -283,12 +285,12 @@ export class NamenodeActor implements Actor {
   private async register(): Promise<void> {
     const { info } = await callNamenode(this.caller, 'versionRequest', { rfsClusterId: this.service.clusterId });
     const nameservice = info.rfsNameservice ?? '';
-    if (nameservice !== this.nameservice) this.service.dismiss(this);
+    if (nameservice !== this.nameservice) this.service.deregister(this);
     this.nameservice = nameservice;
     this.member = info.rfsMember;
     this.scope.reset();
     this.recheck = undefined;
-    // If both reported, the namenode would see a datanode that moves to and fro.
+    // If two actors reported to the same namenode, the datanode's address would appear to alternate.
     this.spare = this.member !== undefined && this.service.reporterTo(this.member, this) !== this;
     if (this.spare) {
       this.reports.take();
@@ -369,7 +371,7 @@ export class NamenodeActor implements Actor {
 
   private async incremental(): Promise<void> {
     const { scope, recheck } = this;
-    const rfsRechecked = recheck && scope.answer(recheck, this.reports, this.service.find);
+    const rfsRechecked = recheck && scope.respond(recheck, this.reports, this.service.find);
     const taken = this.reports.take();
     const startedMs = this.options.clock.monotonicMs();
     this.incrementalDueMs = startedMs + this.options.times.incrementalMs;
@@ -434,7 +436,7 @@ export class NamenodeActor implements Actor {
     });
   }
 
-  /** False if the calls take longer than the time between two heartbeats, which must go on. */
+  /** Waits for the calls. Resolves to false after one heartbeat interval, so that heartbeats are not delayed. */
   private settleSoon(calls: readonly Promise<unknown>[]): Promise<boolean> {
     const { clock, times } = this.options;
     return new Promise((resolve) => {
@@ -468,11 +470,11 @@ export class NamenodeActor implements Actor {
   private onFailure(error: Error): number {
     const nowMs = this.options.clock.monotonicMs();
     if (error.message !== this.lastError) {
-      this.options.log.warn('this datanode cannot work for a namenode now', { namenode: this.name, error });
+      this.options.log.warn('this datanode currently cannot serve a namenode', { namenode: this.name, error });
       this.lastError = error.message;
     }
     if (error instanceof FailureError) {
-      // Whatever the reason is, registering and reporting again gives the namenode all information.
+      // Whatever the cause, a new registration and a full report restore the namenode's state.
       this.registered = false;
       this.fullReportDueMs = 0;
     }

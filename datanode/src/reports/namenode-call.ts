@@ -4,7 +4,7 @@ import { callAsync, type MessageOf, protocols, type RpcCaller } from '@rfs/proto
 type DatanodeMethods = typeof protocols.datanode.methods;
 type ResponseOf<Name extends keyof DatanodeMethods> = MessageOf<DatanodeMethods[Name]['response']>;
 
-/** The namenode could not be reached, or its answer was lost. */
+/** The namenode could not be reached, or its response was lost. */
 export class NamenodeUnreachable extends Error {
   override readonly name = 'Unreachable';
 }
@@ -15,14 +15,14 @@ export async function callNamenode<Name extends keyof DatanodeMethods & string>(
   name: Name,
   request: MessageOf<DatanodeMethods[Name]['request']>,
 ): Promise<ResponseOf<Name>> {
-  const answer = await callAsync(caller, protocols.datanode, name, request);
-  if (!(answer instanceof Failure)) return answer as ResponseOf<Name>;
+  const response = await callAsync(caller, protocols.datanode, name, request);
+  if (!(response instanceof Failure)) return response as ResponseOf<Name>;
   if (
-    answer.code === 'ConnectException' ||
-    answer.code === 'EOFException' ||
-    answer.code === 'SocketTimeoutException'
+    response.code === 'ConnectException' ||
+    response.code === 'EOFException' ||
+    response.code === 'SocketTimeoutException'
   ) {
-    throw new NamenodeUnreachable(answer.message);
+    throw new NamenodeUnreachable(response.message);
   }
-  throw new FailureError(answer);
+  throw new FailureError(response);
 }

@@ -3,32 +3,35 @@ import { IdMap } from '@rfs/base/collections';
 import { type BlockId, issuerOf } from '@rfs/base/ids';
 import type { RfsReportScopeProto } from '@rfs/protocol/messages';
 
-/** A nameservice loses its replicas when no leader of it has answered so many heartbeats. */
-const SILENT_HEARTBEATS = 10;
+/** A nameservice's ownership is forgotten when no leader of the nameservice has responded for this many heartbeats. */
+const MAX_MISSED_HEARTBEATS = 10;
 
-/** One namenode, as the owners see it. */
+/** A namenode that receives replica reports. */
 export interface Recipient {
-  /** The number of its nameservice; undefined while it gets all replicas. */
+  /** The number of the namenode's nameservice; undefined while the namenode receives reports of all replicas. */
   readonly nameservice: number | undefined;
-  /** True while it answers, and has not had a full report since the datanode registered. */
+  /** True while the namenode responds but has not received a full report since the datanode registered. */
   readonly awaitsFirstReport: boolean;
-  /** Reports the present state of a replica to it, or that there is none. */
+  /** Reports the current state of a replica, or its absence, to the namenode. */
   recheck(id: BlockId): void;
-  /** There are too many rechecks, so it gets a full report. */
+  /** Schedules a full report, because there are too many rechecks. */
   overflow(): void;
 }
 
 /**
- * Which nameservice of a federation owns each replica, as far as this datanode knows. A replica without a known owner is
- * reported to all, so forgetting an owner is always safe. Nothing is stored: after a start, no owner is known. With one
- * nameservice there are no entries.
+ * Tracks which nameservice of a federation owns each replica. A replica without a known owner is reported to all
+ * nameservices, so forgetting an owner is always safe. The map is not persisted and is empty at startup. With a single
+ * nameservice it has no entries.
  */
 export class ReplicaOwners {
   readonly recipients = new Set<Recipient>();
-  /** The changes of replicas that were reported to several nameservices. */
+  /** The number of replica changes that were reported to several nameservices. */
   broadcastCount = 0;
   private readonly owners = new IdMap();
-  /** By nameservice, when its leader has last answered, in monotonic ms. Silent ones are not in it. */
+  /**
+   * The time of the last response from each nameservice's leader, in monotonic ms. Unresponsive nameservices are
+   * removed.
+   */
   private readonly leaders = new Map<number, number>();
   private readonly exists: (id: BlockId) => boolean;
   private floorStamp = 0;
@@ -40,16 +43,16 @@ export class ReplicaOwners {
     this.exists = exists;
   }
 
-  /** The number of the owner; undefined if it is not known. */
+  /** Returns the number of the nameservice that owns the replica, or undefined if it is unknown. */
   of(id: BlockId): number | undefined {
     const owner = this.owners.get(id);
     return this.leaders.has(owner) ? owner : undefined;
   }
 
-  /** A namenode has answered a heartbeat. */
+  /** Records a heartbeat response from a namenode. */
   heard(scope: RfsReportScopeProto, isLeader: boolean, nowMs: number, heartbeatMs: number): void {
-    const silentMs = SILENT_HEARTBEATS * heartbeatMs;
-    // If nobody has answered for a while, it was this datanode that was cut off.
+    const silentMs = MAX_MISSED_HEARTBEATS * heartbeatMs;
+    // If no namenode has responded for a while, this datanode was the one that was partitioned.
     const wasCutOff = nowMs - this.heardMs > silentMs / 2;
     this.heardMs = nowMs;
     this.floorStamp = scope.floorStamp;
@@ -63,30 +66,32 @@ export class ReplicaOwners {
     }
   }
 
-  /** A client writes to a replica. The nameservice that gave out the stamp owned the block a moment ago. */
+  /**
+   * Records that a client is writing a replica. The nameservice that issued the generation stamp is taken as the owner.
+   */
   writing(id: BlockId, stamp: number): void {
     if (this.leaders.size > 0 && !this.owners.has(id)) this.owners.set(id, issuerOf(stamp, this.floorStamp));
   }
 
-  /** A change of the replica was reported. */
+  /** Records that a change of the replica was reported. */
   reported(id: BlockId, isDeleted: boolean): void {
     if (this.leaders.size > 1 && this.of(id) === undefined) this.broadcastCount++;
     if (isDeleted) this.owners.delete(id);
   }
 
-  /** A leader has said that it owns these replicas. `ids` are in zigzag encoding. */
+  /** Records that a leader has claimed these replicas for its nameservice. `ids` are in zigzag encoding. */
   own(nameservice: number, ids: Uint8Array): void {
     for (const reader = new ByteReader(ids); reader.remaining > 0; ) {
       const id = reader.zigzagId() as BlockId;
       const owner = this.of(id);
       if (owner === nameservice) continue;
       if (owner === undefined && this.exists(id)) this.owners.set(id, nameservice);
-      // The leader may have missed changes since its report, or its answer is outdated. The next one tells.
+      // The leader may have missed changes since the report, or its response is outdated. A recheck resolves this.
       else this.take(nameservice, id);
     }
   }
 
-  /** A leader has said that these replicas must not be reported to it alone. */
+  /** Clears the owner of replicas that a leader has disowned, and reports them to the other nameservices. */
   disown(nameservice: number, ids: Uint8Array): void {
     for (const reader = new ByteReader(ids); reader.remaining > 0; ) {
       const id = reader.zigzagId() as BlockId;
@@ -96,21 +101,29 @@ export class ReplicaOwners {
     }
   }
 
-  /** A namenode has taken the block over. It may be a follower that lags, so its leader must still claim the replica. */
+  /**
+   * Handles a namenode's notice that its nameservice has taken over a block. The namenode may be a lagging follower, so
+   * the leader must still claim the replica.
+   */
   take(nameservice: number, id: BlockId): void {
     if (this.owners.get(id) === nameservice) return;
     this.owners.delete(id);
     this.recheck(id, (other) => other === nameservice);
   }
 
-  /** A namenode no longer has the block. Unless another nameservice has claimed the replica, the new owner may not know it. */
+  /**
+   * Handles a namenode's notice that its nameservice has released a block. Unless another nameservice has claimed the
+   * replica, it is reported to all, because the new owner may not know it.
+   */
   release(nameservice: number, id: BlockId): void {
     if ((this.of(id) ?? nameservice) !== nameservice) return;
     this.owners.delete(id);
     this.recheck(id, () => true);
   }
 
-  /** The replicas without an owner must be reported to all once more, when no first report is outstanding. */
+  /**
+   * Schedules another report of all unowned replicas to all nameservices, once no initial full report is outstanding.
+   */
   repeatUnowned(): void {
     this.isRepeatDue = true;
   }

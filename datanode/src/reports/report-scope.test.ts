@@ -106,7 +106,7 @@ test('a late claim takes no replica from its owner, and one for a deleted replic
   datanode.hasReplica = false;
   datanode.say(1, 'owned');
   const scope = datanode.scopes[1]!;
-  assert.deepEqual(scope.answer(scope.begin()!, new IncrementalReports(), () => undefined).absent, [ID]);
+  assert.deepEqual(scope.respond(scope.begin()!, new IncrementalReports(), () => undefined).absent, [ID]);
 });
 
 test('a nameservice without a leader loses its replicas, unless the datanode itself was cut off', () => {

@@ -9,7 +9,9 @@ import type {
 import type { IncrementalReports, ReportedVolume } from './incremental.js';
 import type { Recipient, ReplicaOwners } from './replica-owners.js';
 
-/** The most replicas that wait to be reported again to one namenode. Beyond that, it gets a full report instead. */
+/**
+ * The maximum number of replicas queued for a recheck with one namenode. On overflow, a full report is sent instead.
+ */
 export const MAX_RECHECKS = 8192;
 
 /** The present state of a replica; undefined if there is none, or if it is about to be deleted. */
@@ -23,15 +25,15 @@ export interface Recheck {
   readonly checksId: number | undefined;
 }
 
-/** What calls a namenode. */
+/** The actor that calls the namenode. */
 interface Caller {
-  /** True while the namenode answers. */
+  /** True while the namenode responds. */
   readonly isReporting: boolean;
-  /** There is something to report. */
+  /** Wakes the actor because there is something to report. */
   wake(): void;
 }
 
-/** Decides which replicas one namenode gets in reports, and collects those that it must get again. It makes no calls. */
+/** Decides which replicas are reported to one namenode, and collects those to report again. Makes no RPC calls. */
 export class ReportScope implements Recipient {
   private readonly owners: ReplicaOwners;
   private readonly caller: Caller;
@@ -39,7 +41,7 @@ export class ReportScope implements Recipient {
   private rechecks = new Set<BlockId>();
   private hasOverflowed = false;
   private hasReported = false;
-  /** The namenode's checks, until their answer has arrived. */
+  /** The replica checks that the namenode has requested, until their result has been delivered. */
   private checks: RfsReplicaChecksProto | undefined;
   private running: Recheck | undefined;
 
@@ -57,7 +59,7 @@ export class ReportScope implements Recipient {
     return !this.hasReported && this.caller.isReporting;
   }
 
-  /** True when the namenode must be told about changes of the replica. */
+  /** True if changes of the replica must be reported to the namenode. */
   has(id: BlockId): boolean {
     const { scope } = this;
     return scope === undefined || (this.owners.of(id) ?? scope.nameservice) === scope.nameservice;
@@ -70,7 +72,7 @@ export class ReportScope implements Recipient {
     return stamp > scope.lastStamp && issuerOf(stamp, scope.floorStamp) === scope.nameservice;
   }
 
-  /** The datanode registers, so a full report will follow. */
+  /** Resets the state when the datanode registers. A full report follows. */
   reset(): void {
     this.scope = undefined;
     this.rechecks.clear();
@@ -80,13 +82,13 @@ export class ReportScope implements Recipient {
     this.running = undefined;
   }
 
-  /** Takes the scope from the answer to a heartbeat. */
+  /** Processes the report scope in a heartbeat response. */
   heard(scope: RfsReportScopeProto | undefined, isLeader: boolean, nowMs: number, heartbeatMs: number): void {
     this.scope = scope;
     if (scope !== undefined) this.owners.heard(scope, isLeader, nowMs, heartbeatMs);
   }
 
-  /** Takes the checks from any answer. */
+  /** Processes the replica checks in any response. */
   check(checks: RfsReplicaChecksProto | undefined): void {
     const { nameservice, owners } = this;
     if (nameservice === undefined || checks === undefined || checks.id === this.checks?.id) return;
@@ -95,7 +97,7 @@ export class ReportScope implements Recipient {
     for (const id of checks.released.filter(isId)) owners.release(nameservice, id as BlockId);
   }
 
-  /** Takes a leader's answer to a report. The caller may pause between the steps. */
+  /** Processes the ownership information in a leader's response to a report. The caller may yield between steps. */
   *learn(ownership: RfsOwnershipProto | undefined): Generator<void> {
     const { nameservice, owners } = this;
     if (nameservice === undefined || ownership === undefined) return;
@@ -104,8 +106,8 @@ export class ReportScope implements Recipient {
   }
 
   /**
-   * A full report has arrived. A block may have moved between the first reports to its two owners, so that neither has
-   * claimed its replica.
+   * Records that a full report was delivered. A block may have moved between the initial reports to its source and
+   * destination nameservices, in which case neither has claimed the replica.
    */
   reportedAll(): void {
     if (!this.hasReported && this.scope !== undefined) this.owners.repeatUnowned();
@@ -133,8 +135,9 @@ export class ReportScope implements Recipient {
   }
 
   /**
-   * Begins the next recheck; undefined if there is nothing to do, or one is running. Before `answer`, the other nameservices
-   * must have answered the heartbeats that are on their way, because a former owner's last orders may be among them.
+   * Begins the next recheck. Returns undefined if there is nothing to do or a recheck is running. Before calling
+   * `respond`, wait for the heartbeats in flight to the other nameservices, because their responses may contain a former
+   * owner's last commands.
    */
   begin(): Recheck | undefined {
     const { rechecks: ids, checks } = this;
@@ -150,8 +153,10 @@ export class ReportScope implements Recipient {
     return recheck === this.running;
   }
 
-  /** Adds the replicas of the running recheck to the next report, and returns the rest of the answer. */
-  answer(recheck: Recheck, reports: IncrementalReports, find: ReplicaFinder): RfsRecheckedProto {
+  /**
+   * Adds the replicas of the running recheck to the next report. Returns the id of the checks and the absent blocks.
+   */
+  respond(recheck: Recheck, reports: IncrementalReports, find: ReplicaFinder): RfsRecheckedProto {
     const absent: BlockId[] = [];
     for (const id of recheck.ids) {
       const replica = find(id);
@@ -161,7 +166,7 @@ export class ReportScope implements Recipient {
     return { checksId: recheck.checksId, absent };
   }
 
-  /** The report with the answer has arrived. */
+  /** Records that the report with the recheck's result was delivered. */
   answered(): void {
     if (this.running?.checksId === this.checks?.id) this.checks = undefined;
     this.running = undefined;

@@ -8,7 +8,7 @@ import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DatanodeCommandProto } from '@rfs/protocol/messages';
 import { declareLatencies } from '../node/latencies.js';
 import { jobsOn, nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '../store/index.js';
-import { BlockPoolService, type Commander } from './block-pool-service.js';
+import { BlockPoolService, type IssuerLookup } from './block-pool-service.js';
 import { FakeNamenode } from './fake-namenode.fixture.js';
 import { NamenodeActor } from './namenode-actor.js';
 
@@ -26,7 +26,7 @@ export class Fixture {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-reports-'));
   readonly executed: DatanodeCommandProto[] = [];
   /** For each of them, who has given it. */
-  readonly commanders: Commander[] = [];
+  readonly commanders: IssuerLookup[] = [];
   readonly fatal: Error[] = [];
   readonly verified: BlockId[] = [];
   readonly warnings: string[] = [];
@@ -72,15 +72,15 @@ export class Fixture {
             received: (...event) => this.service.received(...event),
             digestComputed: (...event) => this.service.digestComputed(...event),
             deleted: (...event) => this.service.deleted(...event),
-            mistaken: (view) => this.service.mistaken(view),
+            reportAgain: (view) => this.service.reportAgain(view),
             fileSkipped: (_, error) => this.fatal.push(error),
             volumeFailed: () => undefined,
           },
         });
       },
-      execute: (command, commander) => {
+      execute: (command, findIssuer) => {
         this.executed.push(command);
-        this.commanders.push(commander);
+        this.commanders.push(findIssuer);
       },
       followTrial: () => undefined,
       isPendingDeletion: (blockId) => this.going.includes(blockId),

@@ -12,7 +12,7 @@ import { AsyncDeleter } from './deletions.js';
 import { type FakeNamenode, invalidateCommand } from './fake-namenode.fixture.js';
 import { block, Fixture, TIMES } from './reports.fixture.js';
 
-test('registers, asks for a lease with the first heartbeat, and uses it to report all replicas', async () => {
+test('registers, requests a lease with the first heartbeat, and uses it to report all replicas', async () => {
   const fixture = new Fixture([5, 6]).start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
@@ -161,7 +161,7 @@ test('a namenode that does not run is tried again forever, and gets each change 
   namenode.reachable = true;
   fixture.clock.advance(1000);
   await namenode.until(() => namenode.reports.length === 1);
-  // The outage is over with the first answers. The clock stands still, so this report does not wait for a heartbeat.
+  // The outage is over with the first responses. The clock stands still, so this report does not wait for a heartbeat.
   await new Promise<void>((resolve) => setImmediate(() => setImmediate(resolve)));
   assert.equal(fixture.service.namenodes[0]?.contact.connected, true);
   fixture.service.received(block(1), fixture.volume, null, '');
@@ -240,7 +240,7 @@ test('a namenode that comes back in another nameservice does not take the place 
   await fixture.end();
 });
 
-test('a full report waits for the orders that another nameservice has sent', async () => {
+test('a full report waits for the commands that another nameservice has sent', async () => {
   const fixture = new Fixture([1]).start(2, (namenode, index) => {
     namenode.nameservice = index === 0 ? undefined : 'ns2';
   });
@@ -265,7 +265,7 @@ test('a full report waits for the orders that another nameservice has sent', asy
   await fixture.end();
 });
 
-test('the answer to a new owner waits for the orders of the former one, and lacks what they delete', async () => {
+test('the response to a new owner waits for the commands of the former one, and lacks what they delete', async () => {
   const fixture = new Fixture([1, 2]).start(2, (namenode, number) => {
     Object.assign(namenode, { number, nameservice: number === 0 ? undefined : 'ns2' });
   });
@@ -273,7 +273,7 @@ test('the answer to a new owner waits for the orders of the former one, and lack
   const beatUntil = async (condition: () => boolean): Promise<void> => {
     for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs / 100);
   };
-  const answer = () => owner.increments.find(({ rfsRechecked }) => rfsRechecked?.checksId === 7);
+  const respond = () => owner.increments.find(({ rfsRechecked }) => rfsRechecked?.checksId === 7);
   // The replicas without an owner are repeated once after the first full reports.
   await Promise.all([former, owner].map((namenode) => namenode.until(() => namenode.increments.length === 1)));
   let deliver!: () => void;
@@ -285,12 +285,12 @@ test('the answer to a new owner waits for the orders of the former one, and lack
   owner.checks = { id: 7, taken: [1, 2, 3], released: [] };
   const beats = owner.heartbeats.length;
   await beatUntil(() => owner.heartbeats.length > beats + 2);
-  assert.equal(answer(), undefined);
+  assert.equal(respond(), undefined);
   fixture.going.push(1);
   deliver();
-  await beatUntil(() => answer() !== undefined);
-  const present = answer()?.blocks.flatMap(({ blocks }) => blocks.map(({ block }) => block.blockId));
-  assert.deepEqual([present, answer()?.rfsRechecked?.absent, fixture.executed.length], [[2], [1, 3], 1]);
+  await beatUntil(() => respond() !== undefined);
+  const present = respond()?.blocks.flatMap(({ blocks }) => blocks.map(({ block }) => block.blockId));
+  assert.deepEqual([present, respond()?.rfsRechecked?.absent, fixture.executed.length], [[2], [1, 3], 1]);
   await fixture.end();
 });
 
@@ -305,7 +305,7 @@ test('a namenode of another namespace is refused', async () => {
     await new Promise<void>((resolve) => setImmediate(resolve));
   }
   assert.equal(second.count('registerDatanode'), 0);
-  assert.deepEqual(fixture.warnings, ['this datanode cannot work for a namenode now'], 'it is logged once');
+  assert.deepEqual(fixture.warnings, ['this datanode currently cannot serve a namenode'], 'it is logged once');
   await fixture.end();
 });
 
@@ -318,7 +318,7 @@ test('a full report leaves out replicas that will be deleted soon', async () => 
   await fixture.end();
 });
 
-test('a leader that asks for a full report gets one soon, and is corrected when its order does not fit', async () => {
+test('a leader that requests a full report gets one soon, and is corrected when its order does not fit', async () => {
   const fixture = new Fixture([5]);
   const [namenode] = fixture.start().namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);

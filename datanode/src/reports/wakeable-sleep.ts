@@ -11,7 +11,7 @@ export class WakeableSleep {
     this.clock = clock;
   }
 
-  /** Ends the sleep. If nobody sleeps, the next sleep ends at once. */
+  /** Ends the current sleep. If there is none, the next sleep ends immediately. */
   wakeUp(): void {
     this.rung = true;
     this.wake();

@@ -13,8 +13,8 @@ import {
 import { ScanPacer } from './pacer.js';
 import { checkThere, type Reconciler } from './reconcile.js';
 
-/** A pause between two parts of the replica map, so that other work can run. */
-const BREATH_MS = 1;
+/** The pause between two shards of the replica map, so that other work can run. */
+const YIELD_MS = 1;
 
 export interface DirectoryScannerOptions {
   readonly store: ReplicaStore;
@@ -27,8 +27,8 @@ export interface DirectoryScannerOptions {
 
 /**
  * Compares the files on the volumes with the replicas in memory (DirectoryScanner). It checks one volume after another,
- * one directory at a time and file by file, since this is not urgent. The first run starts after a random part of the
- * interval, so that the datanodes of a cluster do not all begin at the same time.
+ * one directory at a time and file by file, since this is not urgent. The first run starts after a random fraction of
+ * the interval, so that the datanodes of a cluster do not all begin at the same time.
  */
 export class DirectoryScanner {
   private readonly options: DirectoryScannerOptions;
@@ -70,7 +70,7 @@ export class DirectoryScanner {
         await this.scanDirectory(volume, subdir, known[subdir]!).catch((error) => this.skip(volume, error));
       }
     } catch (error) {
-      log.warn('a volume could not be compared with memory', { directory: volume.directory, error });
+      log.warn('the directory scan of a volume failed', { directory: volume.directory, error });
       store.diskError(volume, error as Error);
     }
   }
@@ -79,11 +79,11 @@ export class DirectoryScanner {
   private async replicasIn(volume: Volume): Promise<BlockId[][]> {
     const { store } = this.options;
     const known: BlockId[][] = Array.from({ length: SUBDIR_COUNT }, () => []);
-    for (let part = 0; part < store.finalizedParts && !this.pacer.stopped; part++) {
-      store.walkFinalized(part, (replica) => {
+    for (let shard = 0; shard < store.finalizedShardCount && !this.pacer.stopped; shard++) {
+      store.walkFinalized(shard, (replica) => {
         if (replica.volume === volume.index) known[subdirOf(replica.blockId)]!.push(replica.blockId);
       });
-      await this.pacer.sleep(BREATH_MS);
+      await this.pacer.sleep(YIELD_MS);
     }
     return known;
   }
@@ -111,10 +111,12 @@ export class DirectoryScanner {
     if (await this.differs(volume, blockId)) await this.options.reconciler.check(volume, blockId, stamp);
   }
 
-  /** The scan goes on after an error that may concern only one file or directory. Throws all others. */
+  /**
+   * Logs an error that may affect only one file or directory, so that the scan continues. Rethrows all other errors.
+   */
   private skip(volume: Volume, error: Error): void {
     if (!isFileError(error)) throw error;
-    this.options.log.warn('a file could not be compared with memory', { directory: volume.directory, error });
+    this.options.log.warn('the directory scanner could not check a file', { directory: volume.directory, error });
     this.options.store.diskError(volume, error);
   }
 

@@ -7,8 +7,8 @@ const LONGEST_TIMER_MS = 2 ** 30;
 export class ScanPacer {
   private readonly clock: Clock;
   private readonly ended = new AbortController();
-  private wake: (() => void) | null = null;
-  private rouse: (() => void) | null = null;
+  private endTimer: (() => void) | null = null;
+  private isResting = false;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -18,7 +18,7 @@ export class ScanPacer {
     return this.signal.aborted;
   }
 
-  /** Is aborted when the scan must stop. */
+  /** Aborted when the scan must stop. */
   get signal(): AbortSignal {
     return this.ended.signal;
   }
@@ -31,30 +31,30 @@ export class ScanPacer {
     }
   }
 
-  /** Resolves after `ms`, when the scan is nudged, or when it must stop. */
+  /** Resolves after `ms`, when the scan is woken, or when it must stop. */
   async rest(ms: number): Promise<void> {
     if (this.stopped || ms <= 0) return;
-    this.rouse = () => this.wake?.();
+    this.isResting = true;
     await this.timer(Math.min(ms, LONGEST_TIMER_MS));
-    this.rouse = null;
+    this.isResting = false;
   }
 
-  /** Ends a rest, because there is something to do. */
-  nudge(): void {
-    this.rouse?.();
+  /** Ends a `rest` early, because there is work to do. */
+  wake(): void {
+    if (this.isResting) this.endTimer?.();
   }
 
   stop(): void {
-    this.ended.abort(new Error('the datanode stops'));
-    this.wake?.();
+    this.ended.abort(new Error('the datanode is stopping'));
+    this.endTimer?.();
   }
 
   private timer(ms: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.clock.setTimer(ms, () => this.wake?.());
-      this.wake = () => {
+      const timer = this.clock.setTimer(ms, () => this.endTimer?.());
+      this.endTimer = () => {
         timer.cancel();
-        this.wake = null;
+        this.endTimer = null;
         resolve();
       };
     });

@@ -77,7 +77,7 @@ export class Reconciler {
     const { store, counters, suspect } = this.options;
     this.warn('a replica on disk was not known', volume, blockId);
     counters.found++;
-    // Without checksums it gets HDFS's oldest generation stamp, which no namenode accepts as a good replica.
+    // A replica without a meta file gets HDFS's oldest generation stamp, which no namenode accepts as valid.
     store.adopt(volume, blockId, stamp ?? (0 as GenerationStamp), file.lengthBytes, file);
     const view = store.view(blockId)!;
     await announce(store, view, null, '');
@@ -154,8 +154,7 @@ export class Reconciler {
 }
 
 /**
- * Throws an error, like one for a removed device, when the whole directory of the volume was unmounted or deleted. Then
- * nothing is known about its replicas.
+ * Throws ENODEV if the volume's directory was unmounted or deleted. In that case the state of its replicas is unknown.
  */
 export async function checkThere(store: ReplicaStore, volume: Volume): Promise<void> {
   const version = `${volume.directories.current}/VERSION`;

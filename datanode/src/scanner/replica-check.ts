@@ -16,7 +16,9 @@ import {
 } from '../store/index.js';
 import type { ScanCounters } from './counters.js';
 
-/** The cost of opening two files, as bytes that the disk reads. Otherwise many small replicas would cost nothing. */
+/**
+ * The cost of opening two files, in bytes charged to the throttle. Otherwise many small replicas would cost nothing.
+ */
 const OPEN_COST_BYTES = 8192;
 
 export interface ReplicaCheckOptions {

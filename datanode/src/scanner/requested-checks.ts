@@ -2,7 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { type Block, finalizeWhole, type ReplicaStore } from '../store/index.js';
 import type { ReplicaCheck, VerifiedReplica } from './replica-check.js';
 
-/** More checks than this do not wait. A namenode that gets no result asks again. */
+/** The maximum number of queued checks. A namenode that receives no result repeats its request. */
 const WAITING_LIMIT = 10_000;
 
 export interface RequestedChecksOptions {
@@ -17,7 +17,7 @@ export interface RequestedChecksOptions {
  */
 export class RequestedChecks {
   private readonly options: RequestedChecksOptions;
-  /** With the namenode's version of the block, if the namenode has requested the check. */
+  /** The queued checks. The value is the namenode's version of the block, if a namenode requested the check. */
   private readonly waiting = new Map<BlockId, Block | undefined>();
   private running: Promise<void> | null = null;
   private readonly stopped = new AbortController();
@@ -31,7 +31,7 @@ export class RequestedChecks {
     if (this.waiting.size < WAITING_LIMIT) this.enqueue(block.blockId, block);
   }
 
-  /** Checks finalized replicas, however many they are. */
+  /** Checks finalized replicas. The queue limit does not apply. */
   addFinalized(blockIds: readonly BlockId[]): void {
     for (const blockId of blockIds) this.enqueue(blockId, undefined);
   }
@@ -46,7 +46,7 @@ export class RequestedChecks {
   private enqueue(blockId: BlockId, committed: Block | undefined): void {
     if (this.stopped.signal.aborted) return;
     this.waiting.set(blockId, committed);
-    // A run without work would end before it is assigned, and no later one would start.
+    // Deferred, because an empty run would finish before `running` is assigned, and no later run would start.
     this.running ??= Promise.resolve().then(() => this.work());
   }
 

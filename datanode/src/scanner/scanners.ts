@@ -9,7 +9,7 @@ import { ReplicaCheck } from './replica-check.js';
 import { RequestedChecks } from './requested-checks.js';
 import { type BlockScanSettings, VolumeScanner } from './volume-scanner.js';
 
-/** HDFS's default of three weeks. A period of 0 means this. */
+/** HDFS's default scan period of three weeks, used when the configured period is 0. */
 const USUAL_PERIOD_MS = 504 * 3_600_000;
 
 export interface ScanSettings extends BlockScanSettings {
@@ -23,20 +23,20 @@ export interface ScannersOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly settings: ScanSettings;
-  /** Called for a damaged replica, to tell the namenodes. */
+  /** Called for a damaged replica, to report it to the namenodes. */
   readonly reportBad: (block: Block, volume: Volume) => void;
-  /** Called when a check that a namenode ordered finds a good replica. */
+  /** Called when a check that a namenode requested finds a good replica. */
   readonly verified: (block: Block, volume: Volume, digest: Uint8Array) => void;
 }
 
-/** Everything that looks for damaged replicas of a datanode while nobody reads them. */
+/** The background scanners that detect damaged replicas on a datanode. */
 export class Scanners {
   readonly counters: ScanCounters = newScanCounters();
   /** Empty when the block scanner is off. */
   private readonly volumes = new Map<Volume, VolumeScanner>();
   private readonly scannerOf: (volume: Volume) => VolumeScanner | null;
   private readonly directories: DirectoryScanner | null;
-  private readonly ordered: RequestedChecks;
+  private readonly requested: RequestedChecks;
   private readonly store: ReplicaStore;
   private readonly reconciler: Reconciler;
 
@@ -62,7 +62,7 @@ export class Scanners {
       reportBad,
       filesMissing: (blockId, volume) => this.reconciler.check(volume, blockId, null),
     });
-    this.ordered = new RequestedChecks({
+    this.requested = new RequestedChecks({
       store,
       check,
       onVerified: ({ block, volume, digest }) => options.verified(block, volume, digest),
@@ -82,21 +82,26 @@ export class Scanners {
   start(): void {
     for (const scanner of this.volumes.values()) scanner.start();
     this.directories?.start();
-    for (const volume of this.store.volumes) this.ordered.addFinalized(volume.writtenBeforeBoot.take());
+    for (const volume of this.store.volumes) this.requested.addFinalized(volume.writtenBeforeBoot.take());
   }
 
   /** Starts to scan a new volume. The scan ends by itself when the volume fails or is removed. */
   add(volume: Volume): void {
     this.prepare(volume)?.start();
-    this.ordered.addFinalized(volume.writtenBeforeBoot.take());
+    this.requested.addFinalized(volume.writtenBeforeBoot.take());
   }
 
-  /** A read of the replica failed, but this does not prove that the replica is bad. It is checked before others. */
+  /**
+   * Marks a replica as suspect after a failed read that does not prove corruption. Suspect replicas are verified first.
+   */
   suspect(block: Block, volume: Volume): void {
     this.volumes.get(volume)?.suspect(block);
   }
 
-  /** The replica is damaged. So are those that share its data file, unless the damage is in its checksums. */
+  /**
+   * Marks the replicas that share a damaged replica's data file as suspect. They are damaged too, unless only the meta
+   * file is affected.
+   */
   suspectSharers({ poolId, blockId }: Block, volume: Volume): void {
     for (const other of volume.savings.sharers(blockId)) {
       const view = this.store.view(other);
@@ -104,19 +109,19 @@ export class Scanners {
     }
   }
 
-  /** A reader did not find a file of the replica. Compares memory and disk. */
+  /** Reconciles memory and disk after a reader did not find a file of the replica. */
   filesMissing(blockId: BlockId, volume: Volume): void {
     this.reconciler.check(volume, blockId, null).catch((error) => this.store.diskError(volume, error));
   }
 
-  /** A client has read the replica. */
+  /** Records that a client has read the replica. */
   read(blockId: BlockId, volume: Volume): void {
     this.volumes.get(volume)?.read(blockId);
   }
 
-  /** A namenode wants a check of the replica. It runs at once, and a good result is reported too. */
+  /** Verifies a replica immediately at a namenode's request. A good result is reported too. */
   verify(block: Block): void {
-    this.ordered.add(block);
+    this.requested.add(block);
   }
 
   /** Resolves when no read is running and the cursors are saved. */
@@ -124,7 +129,7 @@ export class Scanners {
     await Promise.all([
       ...[...this.volumes.values()].map((scanner) => scanner.stop()),
       this.directories?.stop(),
-      this.ordered.stop(),
+      this.requested.stop(),
     ]);
   }
 

@@ -7,10 +7,10 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
  */
 const RECENT_LIMIT = 1000;
 const RECENT_MS = 10 * 60_000;
-/** More suspects than this do not wait. The normal round checks all of them anyway. */
+/** The maximum number of queued suspect replicas. The regular scan covers the rest. */
 const WAITING_LIMIT = 10_000;
 
-interface Looked {
+interface Examined {
   readonly generationStamp: GenerationStamp;
   readonly atMs: number;
 }
@@ -18,13 +18,13 @@ interface Looked {
 /** Replicas that are checked before all others, but each at most once in ten minutes. */
 export class SuspectBlocks {
   private readonly waiting = new Set<BlockId>();
-  private readonly recent = new LruCache<BlockId, Looked>(RECENT_LIMIT);
+  private readonly recent = new LruCache<BlockId, Examined>(RECENT_LIMIT);
 
   /** Returns false when the replica is already waiting or was checked recently. */
   add(blockId: BlockId, generationStamp: GenerationStamp, nowMs: number): boolean {
     if (this.waiting.has(blockId) || this.waiting.size >= WAITING_LIMIT) return false;
-    const looked = this.recent.get(blockId);
-    if (looked?.generationStamp === generationStamp && nowMs - looked.atMs < RECENT_MS) return false;
+    const examined = this.recent.get(blockId);
+    if (examined?.generationStamp === generationStamp && nowMs - examined.atMs < RECENT_MS) return false;
     this.recent.set(blockId, { generationStamp, atMs: nowMs });
     this.waiting.add(blockId);
     return true;

@@ -66,10 +66,10 @@ export class VolumeScanner {
 
   /** Checks a replica before all others, unless it was checked a moment ago. */
   suspect(block: Block): void {
-    if (this.suspects.add(block.blockId, block.generationStamp, this.options.clock.monotonicMs())) this.pacer.nudge();
+    if (this.suspects.add(block.blockId, block.generationStamp, this.options.clock.monotonicMs())) this.pacer.wake();
   }
 
-  /** A client has read the replica. This round checks it soon, unless it already has. */
+  /** Records that a client has read the replica, so that it is verified early unless this round has already done so. */
   read(blockId: BlockId): void {
     this.justRead.add(blockId);
   }
@@ -106,7 +106,7 @@ export class VolumeScanner {
     if (volume.failure === null) await this.save();
   }
 
-  /** Checks one replica. Returns how long to rest after it. */
+  /** Checks one replica. Returns how long to pause afterwards. */
   private async step(): Promise<number> {
     const { clock, settings, counters, log, volume, check } = this.options;
     const { pace } = this;

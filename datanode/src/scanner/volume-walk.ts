@@ -85,7 +85,9 @@ export class VolumeWalk {
       .sort();
   }
 
-  /** A bad directory counts as empty, so that the walk reaches those behind it. The directory scanner reports it. */
+  /**
+   * An unreadable directory is treated as empty, so that the walk continues. The directory scanner reports the error.
+   */
   private list(directory: string): Promise<string[]> {
     return this.files.list(directory).catch((error: Error) => {
       if (!isFileError(error)) throw error;

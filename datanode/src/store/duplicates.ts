@@ -16,10 +16,10 @@ export interface FinalizedReplica {
 }
 
 /**
- * Keeps one replica of each block when a scan has found several, on one volume or on two. Which one was found first
- * does not matter. There are two causes: a volume can come back after other replicas were written instead of its own,
- * and a crash can leave files that were about to be removed. Called after all volumes were scanned, with all finalized
- * replicas except the first one of each block, and with all unfinished replicas.
+ * Keeps one replica of each block for which a scan has found several, on the same or different volumes. The result does
+ * not depend on the scan order. Duplicates arise when a volume returns after its replicas were replaced, or when a
+ * crash leaves files that were about to be removed. Called after all volumes were scanned, with all unfinished replicas
+ * and all finalized replicas except the first of each block.
  */
 export async function resolveDuplicateReplicas(
   store: ReplicaStore,
@@ -57,7 +57,7 @@ async function settleUnfinished(store: ReplicaStore, replica: OpenReplica, other
   if (isFinalized && found.lengthBytes < other.lengthBytes) return;
   store.forget(other);
   store.keepOpen(replica);
-  // The finalized one stays on disk until the append is complete.
+  // The finalized replica stays on disk until the append is complete.
   if (!isFinalized) await dropDuplicate(store, storedOf(other), storedOf(replica));
 }
 

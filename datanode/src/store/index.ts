@@ -30,6 +30,8 @@ export {
 } from './disk/meta-header.js';
 export { borrowedFile, nodeFiles } from './disk/node-files.js';
 export { type DiskLatencies, QueuedFiles } from './disk/queued-files.js';
+export { closing, inOrder } from './disk/steps.js';
+export { systemFiles } from './disk/system-files.js';
 export { type JobName, jobsOn, type RunJob } from './jobs/jobs.js';
 export { type Pace, spend } from './jobs/pace.js';
 export { CorruptReplica, type Verdict } from './jobs/verify.js';
@@ -37,7 +39,6 @@ export { OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from 
 export { openStore } from './open-store.js';
 export { isPinned, isShared, pinReplica } from './pinning.js';
 export { maxKeptReplicas, ReplicaFileCache } from './replica-file-cache.js';
-export { closeFiles } from './replica-files.js';
 export { locate, type PortableView, portable, type ReadRequest, type ReplicaLocation } from './replica-location.js';
 export type { FoundReplica } from './replica-map.js';
 export {

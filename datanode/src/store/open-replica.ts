@@ -16,7 +16,7 @@ export type ReplicaState = 'FINALIZED' | 'RBW' | 'RWR' | 'RUR' | 'TEMPORARY';
 
 /** The writer of a replica. */
 export interface ReplicaOwner {
-  /** The user for whom it writes; undefined for a daemon, and without block tokens. */
+  /** The user on whose behalf the replica is written; undefined for a daemon, or without block tokens. */
   readonly user?: string | undefined;
   /** Stops the writing. Resolves when no write is running and the replica has no owner. */
   stop(): Promise<void>;
@@ -38,14 +38,14 @@ export class OpenReplica {
   recoveredFrom: Exclude<ReplicaState, 'RUR'> = 'RBW';
   /** During a recovery: the generation stamp that the replica will get. */
   recoveryId = 0;
-  /** Space on the volume that is reserved for data to come. */
+  /** The space reserved on the volume for data not yet written. */
   claimedBytes = 0;
   owner: ReplicaOwner | null = null;
 
   /** False after a power loss: the end of the acknowledged data may be missing. */
   hasAllAcked = true;
   readonly progress = new WriteProgress();
-  /** The length that the volume's space was last counted for. */
+  /** The length that is currently accounted for in the volume's used space. */
   private countedBytes = 0;
 
   constructor(
@@ -101,7 +101,7 @@ export class OpenReplica {
     return kind === 'TEMPORARY' ? this.volume.directories.tmp : this.volume.directories.rbw;
   }
 
-  /** A complete copy joins a pipeline. */
+  /** Converts a completely copied TEMPORARY replica to RBW, so that it can join a pipeline. */
   convertToRbw(): void {
     assert(this.state === 'TEMPORARY', `${this} is converted to RBW, but is no copy`);
     this.state = 'RBW';
@@ -109,7 +109,7 @@ export class OpenReplica {
     this.setLength(this.onDiskBytes);
   }
 
-  /** Reserves the replica for a recovery, or for a newer one. `from` is its state now. */
+  /** Reserves the replica for a recovery, or for a newer one. `from` is the replica's current state. */
   beginRecovery(from: ReplicaState, recoveryId: number): void {
     assert(from !== 'TEMPORARY' && this.owner === null, `${this} is recovered while it is written or copied`);
     assert(
@@ -121,7 +121,7 @@ export class OpenReplica {
     this.recoveryId = recoveryId;
   }
 
-  /** The meta file has got this stamp in its name. */
+  /** Records a new generation stamp after the meta file was renamed. */
   restamp(generationStamp: GenerationStamp): void {
     assert(generationStamp > this.generationStamp, `${this} gets the older generation stamp ${generationStamp}`);
     this.generationStamp = generationStamp;
@@ -137,8 +137,8 @@ export class OpenReplica {
   }
 
   /**
-   * Reserves space for up to `expectedBytes` in total. A reservation costs a user nothing, so each user leaves at least
-   * as much of the volume available as they reserve.
+   * Reserves space for up to `expectedBytes` in total. Reservations are free for users, so each user must leave at
+   * least as much of the volume available as they reserve.
    */
   reserve(expectedBytes: number): void {
     const missingBytes = Math.max(0, expectedBytes - this.onDiskBytes);
@@ -156,7 +156,7 @@ export class OpenReplica {
     this.owner = null;
   }
 
-  /** The files were truncated. By default, everything that is left counts as acknowledged. */
+  /** Records that the files were truncated. By default, all remaining bytes count as acknowledged. */
   cut(lengthBytes: number, ackedBytes = lengthBytes): void {
     this.volume.plainBytes += spaceOf(lengthBytes) - spaceOf(this.countedBytes);
     this.countedBytes = lengthBytes;
@@ -211,7 +211,7 @@ export function replicaPaths(directory: string, blockId: BlockId, generationStam
   };
 }
 
-/** The state of a replica before a recovery that is under way, or was given up. Replicas that are not open are finalized. */
+/** The state of a replica before any running or abandoned recovery. Replicas that are not open are finalized. */
 export function settledState(open: OpenReplica | undefined): OpenReplica['contentState'] {
   return open?.contentState ?? 'FINALIZED';
 }

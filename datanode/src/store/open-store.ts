@@ -40,7 +40,7 @@ async function load(store: ReplicaStore, failures: Map<Volume, Error>): Promise<
   };
   const scan = (volume: Volume) =>
     scanVolume(store.files, volume, sink, store.clock.monotonicMs()).catch((error: Error) => {
-      // When a resource has run out, the volume is not to blame. So the whole start is repeated.
+      // Resource exhaustion is not a volume failure, so the whole startup is retried.
       if (isShortage(error)) throw error;
       failures.set(volume, error);
     });

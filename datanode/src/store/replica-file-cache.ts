@@ -4,16 +4,21 @@ import { closeFiles, type ReplicaFiles } from './replica-files.js';
 import type { ReplicaLocation } from './replica-location.js';
 import type { ReplicaVersions } from './replica-versions.js';
 
-/** How often kept files are looked at. A deleted replica uses disk space until its files are closed. */
-const LOOK_MS = 1000;
-/** The files of a replica that nobody has used for this many looks are closed. */
-const IDLE_LOOKS = 10;
+/** The interval between checks for idle files. A deleted replica uses disk space until its files are closed. */
+const CHECK_MS = 1000;
+/** The files of a replica are closed after being idle for this many checks. */
+const IDLE_CHECKS = 10;
 /** At most this many replicas stay open for readers, so that they use little memory. */
 const MAX_KEPT = 4096;
-/** The limit of descriptors in systems that do not tell theirs. */
+/** The assumed descriptor limit on systems that do not report one. */
 const USUAL_DESCRIPTORS = 1024;
-/** One in this many descriptors may be used for a kept replica, which needs two. All others are for clients and writers. */
+/**
+ * One replica, which needs two descriptors, may be cached per this many descriptors. The rest are for clients and
+ * writers.
+ */
 const DESCRIPTORS_PER_KEPT = 16;
+/** PERF: a full cache evicts this share of its replicas at once, so that one disk call closes their files. */
+const EVICTED_SHARE = 1 / 64;
 
 /** The number of finalized replicas whose files all workers together may keep open. */
 export function maxKeptReplicas(descriptorLimit = USUAL_DESCRIPTORS): number {
@@ -25,23 +30,23 @@ export interface SharedFiles {
   readonly location: ReplicaLocation;
   readonly opened: Promise<ReplicaFiles>;
   readers: number;
-  /** False when the next reader must open the files again. The last reader then closes these. */
+  /** False once the entry is evicted. The last reader then closes the files, and the next reader opens them again. */
   isKept: boolean;
-  /** When a reader last came, counted in the looks of the timer. */
+  /** When the entry was last acquired, in ticks of the timer. */
   usedAt: number;
 }
 
 /**
- * Keeps the files of finalized replicas open for the next readers, because opening them costs more than a short read.
- * Nobody gets the files of a replica whose version has changed.
+ * Caches the open files of finalized replicas, because opening them costs more than a short read. An entry is not used
+ * after the replica's version has changed.
  */
 export class ReplicaFileCache {
   private readonly clock: Clock;
-  private readonly versions: ReplicaVersions;
+  readonly versions: ReplicaVersions;
   private readonly capacity: number;
   /** In the order of their last use. */
   private readonly kept = new Map<BlockId, SharedFiles>();
-  private looks = 0;
+  private checks = 0;
   private timer: Timer | null = null;
 
   /** @param capacity how many replicas may stay open. Each needs two descriptors */
@@ -56,36 +61,30 @@ export class ReplicaFileCache {
     return this.kept.size;
   }
 
-  /** Where the replica is, if its files are kept and it has not changed. */
-  locationOf(blockId: BlockId): ReplicaLocation | undefined {
-    const shared = this.kept.get(blockId);
-    return shared !== undefined && this.isCurrent(shared) ? shared.location : undefined;
-  }
-
   /**
-   * The files of a replica. The caller must give them back with {@link release}, also when they could not be opened.
+   * The files of a replica. The caller must return them with {@link release}, even if they could not be opened.
    * @param open opens the files when no reader has done so before
    */
   acquire(location: ReplicaLocation, open: () => Promise<ReplicaFiles>): SharedFiles {
     const { blockId } = location.view;
     const earlier = this.kept.get(blockId);
-    if (earlier !== undefined && earlier.location.version !== location.version) this.drop(earlier);
+    if (earlier !== undefined && !isSameReplica(earlier.location, location)) this.drop(earlier);
     const shared = this.kept.get(blockId) ?? this.add(location, open());
     // The map is in the order of insertion.
     this.kept.delete(blockId);
     this.kept.set(blockId, shared);
     shared.readers++;
-    shared.usedAt = this.looks;
+    shared.usedAt = this.checks;
     return shared;
   }
 
-  /** A reader does not need the files any more. */
+  /** Releases files that were returned by `acquire`. */
   release(shared: SharedFiles): void {
     shared.readers--;
     if (!shared.isKept) closeUnused(shared);
   }
 
-  /** Closes all files that nobody reads. */
+  /** Closes all files that have no readers. */
   close(): void {
     this.timer?.cancel();
     for (const shared of this.kept.values()) this.drop(shared);
@@ -98,10 +97,17 @@ export class ReplicaFileCache {
   private add(location: ReplicaLocation, opened: Promise<ReplicaFiles>): SharedFiles {
     const shared = { location, opened, readers: 0, isKept: true, usedAt: 0 };
     opened.catch(() => this.drop(shared));
-    this.timer ??= this.clock.setTimer(LOOK_MS, this.evictIdle);
-    const [oldest] = this.kept.values();
-    if (oldest !== undefined && this.kept.size >= this.capacity) this.drop(oldest);
+    this.timer ??= this.clock.setTimer(CHECK_MS, this.evictIdle);
+    if (this.kept.size >= this.capacity) this.evictOldest(Math.ceil(this.capacity * EVICTED_SHARE));
     return shared;
+  }
+
+  private evictOldest(count: number): void {
+    const remaining = this.kept.size - count;
+    for (const shared of this.kept.values()) {
+      if (this.kept.size <= remaining) return;
+      this.drop(shared);
+    }
   }
 
   private drop(shared: SharedFiles): void {
@@ -112,12 +118,17 @@ export class ReplicaFileCache {
   }
 
   private readonly evictIdle = (): void => {
-    this.looks++;
+    this.checks++;
     for (const shared of this.kept.values()) {
-      if (shared.usedAt < this.looks - IDLE_LOOKS || !this.isCurrent(shared)) this.drop(shared);
+      if (shared.usedAt < this.checks - IDLE_CHECKS || !this.isCurrent(shared)) this.drop(shared);
     }
-    this.timer = this.kept.size === 0 ? null : this.clock.setTimer(LOOK_MS, this.evictIdle);
+    this.timer = this.kept.size === 0 ? null : this.clock.setTimer(CHECK_MS, this.evictIdle);
   };
+}
+
+/** A worker can see a change of the replica map before the main thread has raised the version. */
+function isSameReplica(a: ReplicaLocation, b: ReplicaLocation): boolean {
+  return a.version === b.version && a.paths.meta === b.paths.meta && a.finalizedBytes === b.finalizedBytes;
 }
 
 function closeUnused({ readers, opened }: SharedFiles): void {

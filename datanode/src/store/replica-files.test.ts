@@ -149,7 +149,7 @@ test('a reader can finish after the replica was deleted, and its files are close
   await fixture.end();
 });
 
-const locationOf = (blockId: number) => ({ view: { blockId }, version: 0 }) as ReplicaLocation;
+const locationOf = (blockId: number) => ({ view: { blockId }, version: 0, paths: { meta: 'meta' } }) as ReplicaLocation;
 
 /** Files that only count how often they are closed. */
 function fakeFiles(closed: string[], name: string): ReplicaFiles {

@@ -3,6 +3,7 @@ import { readBytes } from './content/integrity.js';
 import type { BlockFile, ContentFile, FileSystem } from './disk/files.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import { type ChecksumFormat, ChecksumType, decodeMetaHeader, META_HEADER_BYTES } from './disk/meta-header.js';
+import { openBoth } from './disk/steps.js';
 import { refusal } from './refusal.js';
 
 /** The files of one replica, open for reading. */
@@ -18,14 +19,11 @@ export interface ReplicaFiles {
  * @param lengthBytes the length of the finalized replica; 0 for one that is known to be plain
  */
 export async function openFiles(files: FileSystem, paths: ReplicaPaths, lengthBytes = 0): Promise<ReplicaFiles> {
-  const file = await files.open(paths.data, 'read');
-  let meta: BlockFile | null = null;
+  const [file, meta] = await openBoth(files, paths.data, paths.meta, 'read');
   try {
-    meta = await files.open(paths.meta, 'read');
-    const [data, header] = await Promise.all([
-      contentOf(file, paths.data, lengthBytes),
-      readBytes(meta, META_HEADER_BYTES, 0),
-    ]);
+    const data = await contentOf(file, paths.data, lengthBytes);
+    const cached = Buffer.allocUnsafe(META_HEADER_BYTES);
+    const header = meta.readCached(cached, 0) === cached.length ? cached : await readBytes(meta, cached.length, 0);
     const format = decodeMetaHeader(header);
     if (format === null) throw refusal('IOException', `Corrupted meta file ${paths.meta}`, 'CORRUPT_META_FILE');
     if (format.type !== ChecksumType.NULL) return { data, meta, format };
@@ -33,7 +31,7 @@ export async function openFiles(files: FileSystem, paths: ReplicaPaths, lengthBy
     return { data, meta: null, format };
   } catch (error) {
     await file.close();
-    await meta?.close();
+    await meta.close();
     throw error;
   }
 }

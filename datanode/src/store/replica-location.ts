@@ -1,27 +1,29 @@
 import { type Block, blockText } from './block.js';
-import type { ReplicaPaths } from './disk/layout.js';
-import type { OpenReplica } from './open-replica.js';
+import { type ReplicaPaths, subdirOf, subdirPath } from './disk/layout.js';
+import { type OpenReplica, replicaPaths } from './open-replica.js';
 import { refusal } from './refusal.js';
+import { SharedReplicaMap } from './replica-map.js';
 import type { ReplicaStore, ReplicaView } from './replica-store.js';
+import type { ReplicaVersions } from './replica-versions.js';
 
 /**
  * How long a reader waits for bytes that the pipeline has but that are not on this disk yet
- * (BlockSender.waitForMinLength), and how often it looks.
+ * (BlockSender.waitForMinLength), and the polling interval.
  */
 const WAIT_FOR_BYTES_MS = 3000;
 const POLL_MS = 2;
 
-/** A view that can go to another thread. It has the index of its volume. */
+/** A replica view that can be sent to another thread. It refers to its volume by index. */
 export type PortableView = Omit<ReplicaView, 'volume'> & { readonly volume: number };
 
 export function portable(view: ReplicaView): PortableView {
   return { ...view, volume: view.volume.index };
 }
 
-/** What a reader asks the main thread. */
+/** A reader's request to the main thread. */
 export interface ReadRequest {
   readonly block: Block;
-  /** How many bytes must be on disk; if there are fewer, the answer waits for them. */
+  /** How many bytes must be on disk; if there are fewer, the response waits for them. */
   readonly untilBytes: number;
   /** True to wait until no other operation on the block runs. */
   readonly settled: boolean;
@@ -33,8 +35,52 @@ export interface ReplicaLocation {
   readonly paths: ReplicaPaths;
   /** The length for `openFiles`: 0 unless the data file may be compressed. */
   readonly finalizedBytes: number;
-  /** See ReplicaVersions. Null unless the replica is finalized, and then no other reader may use the open files. */
+  /** See ReplicaVersions. Null if the replica is not finalized, in which case the open files must not be shared. */
   readonly version: number | null;
+  /** Set by the main thread for a finalized replica, so that {@link FinalizedReplicas} can look up other replicas. */
+  readonly shared?: { readonly map: SharedArrayBuffer; readonly finalizedDirectory: string } | undefined;
+}
+
+/** Lets a worker find finalized replicas without a call to the main thread. */
+export class FinalizedReplicas {
+  private readonly versions: ReplicaVersions;
+  private readonly map = new SharedReplicaMap();
+  /** The directory `finalized` of each volume, by its index. */
+  private readonly directories = new Map<number, string>();
+
+  constructor(versions: ReplicaVersions) {
+    this.versions = versions;
+  }
+
+  /** Attaches the shared state in a result of {@link locate}. */
+  learn({ view, shared }: ReplicaLocation): void {
+    if (shared === undefined) return;
+    this.map.attach(view.blockId, shared.map);
+    this.directories.set(view.volume, shared.finalizedDirectory);
+  }
+
+  /** The replica with the block's generation stamp or a newer one. Undefined if the main thread must be queried. */
+  find({ blockId, generationStamp: minStamp }: Block): ReplicaLocation | undefined {
+    const version = this.versions.of(blockId);
+    const found = this.map.find(blockId);
+    const directory = found && this.directories.get(found.volume);
+    if (found === undefined || directory === undefined || found.generationStamp < minStamp) return undefined;
+    const { generationStamp, lengthBytes, volume } = found;
+    return {
+      view: {
+        blockId,
+        generationStamp,
+        state: 'FINALIZED',
+        lengthBytes,
+        onDiskBytes: lengthBytes,
+        visibleBytes: lengthBytes,
+        volume,
+      },
+      finalizedBytes: lengthBytes,
+      version,
+      paths: replicaPaths(`${directory}/${subdirPath(subdirOf(blockId))}`, blockId, generationStamp),
+    };
+  }
 }
 
 /** Finds the files of a replica for a reader. Throws like {@link readableView}. */
@@ -78,10 +124,14 @@ async function locateNow(store: ReplicaStore, block: Block, untilBytes: number):
     finalizedBytes: open === undefined || open.contentState === 'FINALIZED' ? view.onDiskBytes : 0,
     version: open === undefined ? store.versions.of(block.blockId) : null,
     paths: await store.pathsOf(view),
+    shared:
+      open === undefined
+        ? { map: store.mapMemoryOf(block.blockId), finalizedDirectory: view.volume.directories.finalized }
+        : undefined,
   };
 }
 
-/** Resolves when the bytes are there or the time is over. The reader checks how many there are. */
+/** Resolves when the bytes are on disk or the wait times out. The caller must check the length. */
 async function waitForBytes({ clock }: ReplicaStore, replica: OpenReplica, untilBytes: number): Promise<void> {
   const endMs = clock.monotonicMs() + WAIT_FOR_BYTES_MS;
   while (replica.state === 'RBW' && replica.onDiskBytes < untilBytes && clock.monotonicMs() < endMs) {

@@ -3,6 +3,9 @@ import { type BlockId, type GenerationStamp, idHigh, idLow } from '@rfs/base/ids
 const SHARD_BITS = 6;
 const SHARD_COUNT = 1 << SHARD_BITS;
 const INITIAL_SLOTS = 16;
+/** A shard's memory has its sequence number, then three arrays of Float64, then one of Uint8. */
+const HEADER_BYTES = 8;
+const SLOT_BYTES = 25;
 
 /** A finalized replica as returned by {@link ReplicaMap.find}. The next call overwrites it. */
 export interface FoundReplica {
@@ -14,9 +17,9 @@ export interface FoundReplica {
 }
 
 /**
- * The finalized replicas of a datanode in typed arrays, with 25 bytes for each slot, linear probing and no markers for
- * deleted entries. There are 64 shards, and each grows by itself. So no insertion moves more than one 64th of the
- * replicas, and a walk can pause between shards.
+ * The finalized replicas of a datanode in typed arrays, with 25 bytes for each slot, linear probing and no tombstones.
+ * There are 64 shards, and each grows independently. So no insertion moves more than one 64th of the replicas, and a
+ * walk can pause between shards. The shards are in shared memory, where a {@link SharedReplicaMap} reads them.
  */
 export class ReplicaMap {
   private readonly shards: Shard[] = [];
@@ -29,15 +32,15 @@ export class ReplicaMap {
   private total = 0;
 
   constructor() {
-    for (let i = 0; i < SHARD_COUNT; i++) this.shards.push(new Shard());
+    for (let i = 0; i < SHARD_COUNT; i++) this.shards.push(new Shard(shardMemory(INITIAL_SLOTS)));
   }
 
   get size(): number {
     return this.total;
   }
 
-  /** The number of parts for {@link walk}. */
-  get partCount(): number {
+  /** The number of shards for {@link walk}. */
+  get shardCount(): number {
     return SHARD_COUNT;
   }
 
@@ -59,7 +62,9 @@ export class ReplicaMap {
   /** Adds a replica, or replaces the existing one of the block. */
   set(blockId: BlockId, generationStamp: GenerationStamp, lengthBytes: number, volume: number): void {
     const hash = hashOf(blockId);
-    if (this.shards[hash >>> (32 - SHARD_BITS)]!.set(blockId, hash, generationStamp, lengthBytes, volume)) this.total++;
+    const index = hash >>> (32 - SHARD_BITS);
+    if (this.shards[index]!.isFull) this.shards[index] = this.shards[index]!.grown();
+    if (this.shards[index]!.set(blockId, hash, generationStamp, lengthBytes, volume)) this.total++;
   }
 
   /** Returns false when there was no replica. */
@@ -70,9 +75,14 @@ export class ReplicaMap {
     return removed;
   }
 
-  /** Calls `visit` for every replica of one part. `visit` must not keep its argument or change the map. */
-  walk(part: number, visit: (replica: FoundReplica) => void): void {
-    const shard = this.shards[part]!;
+  /** The memory of the shard that has the block, for {@link SharedReplicaMap.attach}. */
+  memoryOf(blockId: BlockId): SharedArrayBuffer {
+    return this.shards[hashOf(blockId) >>> (32 - SHARD_BITS)]!.memory;
+  }
+
+  /** Calls `visit` for every replica of one shard. `visit` must not keep its argument or change the map. */
+  walk(shardIndex: number, visit: (replica: FoundReplica) => void): void {
+    const shard = this.shards[shardIndex]!;
     for (let slot = 0; slot < shard.volumes.length; slot++) {
       if (shard.volumes[slot] === 0) continue;
       shard.read(slot, this.found);
@@ -81,13 +91,64 @@ export class ReplicaMap {
   }
 }
 
+/**
+ * Reads the shards of a {@link ReplicaMap} from another thread. Each shard has a seqlock, so a reader never makes the owner
+ * wait, and a reader that dies leaves nothing locked.
+ */
+export class SharedReplicaMap {
+  private readonly shards = new Array<Shard | undefined>(SHARD_COUNT);
+
+  /** @param memory the result of {@link ReplicaMap.memoryOf} for the block */
+  attach(blockId: BlockId, memory: SharedArrayBuffer): void {
+    this.shards[hashOf(blockId) >>> (32 - SHARD_BITS)] = new Shard(memory);
+  }
+
+  /** Undefined if there is no replica, or if its shard is not attached, is being changed or has been replaced. */
+  find(blockId: BlockId): FoundReplica | undefined {
+    const hash = hashOf(blockId);
+    return this.shards[hash >>> (32 - SHARD_BITS)]?.findConcurrently(blockId, hash);
+  }
+}
+
+function shardMemory(slots: number): SharedArrayBuffer {
+  return new SharedArrayBuffer(HEADER_BYTES + slots * SLOT_BYTES);
+}
+
 class Shard {
-  ids = new Float64Array(INITIAL_SLOTS);
-  stamps = new Float64Array(INITIAL_SLOTS);
-  lengths = new Float64Array(INITIAL_SLOTS);
+  readonly memory: SharedArrayBuffer;
   /** The index of the volume plus one; 0 marks a free slot. */
-  volumes = new Uint8Array(INITIAL_SLOTS);
+  readonly volumes: Uint8Array;
+  private readonly ids: Float64Array;
+  private readonly stamps: Float64Array;
+  private readonly lengths: Float64Array;
+  /** The seqlock counter. It is odd during a change, and after a larger shard has replaced this one. */
+  private readonly sequence: Int32Array;
   private used = 0;
+
+  constructor(memory: SharedArrayBuffer) {
+    const slots = (memory.byteLength - HEADER_BYTES) / SLOT_BYTES;
+    const start = (array: number): number => HEADER_BYTES + array * slots * Float64Array.BYTES_PER_ELEMENT;
+    this.memory = memory;
+    this.sequence = new Int32Array(memory, 0, 1);
+    this.ids = new Float64Array(memory, start(0), slots);
+    this.stamps = new Float64Array(memory, start(1), slots);
+    this.lengths = new Float64Array(memory, start(2), slots);
+    this.volumes = new Uint8Array(memory, start(3), slots);
+  }
+
+  get isFull(): boolean {
+    return (this.used + 1) * 4 > this.volumes.length * 3;
+  }
+
+  findConcurrently(blockId: BlockId, hash: number): FoundReplica | undefined {
+    const before = Atomics.load(this.sequence, 0);
+    const slot = (before & 1) === 0 ? this.slotOf(blockId, hash) : -1;
+    if (slot < 0) return undefined;
+    const found = { blockId, generationStamp: 0 as GenerationStamp, lengthBytes: 0, volume: 0 };
+    this.read(slot, found);
+    // Unlike an atomic load, a read-modify-write cannot be reordered with the plain reads before it.
+    return Atomics.add(this.sequence, 0, 0) === before ? found : undefined;
+  }
 
   slotOf(blockId: number, hash: number): number {
     const mask = this.volumes.length - 1;
@@ -107,21 +168,19 @@ class Shard {
   /** Returns true when the block is new. */
   set(blockId: number, hash: number, stamp: number, lengthBytes: number, volume: number): boolean {
     const known = this.slotOf(blockId, hash);
-    if (known >= 0) {
-      this.write(known, blockId, stamp, lengthBytes, volume);
-      return false;
-    }
-    if ((this.used + 1) * 4 > this.volumes.length * 3) this.grow();
-    this.write(this.freeSlot(hash), blockId, stamp, lengthBytes, volume);
-    this.used++;
-    return true;
+    this.advanceSequence();
+    this.write(known >= 0 ? known : this.freeSlot(hash), blockId, stamp, lengthBytes, volume);
+    this.advanceSequence();
+    if (known < 0) this.used++;
+    return known < 0;
   }
 
   delete(blockId: number, hash: number): boolean {
     let hole = this.slotOf(blockId, hash);
     if (hole < 0) return false;
     const mask = this.volumes.length - 1;
-    // An entry that may be in the hole is moved there, so that no later search stops too early.
+    this.advanceSequence();
+    // Backward-shift deletion: an entry that may occupy the hole is moved into it, so that no probe stops early.
     for (let next = (hole + 1) & mask; this.volumes[next] !== 0; next = (next + 1) & mask) {
       const home = hashOf(this.ids[next]!) & mask;
       if (((next - home) & mask) < ((next - hole) & mask)) continue;
@@ -129,8 +188,26 @@ class Shard {
       hole = next;
     }
     this.volumes[hole] = 0;
+    this.advanceSequence();
     this.used--;
     return true;
+  }
+
+  /** Returns a copy with twice as many slots. This shard must not be used afterwards. */
+  grown(): Shard {
+    const { ids, stamps, lengths, volumes } = this;
+    const larger = new Shard(shardMemory(volumes.length * 2));
+    for (let old = 0; old < volumes.length; old++) {
+      if (volumes[old] === 0) continue;
+      larger.write(larger.freeSlot(hashOf(ids[old]!)), ids[old]!, stamps[old]!, lengths[old]!, volumes[old]! - 1);
+    }
+    larger.used = this.used;
+    this.advanceSequence();
+    return larger;
+  }
+
+  private advanceSequence(): void {
+    Atomics.add(this.sequence, 0, 1);
   }
 
   private freeSlot(hash: number): number {
@@ -145,19 +222,6 @@ class Shard {
     this.stamps[slot] = stamp;
     this.lengths[slot] = lengthBytes;
     this.volumes[slot] = volume + 1;
-  }
-
-  private grow(): void {
-    const { ids, stamps, lengths, volumes } = this;
-    const slots = volumes.length * 2;
-    this.ids = new Float64Array(slots);
-    this.stamps = new Float64Array(slots);
-    this.lengths = new Float64Array(slots);
-    this.volumes = new Uint8Array(slots);
-    for (let old = 0; old < volumes.length; old++) {
-      if (volumes[old] === 0) continue;
-      this.write(this.freeSlot(hashOf(ids[old]!)), ids[old]!, stamps[old]!, lengths[old]!, volumes[old]! - 1);
-    }
   }
 }
 

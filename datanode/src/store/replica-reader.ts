@@ -4,9 +4,9 @@ import { readLastChunk } from './content/tail.js';
 import type { FileSystem } from './disk/files.js';
 import type { ReplicaFileCache } from './replica-file-cache.js';
 import { closeFiles, openFiles, type ReplicaFiles } from './replica-files.js';
-import type { PortableView, ReadRequest, ReplicaLocation } from './replica-location.js';
+import { FinalizedReplicas, type PortableView, type ReadRequest, type ReplicaLocation } from './replica-location.js';
 
-/** The files may move to another directory, or get another name, between the answer of the main thread and their opening. */
+/** The files may be moved or renamed between the main thread's response and the attempt to open them. */
 const MAX_ATTEMPTS = 3;
 
 export interface LastChunk {
@@ -22,14 +22,11 @@ export interface ReadableReplica extends ReplicaFiles {
    */
   lastChunk(endBytes: number): Promise<LastChunk | null>;
   readonly view: PortableView;
-  /**
-   * How many bytes readers may see as long as nobody recovers the block. A recovery may cut off and rewrite the bytes
-   * after these.
-   */
+  /** The number of bytes that a block recovery cannot change. A recovery may truncate and rewrite later bytes. */
   readonly steadyBytes: number;
   readonly endBytes: number;
 
-  /** Must be called at the end. Nobody may use the files through this object after it. */
+  /** Must be called when reading is done. The files must not be used through this object afterwards. */
   close(): Promise<void>;
 }
 
@@ -46,27 +43,30 @@ export class ReplicaReaders {
   private readonly files: FileSystem;
   private readonly cache: ReplicaFileCache;
   private readonly locator: ReplicaLocator;
+  private readonly finalized: FinalizedReplicas;
 
   constructor(files: FileSystem, cache: ReplicaFileCache, locator: ReplicaLocator) {
     this.files = files;
     this.cache = cache;
     this.locator = locator;
+    this.finalized = new FinalizedReplicas(cache.versions);
   }
 
-  /** True when the replica can be read without a question to the main thread. */
-  isKept(block: Block): boolean {
-    return this.keptLocation(block) !== undefined;
+  /** True when the replica can be read without a call to the main thread. */
+  isKnown(block: Block): boolean {
+    return this.knownLocation(block) !== undefined;
   }
 
   /**
    * Opens the replica of a block. Throws like `readableView`, and the disk's error.
    * @param untilBytes how many bytes must be on disk; if there are fewer, this waits for them
-   * @param afresh true to open the files that the disk has now, even if an earlier reader's are still open
+   * @param afresh true to bypass the cache of open files
    */
   async open(block: Block, untilBytes: number, afresh = false): Promise<ReadableReplica> {
     for (let attempt = 1; ; attempt++) {
-      const kept = afresh ? undefined : this.keptLocation(block);
-      const location = kept ?? (await this.locator.locate({ block, untilBytes, settled: attempt > 1 }));
+      const known = attempt === 1 ? this.knownLocation(block) : undefined;
+      const location = known ?? (await this.locator.locate({ block, untilBytes, settled: attempt > 1 }));
+      this.finalized.learn(location);
       try {
         return await this.openAt(location, afresh);
       } catch (error) {
@@ -75,9 +75,8 @@ export class ReplicaReaders {
     }
   }
 
-  private keptLocation({ poolId, blockId, generationStamp }: Block): ReplicaLocation | undefined {
-    const location = poolId === this.locator.poolId ? this.cache.locationOf(blockId) : undefined;
-    return location !== undefined && location.view.generationStamp >= generationStamp ? location : undefined;
+  private knownLocation(block: Block): ReplicaLocation | undefined {
+    return block.poolId === this.locator.poolId ? this.finalized.find(block) : undefined;
   }
 
   private async openAt(location: ReplicaLocation, afresh: boolean): Promise<ReadableReplica> {

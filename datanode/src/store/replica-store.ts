@@ -5,6 +5,7 @@ import { type Block, blockText } from './block.js';
 import { BlockLocks } from './block-locks.js';
 import type { DataFile } from './compress-dedup/data-file.js';
 import type { CatalogRecord } from './content/catalog.js';
+import { CatalogWriter } from './content/catalog-writer.js';
 import { isDiskError, isFileError } from './disk/disk-errors.js';
 import type { FileSystem } from './disk/files.js';
 import type { ReplicaPaths } from './disk/layout.js';
@@ -24,14 +25,17 @@ import { chooseVolume, type VolumeChoosingPolicy } from './volumes/volume-choice
 export interface ReplicaEvents {
   /** A replica is being written. */
   receiving(replica: OpenReplica): void;
-  /** A replica was finalized. If it was not written in one go, its digest follows after it was read again. */
+  /** A replica was finalized. If it was not written in a single pass, its digest is computed and reported later. */
   received(block: Block, volume: Volume, digest: Uint8Array | null, deleteHint: string): void;
   /** The digest of a replica that was finalized without one, or before digests existed. */
   digestComputed(block: Block, volume: Volume, digest: Uint8Array): void;
   deleted(blockId: BlockId, generationStamp: GenerationStamp, volume: Volume): void;
-  /** Namenodes have wrong information about this replica: an order did not fit it, or it is back from the trash. */
-  mistaken(view: ReplicaView): void;
-  /** A file or directory could not be used. It stays as it is, and so does the rest of its volume. */
+  /**
+   * The namenodes have outdated information about a replica: a command did not match it, or it was restored from the
+   * trash.
+   */
+  reportAgain(view: ReplicaView): void;
+  /** A file or directory could not be used and was left unchanged. Its volume remains in use. */
   fileSkipped(path: string, error: Error): void;
   /**
    * A volume and all its replicas are lost.
@@ -59,7 +63,7 @@ export interface StoreOptions {
   readonly poolId: string;
   readonly choice: VolumeChoosingPolicy;
   readonly events: ReplicaEvents;
-  /** Gives all work on the contents of replicas to a worker. */
+  /** Runs a job on the content of a replica in a worker. */
   readonly runJob: RunJob;
 }
 
@@ -69,15 +73,16 @@ export class ReplicaStore {
   readonly clock: Clock;
   readonly poolId: string;
   readonly events: ReplicaEvents;
-  /** By their index. Those that have failed or were removed stay in this list. */
+  /** The volumes by index, including failed and removed ones. */
   volumes: readonly Volume[] = [];
   /** Blocks whose replica is being moved to another volume. */
   readonly moving = new Set<BlockId>();
   readonly runJob: RunJob;
   readonly versions = new ReplicaVersions();
-  /** Is told of {@link revokeFiles}, for readers in other processes. */
+  /** Called by {@link revokeFiles}, to notify short-circuit readers. */
   onRevoked: ((blockId: BlockId) => void) | null = null;
   readonly checks: VolumeChecker;
+  readonly catalogs: CatalogWriter;
   private readonly choice: VolumeChoosingPolicy;
   private readonly finalized = new ReplicaMap();
   private readonly open = new UnfinalizedReplicas();
@@ -91,6 +96,7 @@ export class ReplicaStore {
     this.events = options.events;
     this.runJob = options.runJob;
     this.checks = new VolumeChecker(options.files, options.clock, (volume, error) => this.failVolume(volume, error));
+    this.catalogs = new CatalogWriter(options.clock, (volume, error) => this.diskError(volume, error));
   }
 
   get finalizedCount(): number {
@@ -101,13 +107,18 @@ export class ReplicaStore {
     return this.open.values();
   }
 
-  /** The number of parts for {@link walkFinalized}. One part is small enough for one turn of the event loop. */
-  get finalizedParts(): number {
-    return this.finalized.partCount;
+  /** The number of shards for {@link walkFinalized}. One shard can be walked in one event-loop iteration. */
+  get finalizedShardCount(): number {
+    return this.finalized.shardCount;
   }
 
-  walkFinalized(part: number, visit: (replica: FoundReplica) => void): void {
-    this.finalized.walk(part, visit);
+  walkFinalized(shard: number, visit: (replica: FoundReplica) => void): void {
+    this.finalized.walk(shard, visit);
+  }
+
+  /** The shared memory in which a worker can look up this finalized replica, and its neighbors in the map. */
+  mapMemoryOf(blockId: BlockId): SharedArrayBuffer {
+    return this.finalized.memoryOf(blockId);
   }
 
   /** The replica of a block with any generation stamp and state; null when there is none. */
@@ -118,7 +129,7 @@ export class ReplicaStore {
         blockId,
         generationStamp: open.generationStamp,
         state: open.state,
-        // The writer goes on meanwhile, so the shortest length is read first.
+        // The writer runs concurrently, so the smallest length is read first.
         visibleBytes: open.visibleBytes,
         onDiskBytes: open.onDiskBytes,
         lengthBytes: open.receivedBytes,
@@ -176,12 +187,12 @@ export class ReplicaStore {
     return this.open.copyOf(blockId);
   }
 
-  /** False when another replica has replaced it, or its volume has failed. */
+  /** False if `replica` was replaced or its volume has failed. */
   has(replica: OpenReplica): boolean {
     return this.open.has(replica);
   }
 
-  /** Runs operations that change the state of a replica one after another for each block. */
+  /** Serializes, per block, the operations that change the state of a replica. */
   serialized<T>(blockId: BlockId, action: () => Promise<T>): Promise<T> {
     return this.locks.run(blockId, action);
   }
@@ -211,7 +222,7 @@ export class ReplicaStore {
     return replica;
   }
 
-  /** Chooses a volume with enough space: the named one if it also has the right type. Throws when there is none. */
+  /** Chooses a volume with enough space, preferring `storageId` if its type matches. Throws if there is none. */
   chooseVolume(storageType: StorageType, storageId: string | undefined, neededBytes: number): Volume {
     return chooseVolume(this.choice, this.volumes, storageType, storageId, neededBytes);
   }
@@ -224,8 +235,8 @@ export class ReplicaStore {
 
   /** Records a new generation stamp for a finalized replica whose meta file already has the new name. */
   restamp(view: ReplicaView, generationStamp: GenerationStamp): void {
-    this.revokeFiles(view.blockId);
     this.finalized.set(view.blockId, generationStamp, view.lengthBytes, view.volume.index);
+    this.revokeFiles(view.blockId);
   }
 
   /**
@@ -247,8 +258,8 @@ export class ReplicaStore {
   /** Records the real length of a finalized replica whose file has another length. Call it only within `serialized`. */
   relength(view: ReplicaView, lengthBytes: number): void {
     view.volume.plainBytes += spaceOf(lengthBytes) - spaceOf(view.lengthBytes);
-    this.revokeFiles(view.blockId);
     this.finalized.set(view.blockId, view.generationStamp, lengthBytes, view.volume.index);
+    this.revokeFiles(view.blockId);
   }
 
   /** Registers an open replica: one that is no longer finalized, is no longer a copy, or is being recovered. */
@@ -286,7 +297,10 @@ export class ReplicaStore {
     view.volume.savings.delete(view.blockId);
   }
 
-  /** A finalized replica has changed, is gone or may be damaged. No new read may use files of it that are open already. */
+  /**
+   * Prevents new reads from using the open files of a finalized replica that has changed, was removed or may be
+   * damaged. Update the replica map first, because workers read the version before the map.
+   */
   revokeFiles(blockId: BlockId): void {
     this.versions.raise(blockId);
     this.onRevoked?.(blockId);
@@ -329,20 +343,22 @@ export class ReplicaStore {
 
   /**
    * Stops using a volume, and releases its directory (FsDatasetImpl.removeVolumes). Its files stay. Writers on it are
-   * stopped, so their pipelines go on without this datanode. Readers that have its files open finish.
+   * stopped, so their pipelines continue without this datanode. Readers that have its files open finish.
    */
   async removeVolume(volume: Volume): Promise<void> {
+    const flushed = this.catalogs.flush(volume);
     volume.failure ??= new Error('it was removed from dfs.datanode.data.dir');
     volume.isRemoved = true;
-    for (let part = 0; part < this.finalized.partCount; part++) {
-      this.forgetPart(volume, part);
-      await new Promise<void>(this.files.endOfTurn);
+    for (let shard = 0; shard < this.finalized.shardCount; shard++) {
+      this.forgetShard(volume, shard);
+      await new Promise<void>(this.files.endOfIteration);
     }
     // Operations that are running may still open or finalize a replica there.
     await this.locks.idle();
     await this.open.stopAll(volume);
     await this.locks.idle();
     this.forgetVolume(volume);
+    await flushed;
     await volume.unlock();
   }
 
@@ -351,22 +367,22 @@ export class ReplicaStore {
     return this.open.stopAll();
   }
 
-  /** Stops all writers and releases the directories. */
+  /** Stops all writers and unlocks the directories. */
   async close(): Promise<void> {
     await this.stopWriters();
+    await Promise.all(this.volumes.map((volume) => this.catalogs.flush(volume)));
     await this.checks.idle();
-
     await Promise.all(this.volumes.map((volume) => volume.unlock()));
   }
 
   private forgetVolume(volume: Volume): void {
     this.open.leave(volume);
-    for (let part = 0; part < this.finalized.partCount; part++) this.forgetPart(volume, part);
+    for (let shard = 0; shard < this.finalized.shardCount; shard++) this.forgetShard(volume, shard);
   }
 
-  private forgetPart(volume: Volume, part: number): void {
+  private forgetShard(volume: Volume, shard: number): void {
     const lost: BlockId[] = [];
-    this.finalized.walk(part, (replica) => {
+    this.finalized.walk(shard, (replica) => {
       if (replica.volume === volume.index) lost.push(replica.blockId);
     });
     for (const blockId of lost) this.dropFinalized(blockId);
@@ -381,9 +397,9 @@ export class ReplicaStore {
   private dropFinalized(blockId: BlockId): void {
     const found = this.finalized.find(blockId);
     if (found === null) return;
-    this.revokeFiles(blockId);
     this.volumes[found.volume]!.catalog.countLive(subdirOf(blockId), -1);
     this.finalized.delete(blockId);
+    this.revokeFiles(blockId);
   }
 
   /** Removes the data first, because checksums without data do not count as a replica. */

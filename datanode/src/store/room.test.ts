@@ -7,7 +7,7 @@ import { seededRandom } from '@rfs/base/system';
 import { checksumsOf } from './content/chunk-checksums.js';
 import { truncateReplica } from './content/tail.js';
 import { invalidate } from './deleting/deletion.js';
-import { ROOM_BYTES } from './disk/descriptors.js';
+import { PREALLOCATION_BYTES } from './disk/descriptors.js';
 import { subdirOf } from './disk/layout.js';
 import { nodeFiles } from './disk/node-files.js';
 import { block, bytes, create, Fixture, FORMAT, stamp, stored, Writer } from './store.fixture.js';
@@ -51,13 +51,13 @@ test('a replica counts in whole pages for its data and its checksums, also after
 
 test('recovery gives back the space that a writer had reserved behind its replica before a crash', async () => {
   const fixture = await new Fixture(1).start();
-  const data = bytes(ROOM_BYTES + PAGE);
+  const data = bytes(PREALLOCATION_BYTES + PAGE);
   const writer = await create(fixture.store, block(1));
   await writer.write(data, checksumsOf(FORMAT, data));
   const paths = await writer.replica.paths();
   await fixture.crash();
   await truncateReplica(fixture.files, paths, data.length);
-  assert.ok(fs.statSync(paths.data).blocks * 512 < 1.5 * ROOM_BYTES);
+  assert.ok(fs.statSync(paths.data).blocks * 512 < 1.5 * PREALLOCATION_BYTES);
   await fixture.end();
 });
 

@@ -21,7 +21,7 @@ import { OpenReplica, replicaPaths } from './open-replica.js';
 import type { Volume } from './volumes/volume.js';
 import { breakHardLinks } from './writing/hard-links.js';
 
-/** The most directories that are listed at the same time on one volume: as many as there are threads in the thread pool. */
+/** The maximum number of directories listed concurrently per volume. It equals the size of the thread pool. */
 const PARALLEL_DIRECTORIES = 4;
 /** This file has the boot id of the machine from when the volume was last in use. */
 const BOOT_FILE = 'rfs-boot-id';
@@ -46,14 +46,14 @@ interface Scan {
   readonly files: FileSystem;
   readonly volume: Volume;
   readonly sink: ScanSink;
-  /** Runs a step that concerns one file or directory. An error that may concern only that one ends only the step. */
+  /** Runs a step for one file or directory. An error that may affect only that path aborts only the step. */
   readonly guard: (path: string, step: () => Promise<unknown>) => Promise<void>;
 }
 
 /**
  * Finds the replicas on a volume when a datanode starts (BlockPoolSlice.getVolumeMap). Finalized ones are used with the
- * lengths that their files have. Those in `rbw` are truncated to the part that matches their checksums. Unfinished copies
- * are removed. Throws when `finalized` or `rbw` cannot be listed, and for errors of the whole disk.
+ * lengths that their files have. Those in `rbw` are truncated to the prefix that matches their checksums. Unfinished
+ * copies are removed. Throws when `finalized` or `rbw` cannot be listed, and for errors of the whole disk.
  */
 export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSink, nowMs: number): Promise<void> {
   const guard: Scan['guard'] = async (path, step) => {
@@ -75,7 +75,7 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   const work = async (): Promise<void> => {
     for (const subdir of subdirs) await scanFinalized(scan, subdir, sameBoot);
   };
-  // No worker may find replicas after the volume has failed.
+  // Wait for all tasks, so that none adds replicas after the volume has failed.
   for (const result of await Promise.allSettled(Array.from({ length: PARALLEL_DIRECTORIES }, work))) {
     if (result.status === 'rejected') throw result.reason;
   }
@@ -84,7 +84,7 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   for (const name of await files.list(tmp)) await guard(`${tmp}/${name}`, () => files.removeTree(`${tmp}/${name}`));
   await volume.trash.load(nowMs, guard);
   volume.keepsDeleted = (await files.sizeBytes(volume.directories.upgradeMarker)) !== null;
-  // A replica that was skipped has no mark of the power loss yet.
+  // Keep the old boot id if a replica was skipped, because that replica is not yet marked for the power loss.
   if (!sameBoot && hasAllUnfinished) await guard(bootFile, () => files.replace(bootFile, bootId));
 }
 
@@ -175,7 +175,7 @@ async function scanUnfinished({ files, volume, sink, guard }: Scan, sameBoot: bo
 }
 
 /**
- * Cuts a replica in `rbw` that has no writer to what its checksums confirm, and counts its space. Its state is RWR.
+ * Truncates a replica in `rbw` that has no writer to its verified length, and counts its space. Its state is RWR.
  * @param sameBoot false when the machine may have restarted since it was written
  */
 export async function loadUnfinalized(
@@ -197,9 +197,8 @@ export async function loadUnfinalized(
 }
 
 /**
- * True when all acknowledged data must still be there. When only the process has ended, all its written data is on
- * disk; after a power loss, some may be missing. In that case the sticky bit of the meta file is set, so that later
- * starts know it. Others ignore this bit.
+ * True if the replica certainly has all acknowledged data. That holds after a process crash, but not after a power
+ * loss. A power loss is recorded for later startups in the sticky bit of the meta file, which other programs ignore.
  */
 async function hasAllAcked(
   files: FileSystem,

@@ -27,7 +27,7 @@ export const FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as co
 export const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: 'BP-1-127.0.0.1-1' };
 export const TARGET = { storageType: 'DISK', format: FORMAT } as const;
 
-const fileCaches = new WeakMap<ReplicaStore, ReplicaFileCache>();
+const workers = new WeakMap<ReplicaStore, { cache: ReplicaFileCache; readers: ReplicaReaders }>();
 
 /** Opens a replica as a worker does. */
 export function openForRead(
@@ -36,13 +36,16 @@ export function openForRead(
   untilBytes: number,
   afresh = false,
 ): Promise<ReadableReplica> {
-  const cache = fileCaches.get(store) ?? new ReplicaFileCache(store.clock, store.versions, 100);
-  fileCaches.set(store, cache);
-  return new ReplicaReaders(store.files, cache, {
-    poolId: store.poolId,
-    locate: (request) => locate(store, request),
-    serialized: (blockId, action) => store.serialized(blockId, action),
-  }).open(of, untilBytes, afresh);
+  if (!workers.has(store)) {
+    const cache = new ReplicaFileCache(store.clock, store.versions, 100);
+    const readers = new ReplicaReaders(store.files, cache, {
+      poolId: store.poolId,
+      locate: (request) => locate(store, request),
+      serialized: (blockId, action) => store.serialized(blockId, action),
+    });
+    workers.set(store, { cache, readers });
+  }
+  return workers.get(store)!.readers.open(of, untilBytes, afresh);
 }
 
 /** The store of a datanode with its own directories. A test can leave it as a crash would. */
@@ -90,7 +93,7 @@ export class Fixture {
           if (digest === null) this.taker.want(block);
         },
         deleted: (blockId) => this.heard.push(`deleted ${blockId}`),
-        mistaken: ({ blockId, generationStamp }) => this.heard.push(`mistaken ${blockId}_${generationStamp}`),
+        reportAgain: ({ blockId, generationStamp }) => this.heard.push(`mistaken ${blockId}_${generationStamp}`),
         fileSkipped: (path) => this.heard.push(`skipped ${basename(path)}`),
         volumeFailed: (volume) => this.heard.push(`failed ${volume.index}`),
       },
@@ -109,7 +112,7 @@ export class Fixture {
 
   async end(): Promise<void> {
     await this.taker.stop();
-    fileCaches.get(this.store)?.close();
+    workers.get(this.store)?.cache.close();
     await this.store.close();
     fs.rmSync(this.root, { recursive: true });
   }
@@ -162,6 +165,7 @@ export class Writer implements ReplicaWriteClient, WriteListener {
     await this.stop();
     const finalization = { digest: this.writer.digest(), isSynced };
     await store.serialized(this.replica.blockId, () => finalizeReplica(store, this.replica, finalization));
+    await store.catalogs.flush(this.replica.volume);
   }
 }
 

@@ -23,7 +23,7 @@ export class UnfinalizedReplicas {
     return this.open.values();
   }
 
-  /** False when another replica has replaced it, or when it was removed. */
+  /** False if `replica` was replaced or removed. */
   has(replica: OpenReplica): boolean {
     return this.open.get(replica.blockId) === replica || this.copies.get(replica.blockId) === replica;
   }
@@ -56,7 +56,7 @@ export class UnfinalizedReplicas {
     if (copyToo) await stopWriting(this.copies.get(blockId));
   }
 
-  /** @param volume stops only the writers on this one */
+  /** @param volume if given, only the writers on this volume are stopped */
   async stopAll(volume?: Volume): Promise<void> {
     const all = [...this.open.values(), ...this.copies.values()];
     await Promise.all(all.filter((replica) => volume === undefined || replica.volume === volume).map(stopWriting));
@@ -68,8 +68,7 @@ function isOwned(replica: OpenReplica | undefined): boolean {
 }
 
 /**
- * Removes the owner after it was told to stop, whatever the result was. Otherwise callers would repeat the request
- * forever.
+ * Stops a replica's writer and removes it as the owner regardless of the result, so that callers do not retry forever.
  */
 async function stopWriting(replica: OpenReplica | undefined): Promise<void> {
   if (replica === undefined || replica.owner === null) return;

@@ -128,7 +128,7 @@ test('every operation is refused unless its token is authentic, valid, and for t
   for (const format of ['legacy', 'protobuf'] as const) {
     for (const mode of ALL_MODES) {
       const token = new BlockKeys(TEST_KEYS, format, systemClock).issue('alice', block, [mode]);
-      // The replica exists, so a write that is allowed would end without an answer.
+      // The replica exists, so a write that is allowed would end without a response.
       for (const [needed, send] of operations(node, token).filter(([one]) => one !== Mode.WRITE || one !== mode)) {
         const status = await statusOf(await connect(node), send);
         assert.equal(status === Status.ERROR_ACCESS_TOKEN, needed !== mode);
@@ -224,7 +224,7 @@ test('idle writers of one user reserve at most half of a volume', async () => {
   assert.equal((await openAs(node, 'ann', 11, 2 ** 28)).reply?.status, Status.SUCCESS);
 });
 
-test('a user who has all connections loses one to another user, and gets no further one', async () => {
+test('a user who has all connections loses one to another user, and gets no additional one', async () => {
   const node = await start({ keys: TEST_KEYS });
   const { maxConnections } = node.service.settings;
   for (let blockId = 1; blockId <= maxConnections; blockId++) await openAs(node, 'eve', blockId, 1024);
@@ -303,9 +303,9 @@ for (const security of [...QOPS.map((qop) => ({ qops: [qop] })), { encrypts: tru
     const [source, first, second] = [await start({}), await start(secured), await start(secured)];
     await writeBlock(client, [source], 1, DATA);
     const access = testAccess(secured, systemClock, () => undefined);
-    const order = { targetStorageTypes: [], targetStorageIds: [], stage: CREATE, clientName: '' };
+    const command = { targetStorageTypes: [], targetStorageIds: [], stage: CREATE, clientName: '' };
     const targets = [first.info, second.info];
-    await copyReplica({ ...source.service, access }, { block: testBlock(1, 1001, DATA.length), targets, ...order });
+    await copyReplica({ ...source.service, access }, { block: testBlock(1, 1001, DATA.length), targets, ...command });
     await Promise.all([first, second].map((node) => node.told(`received 1_1001 ${DATA.length}`)));
     assert.ok(readFileSync(dataPath(second, 1)).equals(DATA));
     const [, read] = operations(second, keys.issue('alice', block, ALL_MODES))[0]!;
@@ -352,8 +352,8 @@ for (const format of ['legacy', 'protobuf'] as const) {
       assert.deepEqual(blockTokenLogin(token, ['auth']), asking(token, qop));
       await logIn(strict, asking(token, qop));
     }
-    await assert.rejects(logIn(strict, asking(tokenWith(), 'auth')), /token names none/);
-    await assert.rejects(logIn(strict, asking(tokenWith('auth-conf'), 'auth')), /token names auth-conf/);
+    await assert.rejects(logIn(strict, asking(tokenWith(), 'auth')), /token specifies none/);
+    await assert.rejects(logIn(strict, asking(tokenWith('auth-conf'), 'auth')), /token specifies auth-conf/);
     const forged = { ...tokenWith('auth'), password: tokenWith('auth-conf').password };
     await assert.rejects(logIn(strict, asking(forged, 'auth')), /Mismatched response/);
 
@@ -374,7 +374,7 @@ for (const format of ['legacy', 'protobuf'] as const) {
   });
 }
 
-test('silent strangers do not keep a client out', async () => {
+test('silent unauthenticated clients do not keep a client out', async () => {
   const node = await start({ keys: TEST_KEYS, encrypts: true });
   for (let count = 0; count < 2 * node.service.settings.maxConnections; count++) await connect(node);
   await logIn(node, encryptedLogin(keys.newEncryptionKey(POOL_ID)));

@@ -28,7 +28,7 @@ export interface AccessSettings extends Omit<DataPortPolicy, 'lookUp' | 'follows
   /** True when namenodes without block tokens are refused. */
   readonly requiresTokens: boolean;
   readonly tokenFormat: BlockTokenFormat;
-  /** They end the block tokens of a user too. */
+  /** Token revocations, which also apply to a user's block tokens. */
   readonly revocations?: Revocations | undefined;
   /** dfs.encrypt.data.transfer */
   readonly encrypts: boolean;
@@ -39,15 +39,17 @@ export interface AccessSettings extends Omit<DataPortPolicy, 'lookUp' | 'follows
 /** Why a request was refused: because of its token, because it has no handshake, or because the handshake failed. */
 export type RefusalCause = BlockTokenRefusal['cause'] | 'plain' | 'handshake';
 
-/** Is told of every refusal, with the client's address and a reason that contains nothing secret. */
+/** Called for every refusal, with the client's address and a reason that contains nothing secret. */
 export type RefusalListener = (cause: RefusalCause, client: string, reason: string) => void;
 
-/** The user in tokens that a datanode makes. Nobody checks it. */
+/** The user name in the tokens that a datanode issues for itself. It is not checked. */
 const OWN_USER = 'datanode';
 
 const NOT_REGISTERED = new BlockTokenRefusal('unknown_key', 'Datanode not registered. Try again later.');
 
-/** Decides who may access which block, and how this datanode logs in at others. */
+/**
+ * Authorizes access to blocks, and provides the credentials with which this datanode authenticates to other datanodes.
+ */
 export class AccessControl {
   /** What the handshake of the data port requires; undefined when connections have none. */
   readonly policy: DataPortPolicy | undefined;
@@ -55,9 +57,11 @@ export class AccessControl {
   private readonly settings: AccessSettings;
   private readonly clock: Clock;
   private keys: BlockKeys | undefined;
-  /** What the namenodes have sent, oldest first, by the id of its current key. */
+  /** The block keys that the namenodes have sent, oldest first, by the id of their current key. */
   private readonly exported = new Map<number, ExportedBlockKeysProto>();
-  /** True after a namenode has said that it has no block tokens. Until one has answered, nothing is allowed. */
+  /**
+   * True once a namenode has reported that block tokens are disabled. All access is denied until a namenode responds.
+   */
   private isOpen = false;
 
   constructor(settings: AccessSettings, clock: Clock, refused: RefusalListener) {
@@ -80,15 +84,17 @@ export class AccessControl {
     return [...this.exported.values()];
   }
 
-  /** Takes the keys of a namenode. Throws if it has none, although tokens are required or other namenodes have some. */
+  /**
+   * Installs a namenode's block keys. Throws if it has none, although tokens are required or other namenodes use them.
+   */
   addKeys(exported: ExportedBlockKeysProto): void {
     if (exported.isBlockTokenEnabled) {
       this.keys ??= new BlockKeys(exported, this.settings.tokenFormat, this.clock);
       this.keys.add(exported);
     } else if (this.settings.requiresTokens || this.keys !== undefined) {
       throw new Error(
-        'this datanode requires block tokens, but the namenode issues none. Give dfs.block.access.token.enable the ' +
-          'same value on all namenodes and datanodes, and restart those that had another',
+        'this datanode requires block tokens, but the namenode issues none. Set dfs.block.access.token.enable to the ' +
+          'same value on all namenodes and datanodes, and restart those that you changed',
       );
     }
     this.isOpen = this.keys === undefined;
@@ -101,8 +107,8 @@ export class AccessControl {
   }
 
   /**
-   * Undefined when the token allows the access.
-   * @param client the address of who asks
+   * Checks a block token. Returns undefined if it allows the access.
+   * @param client the address of the caller
    */
   check(token: TokenProto | undefined, access: BlockAccess, client: string): BlockTokenRefusal | undefined {
     if (this.isOpen) return undefined;
@@ -112,7 +118,9 @@ export class AccessControl {
     return refusal;
   }
 
-  /** The same for a caller who has logged in with a token, and so has proven that they know its password. */
+  /**
+   * Like {@link check}, for a caller that authenticated with a token and has thereby proven that it knows the password.
+   */
   checkLogin(identifier: Uint8Array | undefined, access: BlockAccess, client: string): BlockTokenRefusal | undefined {
     if (identifier === undefined) return this.check(undefined, access, client);
     const found = this.lookUp(identifier);

@@ -1,7 +1,10 @@
-import type { Channel } from '@rfs/base/threads';
+import { type Channel, MAX_DEFERRED } from '@rfs/base/threads';
 import type { TransferCounters } from './counters.js';
 import type { ConnectionCalls } from './main-calls.js';
 import type { Connection } from './wire/connection.js';
+
+/** The deferred notifications of 32 workers concern at most this many connections. */
+const MAX_UNREPORTED = 32 * MAX_DEFERRED;
 
 /** A worker's connections that count for a limit of the datanode (dfs.datanode.max.transfer.threads). */
 export class Admissions {
@@ -15,34 +18,45 @@ export class Admissions {
     this.counters = counters;
   }
 
-  /** Counts a connection of the data port. False if it is one too many. Only near the limit does it wait for an answer. */
+  /**
+   * Admits a data port connection. Returns false if it exceeds the limit. Waits for the main thread only if the shared
+   * counter is over the limit.
+   */
   async admit(connection: Connection, user: string, maxConnections: number): Promise<boolean> {
     const { main, counters } = this;
-    const id = this.add(connection);
+    // Far below the limit, notifications to the main thread may be delayed.
+    const flushNearLimit = (): void => {
+      if (counters.connections + MAX_UNREPORTED >= maxConnections) main.flush();
+    };
+    const id = this.add(connection, () => {
+      flushNearLimit();
+      counters.add('connections', -1);
+    });
     counters.add('connections', 1);
-    void connection.gone().then(() => counters.add('connections', -1));
     if (counters.connections > maxConnections) return main.call('admit', id, user);
     main.notifyLater('admit', id, user);
+    flushNearLimit();
     return true;
   }
 
-  /** Counts a connection of the UNIX domain socket. Resolves to its id; undefined if it is one too many. */
+  /** Admits a UNIX domain socket connection. Resolves to its id, or undefined if it exceeds the limit. */
   async admitLocal(connection: Connection, userId: number): Promise<number | undefined> {
-    const id = this.add(connection);
+    const id = this.add(connection, () => this.main.flush());
     return (await this.main.call('admitLocal', id, userId)) ? id : undefined;
   }
 
-  /** Another connection needs the place of this one. */
+  /** Closes a connection to make room for another one. */
   evict(id: number): void {
     this.connections.get(id)?.destroy();
   }
 
-  private add(connection: Connection): number {
+  private add(connection: Connection, onLeft: () => void): number {
     const id = ++this.lastId;
     this.connections.set(id, connection);
     void connection.gone().then(() => {
       this.connections.delete(id);
-      this.main.notify('leave', id);
+      this.main.notifyLater('leave', id);
+      onLeft();
     });
     return id;
   }

@@ -1,12 +1,11 @@
 import type { HistogramSeries } from '@rfs/base/metrics';
 import { Op } from '@rfs/protocol/transfer';
-import type { Connection } from './wire/connection.js';
 
-/** What is running now. It ends with the thread that has counted it. */
+/** Gauges of work in progress. A thread's gauges are reset when the thread is replaced. */
 const GAUGES = [
   // Requests that are being served, blocks that are being received, and connections that have sent an allowed request.
   ...(['active', 'writers', 'connections'] as const),
-  // Copies that are being sent or pulled, and how many copies the reconstructions count as, which run or wait here.
+  // Copies that are being sent or pulled, and the weight in copies of the running and queued reconstructions.
   ...(['copies', 'reconstructionXmits'] as const),
   // Replicas that are being moved for the balancer, and internal blocks that are being decoded for a checksum.
   ...(['moves', 'decodings'] as const),
@@ -35,8 +34,8 @@ export function newCounterCells(workers: number): Float64Array {
 }
 
 /**
- * The counters for one thread. If it replaces another, it continues that one's totals and clears its gauges.
- * @param thread 0 for the main thread, and from 1 on for workers
+ * The counters for one thread. If it replaces another, it keeps the predecessor's totals and clears the gauges.
+ * @param thread 0 for the main thread, 1 and above for workers
  */
 export function countersOf(cells: Float64Array, thread: number): TransferCounters {
   const row = thread * NAMES.length;
@@ -55,7 +54,7 @@ export function countersOf(cells: Float64Array, thread: number): TransferCounter
   return counters as TransferCounters;
 }
 
-/** In seconds, the times of the requests on the data port. */
+/** The latencies of requests on the data port, in seconds. */
 export interface TransferLatencies {
   readonly read: HistogramSeries;
   readonly write: HistogramSeries;
@@ -78,12 +77,11 @@ const TIMED: Readonly<Record<number, keyof TransferLatencies>> = {
 export function countRequest(
   { counters, latencies }: { readonly counters: TransferCounters; readonly latencies: TransferLatencies },
   op: number,
-  connection: Connection,
+  isLocal: boolean,
   tookMs: number,
 ): void {
   const timed = TIMED[op];
   if (timed !== undefined) latencies[timed].observe(tookMs / 1000);
-  const isLocal = connection.inProcess || connection.remoteAddress === connection.localAddress;
   if (op === Op.READ_BLOCK) counters.add(isLocal ? 'localReads' : 'remoteReads', 1);
   if (op === Op.WRITE_BLOCK) counters.add(isLocal ? 'localWrites' : 'remoteWrites', 1);
 }

@@ -18,7 +18,7 @@ import type { TransferService } from './service.js';
 import { Connection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 
-/** A client has this long for its handshake. Hadoop's may ask a namenode for its key after it has connected. */
+/** The timeout for a client's handshake. Hadoop's client may request its key from a namenode after it has connected. */
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 
 const PLAIN_REFUSED =
@@ -47,7 +47,7 @@ export async function acceptHandshake(
     access.refused('plain', connection.remoteAddress, PLAIN_REFUSED);
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message: PLAIN_REFUSED });
   } catch (error) {
-    // A health check only connects.
+    // A health check connects and disconnects without a handshake, which is not a refusal.
     if (!(error instanceof ConnectionLost)) access.refused('handshake', connection.remoteAddress, String(error));
   } finally {
     timer.cancel();
@@ -58,8 +58,8 @@ export async function acceptHandshake(
 
 /**
  * Connects to another datanode, and logs in if the data port is protected. Rejects an address outside the cluster.
- * @param token of the request that will be sent
- * @param idleLimitMs how long the connection may be silent
+ * @param token the token of the request that will be sent
+ * @param idleLimitMs how long the connection may be idle
  */
 export async function connectToPeer(
   { context, settings, access, poolId, isPeer }: TransferService,

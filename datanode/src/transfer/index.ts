@@ -20,7 +20,7 @@ export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.j
 export { ReplicaWrites } from './receiving/replica-in-pipeline.js';
 export { toRead } from './requested-access.js';
 export { LocalReads } from './sending/local-reads.js';
-export { type CopyOrder, copyReplica } from './sending/replica-copier.js';
+export { type CopyCommand, copyReplica } from './sending/replica-copier.js';
 export { TransferServer } from './server.js';
 export type { TransferService, TransferSettings } from './service.js';
 export { type Bandwidths, newTrafficThrottles, type TrafficThrottles, TransferShares } from './shares.js';

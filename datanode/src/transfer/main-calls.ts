@@ -1,4 +1,4 @@
-/** What a worker may ask the main thread. Nothing here is called for a packet. */
+/** The calls from a worker to the main thread. None of them is made per packet. */
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { DatanodeInfoProto, ShortCircuitShmIdProto, ShortCircuitShmSlotProto } from '@rfs/protocol/messages';
 import type {
@@ -12,9 +12,8 @@ import type {
   VolumeMove,
 } from '../store/index.js';
 import type { RefusalListener } from './access.js';
-import type { ForwardLatency } from './receiving/peer-latencies.js';
 
-/** About replicas that exist. A `volume` is an index. */
+/** Calls about existing replicas. A `volume` is a volume index. */
 export interface ReplicaCalls {
   /** The replica of the block with any generation stamp. */
   view(block: Block): PortableView | null;
@@ -24,16 +23,16 @@ export interface ReplicaCalls {
   /** Resolves when no other operation on the block runs. None begins until `unlock` is called with the result. */
   lock(blockId: BlockId): Promise<number>;
   unlock(lock: number): void;
-  /** True when the balancer must not move the replica away, for one of the reasons that are switched on. */
+  /** True if the balancer must not move the replica, for one of the enabled `reasons`. */
   mustStay(block: Block, reasons: { readonly shared: boolean; readonly pinned: boolean }): Promise<boolean>;
   /** Moves a replica to another volume, within the balancer's bandwidth. */
   moveHere(block: Block, move: Pick<VolumeMove, 'storageType' | 'storageId' | 'deleteHint'>): Promise<void>;
   recoverClose(block: Block, newStamp: GenerationStamp, expectedBytes: number): Promise<void>;
   openFailed(block: Block, error: Error): void;
   readFailed(block: Block, view: PortableView, error: Error): void;
-  /** A client has found a wrong checksum. A scan checks the replica before others. */
+  /** Marks a replica as suspect after a client has reported a checksum error. */
   suspect(block: Block, volume: number): void;
-  /** A client has read the replica or a part of it. */
+  /** Records that a client has read all or some of the replica. */
   read(blockId: BlockId, volume: number): void;
 }
 
@@ -58,52 +57,54 @@ export interface WriteGrant {
   readonly directory: string;
 }
 
-/** What becomes of a replica that was written completely. */
+/** How to complete a replica that was fully written. */
 export interface Completion extends Finalization {
-  /** It is finalized, joins a pipeline, or replaces the damaged replica with the same generation stamp. */
+  /**
+   * Whether the replica is finalized, joins a pipeline, or replaces a damaged replica with the same generation stamp.
+   */
   readonly ending: 'finalize' | 'rbw' | 'repair';
   /** True when the balancer must not move the replica. */
   readonly pinned?: boolean;
-  /** True when the namenodes must hear that a replica which was here before is good now. */
+  /** True to report to the namenodes that a previously existing replica is now valid. */
   readonly confirms?: boolean;
 }
 
-/** About replicas that are being written. The worker chooses each `write`, and never uses it again. */
+/** Calls about replicas being written. The worker assigns each `write` id and never reuses it. */
 export interface WriteCalls {
   /** @param user for whom space is reserved */
   openWrite(write: number, request: WriteRequest, user: string | undefined): Promise<WriteGrant>;
   /**
-   * No call of the worker changes the files any more. Without a completion, or if that fails, the replica stays for
-   * recovery, and an unfinished copy is removed.
+   * Ends a write, after which the worker no longer modifies the files. Without a completion, or if completing fails,
+   * the replica is left for recovery, and an unfinished copy is removed.
    */
   endWrite(write: number, completion: Completion | null): Promise<void>;
-  /** The disk has refused a write. */
+  /** Reports a disk error during a write. */
   writeFailed(write: number, error: Error): void;
 }
 
-/** About the limits on connections. The worker chooses each `connection`, and never uses it again. */
+/** Calls about connection limits. The worker assigns each `connection` id and never reuses it. */
 export interface ConnectionCalls {
-  /** Counts a connection of the data port. False if it is one too many. Another one may be evicted for it. */
+  /** Admits a data port connection, possibly by evicting another. Returns false if it exceeds the limit. */
   admit(connection: number, user: string): boolean;
-  /** The same for the UNIX domain socket. */
+  /** Admits a UNIX domain socket connection. Returns false if it exceeds the limit. */
   admitLocal(connection: number, userId: number): boolean;
-  /** The connection is closed. Its segment of shared memory is removed. */
+  /** Releases a closed connection and removes its shared memory segment. */
   leave(connection: number): void;
-  /** The descriptor is open until the connection leaves. */
+  /** Creates a shared memory segment. Its descriptor stays open until `leave` is called for the connection. */
   createSegment(connection: number, userId: number): { id: ShortCircuitShmIdProto; descriptor: number };
-  /** These two are the methods of ShortCircuitRegistry. */
+  /** `registerSlot` and `unregisterSlot` delegate to ShortCircuitRegistry. */
   registerSlot(userId: number, slot: ShortCircuitShmSlotProto, blockId: BlockId): string | undefined;
   unregisterSlot(userId: number, slot: ShortCircuitShmSlotProto): boolean;
 }
 
-/** About other datanodes and callers. */
+/** Calls about other datanodes and clients. */
 export interface PeerCalls {
   /** True for the data port of a datanode of this cluster. */
   isPeer(host: string, port: number): Promise<boolean>;
-  /** Another datanode's replica is damaged. */
+  /** Reports a damaged replica on another datanode. */
   reportRemoteBad(block: Block, holder: DatanodeInfoProto): void;
-  /** How fast another datanode has taken a block. */
-  forwarded(peer: DatanodeInfoProto, latency: ForwardLatency): void;
+  /** Records how long another datanode took to receive a block. */
+  forwarded(peerName: string, packets: number, waitedMs: number): void;
   refused: RefusalListener;
 }
 

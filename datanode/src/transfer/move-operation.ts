@@ -23,12 +23,12 @@ import { isConnectionError } from './wire/connection-lost.js';
 const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
 
 /**
- * TRANSFER_BLOCK: a client asks for a copy of this replica on a new datanode of its pipeline
+ * TRANSFER_BLOCK: a client requests a copy of this replica on a datanode that it adds to its pipeline
  * (DataXceiver.transferBlock).
  *
- * The answer is SUCCESS also if the target has closed the connection, as in DataNode.DataTransfer. A target does that
- * when it has the replica already, which the namenode may not know yet in an append right after a close. The set-up of
- * the pipeline comes next: it checks the stamp and length of each replica, and names a datanode without the right one.
+ * The response is SUCCESS even if the target has closed the connection, as in DataNode.DataTransfer. A target does that
+ * when it already has the replica, which the namenode may not yet know in an append right after a close. The subsequent
+ * pipeline setup checks the generation stamp and length of each replica, and reports any datanode with a wrong one.
  */
 export async function transferBlock(
   service: TransferService,
@@ -36,22 +36,22 @@ export async function transferBlock(
   request: OpTransferBlockProto,
 ): Promise<void> {
   const { main, counters } = service;
-  const asked = blockFromProto(request.header.baseHeader.block);
-  const view = await main.call('view', asked);
-  if (view === null) throw new Error(`${blockText(asked)} not found in datanode.`);
-  if (view.generationStamp < asked.generationStamp) {
-    throw new Error(`${view.generationStamp} = storedGS < b.getGenerationStamp(), b=${blockText(asked)}`);
+  const requested = blockFromProto(request.header.baseHeader.block);
+  const view = await main.call('view', requested);
+  if (view === null) throw new Error(`${blockText(requested)} not found in datanode.`);
+  if (view.generationStamp < requested.generationStamp) {
+    throw new Error(`${view.generationStamp} = storedGS < b.getGenerationStamp(), b=${blockText(requested)}`);
   }
   const { visibleBytes } = view;
   if (visibleBytes === undefined || (view.state !== 'RBW' && view.state !== 'FINALIZED')) {
-    throw new Error(`${blockText(asked)} is neither a RBW nor a Finalized, r=${view.state}`);
+    throw new Error(`${blockText(requested)} is neither a RBW nor a Finalized, r=${view.state}`);
   }
   connection.idleLimitMs = service.settings.writeTimeoutMs;
   if (request.targets.length > 0) {
     counters.add('copies', 1);
     try {
       await copyReplica(service, {
-        block: { ...asked, generationStamp: view.generationStamp, lengthBytes: visibleBytes },
+        block: { ...requested, generationStamp: view.generationStamp, lengthBytes: visibleBytes },
         targets: request.targets,
         targetStorageTypes: request.targetStorageTypes,
         targetStorageIds: request.targetStorageIds,
@@ -60,7 +60,10 @@ export async function transferBlock(
       });
     } catch (error) {
       if (!isConnectionError(error)) throw error;
-      service.log.info('the new datanode of a pipeline has not confirmed its copy', { block: blockText(asked), error });
+      service.log.info('the new datanode of a pipeline has not confirmed its copy', {
+        block: blockText(requested),
+        error,
+      });
     } finally {
       counters.add('copies', -1);
     }
@@ -87,7 +90,7 @@ export async function replaceBlock(
     return;
   }
   counters.add('moves', 1);
-  const alive = sayInProgress(service, connection);
+  const alive = reportProgress(service, connection);
   try {
     checkStorable(block);
     if (request.source.id.datanodeUuid === service.datanodeUuid) await moveHere(service, block, request);
@@ -106,7 +109,7 @@ export async function replaceBlock(
 }
 
 /**
- * The source refuses to send its replica. If the replica is pinned, the balancer must be told so
+ * The source refuses to send its replica. If the replica is pinned, the status must say so to the balancer
  * (BlockPinningException).
  */
 class CopyRefused extends Error {
@@ -120,12 +123,12 @@ class CopyRefused extends Error {
 }
 
 /**
- * Sends a progress message to the balancer after half of its timeout. Otherwise it would cancel a move that is slow
- * because of the bandwidth limit (HDFS-6247).
+ * Sends a progress message to the balancer after half of its timeout. Otherwise the balancer would cancel a move that
+ * is slow because of the bandwidth limit (HDFS-6247).
  */
-function sayInProgress(service: TransferService, connection: Connection): { cancel(): void } {
-  const arm = () => service.clock.setTimer(service.settings.readTimeoutMs / 2, tell);
-  const tell = (): void => {
+function reportProgress(service: TransferService, connection: Connection): { cancel(): void } {
+  const arm = () => service.clock.setTimer(service.settings.readTimeoutMs / 2, notify);
+  const notify = (): void => {
     connection.sendMessage(BlockOpResponseProto, { status: Status.IN_PROGRESS });
     timer = arm();
   };

@@ -16,13 +16,13 @@ import {
   type Block,
   blockText,
   DigestQueue,
-  nodeFiles,
   openStore,
   QueuedFiles,
   type ReplicaStore,
   RoundRobinPolicy,
   StorageDirectories,
   type StorageType,
+  systemFiles,
 } from '../store/index.js';
 import {
   ConnectionLimits,
@@ -50,7 +50,7 @@ const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: P
 
 const CLIENT_SETTINGS = {
   ...clientSettings(loadConfig(clientOptions, { system: { 'user.name': 'dn' } })),
-  slowUnitMs: 60_000,
+  slowInternalBlockMs: 60_000,
 };
 
 type Accept = (socket: TransferSocket) => SocketHandler;
@@ -127,7 +127,7 @@ export class TestNode {
     node.hang = () => channel.close('the worker hangs');
     const workers = new Workers(() => thread);
     const directories = await StorageDirectories.open({
-      files: nodeFiles,
+      files: systemFiles,
       random: seededRandom(node.root),
       locations: types.map((storageType, i) => ({ directory: join(node.root, `data${i}`), storageType })),
       reservation: { bytes: 0, percent: 0 },
@@ -135,7 +135,7 @@ export class TestNode {
       toleratedFailures: 0,
     });
     const store = await openStore(directories, NAMESPACE, {
-      files: nodeFiles,
+      files: systemFiles,
       clock,
       choice: new RoundRobinPolicy(),
       runJob: workers.runJob,
@@ -150,7 +150,7 @@ export class TestNode {
           );
         },
         deleted: () => undefined,
-        mistaken: () => undefined,
+        reportAgain: () => undefined,
         fileSkipped: (_, error) => {
           throw error;
         },
@@ -182,7 +182,7 @@ export class TestNode {
     const latencies = declareLatencies(new Metrics());
     const timeouts = { stallMs: 600_000, failureMs: 600_000 };
     const files = new QueuedFiles({
-      files: nodeFiles,
+      files: systemFiles,
       clock: systemClock,
       timeouts,
       latencies: latencies.disks,

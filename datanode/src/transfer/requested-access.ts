@@ -43,14 +43,14 @@ const OPERATION_OF_STAGE: Partial<Record<Stage, BlockOperation>> = {
   [Stage.PIPELINE_CLOSE_RECOVERY]: 'recover',
 };
 
-/** Clients leave out storages, or send an empty id. */
+/** Drops missing and empty storage ids, both of which clients send. */
 const given = <Item>(items: readonly (Item | undefined)[]): Item[] => items.filter((item): item is Item => !!item);
 
 /** @param endBytes where the range ends. By default it is the block, with the length that the request names */
 export const toRead = (header: BaseHeaderProto, endBytes = header.block.numBytes ?? 0): RequestedAccess =>
   byUser('read', header, endBytes);
 
-/** A negative length asks for all that the replica has. */
+/** A negative length requests the rest of the replica. */
 export const toReadRange = ({ header, offset, len }: OpReadBlockProto): RequestedAccess =>
   toRead(header.baseHeader, len < 0 ? Number.POSITIVE_INFINITY : offset + len);
 
@@ -67,7 +67,7 @@ export function toWrite(request: OpWriteBlockProto): RequestedAccess {
   };
 }
 
-/** The datanode sends the length that it has, whatever the request names. */
+/** The datanode sends its replica's length, regardless of the length in the request. */
 export const toTransfer = (request: OpTransferBlockProto): RequestedAccess => ({
   ...byUser('transfer', request.header.baseHeader, 0),
   storageTypes: request.targetStorageTypes,

@@ -41,11 +41,12 @@ import { Connection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
-/** A request was refused because of its token, and the client was told. */
+/** A request was refused because of its token, and the error response was already sent. */
 class AccessDenied extends Error {}
 
 /**
- * One worker's part of the data port. It serves the requests of each connection one after another (DataXceiverServer, DataXceiver).
+ * The data transfer server of one worker. It serves the requests of each connection one after another
+ * (DataXceiverServer, DataXceiver).
  */
 export class TransferServer {
   private readonly service: () => TransferService | null;
@@ -76,7 +77,7 @@ export class TransferServer {
   /** Serves the client at the other end of `socket`. */
   accept(socket: TransferSocket): SocketHandler {
     const connection = new Connection(this.context, this.settings.readTimeoutMs).attach(socket);
-    // The socket knows its address only after this has returned.
+    // The socket's address is available only after `accept` has returned.
     queueMicrotask(() => void this.serve(connection));
     return connection;
   }
@@ -98,6 +99,8 @@ export class TransferServer {
     const { policy } = this.access;
     if (policy !== undefined && !connection.inProcess && !(await acceptHandshake(connection, this.access, policy)))
       return;
+    // A closed socket no longer has its local address.
+    const isLocal = connection.inProcess || connection.remoteAddress === connection.localAddress;
     try {
       for (;;) {
         const op = await connection.nextOp();
@@ -109,7 +112,7 @@ export class TransferServer {
         const beganMs = this.context.clock.monotonicMs();
         try {
           await this.request(service, connection, op);
-          countRequest(service, op, connection, this.context.clock.monotonicMs() - beganMs);
+          countRequest(service, op, isLocal, this.context.clock.monotonicMs() - beganMs);
         } catch (error) {
           if (error instanceof ConnectionLost) service.counters.add('networkErrors', 1);
           throw error;
@@ -177,7 +180,10 @@ export class TransferServer {
     }
   }
 
-  /** Counts a connection for the user of its token. All others count as one user's. Throws if it is one too many. */
+  /**
+   * Admits a connection on behalf of its token's user. Connections without a user count as one user. Throws if the
+   * limit is exceeded.
+   */
   private async admit(connection: Connection, { token }: RequestedAccess): Promise<void> {
     const user = grantOf(token).user ?? '';
     const { maxConnections } = this.settings;
@@ -203,7 +209,7 @@ export class TransferServer {
     const service = this.service();
     if (this.closed || service === null) return;
     const client = `${connection.remoteAddress}:${connection.remotePort}`;
-    // A refusal is a normal answer, so its stack trace is not needed.
+    // A refusal is a normal response, so its stack trace is not needed.
     const facts = { client, error: error instanceof FailureError ? error.message : error };
     if (error instanceof ConnectionLost) service.log.debug('a transfer ended early', facts);
     else service.log.info('a block transfer failed', facts);

@@ -12,7 +12,7 @@ import type { TransferShares } from './shares.js';
 import type { TransferContext } from './wire/connection.js';
 
 export interface TransferSettings {
-  /** A transfer ends when nothing arrives for this long (dfs.client.socket-timeout). */
+  /** A transfer times out when nothing arrives for this long (dfs.client.socket-timeout). */
   readonly readTimeoutMs: number;
   /** A receiver that reads nothing for this long has failed. */
   readonly writeTimeoutMs: number;
@@ -21,9 +21,9 @@ export interface TransferSettings {
   readonly maxConnections: number;
   readonly maxMoves: number;
   readonly syncOnClose: boolean;
-  /** True when replicas that clients want on this datanode are not moved away (dfs.datanode.block-pinning.enabled). */
+  /** True if replicas on a client's favored datanodes are pinned (dfs.datanode.block-pinning.enabled). */
   readonly pinning: boolean;
-  /** True when other datanodes are reached by their host names. */
+  /** True to connect to other datanodes by host name. */
   readonly useHostname: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface TransferService {
   readonly main: Channel<MainCalls>;
   readonly readers: ReplicaReaders;
   readonly writes: ReplicaWrites;
-  readonly files: Pick<FileSystem, 'endOfTurn'>;
+  readonly files: Pick<FileSystem, 'endOfIteration'>;
   readonly access: AccessControl;
   readonly context: TransferContext;
   readonly clock: Clock;
@@ -46,7 +46,7 @@ export interface TransferService {
   /** Limits the bandwidth of all moves of the balancer together. */
   readonly balancing: Throttle;
   readonly shares: TransferShares;
-  readonly units: RemoteInternalBlocks;
+  readonly internalBlocks: RemoteInternalBlocks;
   /** True for the data port of a datanode of this cluster. No other address is connected to. */
   readonly isPeer: (host: string, port: number) => Promise<boolean>;
   /** The uuid by which other datanodes know this one. */

@@ -17,7 +17,12 @@ async function moved(
   const clock = new VirtualClock();
   clock.advance(1000);
   const bandwidths = { read: bandwidth, write: 0, transfer: 0 };
-  const shares = new TransferShares(clock, { endOfTurn: () => nextTurn() }, bandwidths, newTrafficThrottles(clock));
+  const shares = new TransferShares(
+    clock,
+    { endOfIteration: () => nextTurn() },
+    bandwidths,
+    newTrafficThrottles(clock),
+  );
   let isOver = false;
   const stream = async (client: string): Promise<number> => {
     const share = shares.join('read', client);

@@ -5,9 +5,9 @@ import { grantOf } from '@rfs/protocol/tokens';
 import { BACKGROUND } from '../store/index.js';
 import type { TransferNetwork } from './wire/sockets.js';
 
-/** After so many bytes of one client, the others get their turn. Moving the first takes about 0.5 ms. */
-const SHARED_TURN_BYTES = 1 << 20;
-const ALONE_TURN_BYTES = 4 << 20;
+/** A client yields to other clients after this many bytes. Transferring the smaller amount takes about 0.5 ms. */
+const SHARED_SLICE_BYTES = 1 << 20;
+const SOLO_SLICE_BYTES = 4 << 20;
 
 /**
  * The kinds of traffic that HDFS limits (DataXceiverServer): what is sent to readers, what is received from writers, and
@@ -26,26 +26,28 @@ export function newTrafficThrottles(clock: Clock): TrafficThrottles {
   return { read: state(), write: state(), transfer: state() };
 }
 
-/** Who a request is for: the user of its token, or else the name of its client. A datanode has neither. */
+/**
+ * Identifies a request's client by its token's user, or else by its client name. Datanodes count as background work.
+ */
 export function clientOf({ baseHeader, clientName }: ClientOperationHeaderProto): string {
   return grantOf(baseHeader.token).user ?? (clientName || BACKGROUND);
 }
 
 /**
- * Shares a worker's time and the datanode's bandwidth between clients, however many transfers each has. All background work counts
- * as one client. Nobody is slowed down for a client who does not use their share.
+ * Shares a worker's time and the datanode's bandwidth between clients, however many transfers each has. All background
+ * work counts as one client. A share that a client does not use is available to the others.
  */
 export class TransferShares {
   readonly clock: Clock;
-  readonly network: Pick<TransferNetwork, 'endOfTurn'>;
-  /** Those with running transfers. */
+  readonly network: Pick<TransferNetwork, 'endOfIteration'>;
+  /** The shares that have running transfers. */
   readonly open = new Map<string, Share>();
   private readonly bandwidths: Bandwidths;
   private readonly throttles: Readonly<Record<Traffic, Throttle>>;
 
   constructor(
     clock: Clock,
-    network: Pick<TransferNetwork, 'endOfTurn'>,
+    network: Pick<TransferNetwork, 'endOfIteration'>,
     bandwidths: Bandwidths,
     { read, write, transfer }: TrafficThrottles,
   ) {
@@ -59,7 +61,7 @@ export class TransferShares {
     this.network = network;
   }
 
-  /** The share of a client, for one more transfer. That must call `leave` at its end. */
+  /** Returns a client's share for one more transfer. The transfer must call `leave` when it ends. */
   join(traffic: Traffic, client: string): Share {
     const key = `${traffic} ${client}`;
     const share = this.open.get(key) ?? new Share(this, traffic, client, () => this.open.delete(key));
@@ -76,7 +78,7 @@ export class TransferShares {
   }
 }
 
-/** What the transfers of one client and one kind have together. They take turns in it. */
+/** The share of one client for one kind of traffic. The client's transfers use it in FIFO order. */
 export class Share {
   readonly client: string;
   transfers = 0;
@@ -84,8 +86,8 @@ export class Share {
   private readonly traffic: Traffic;
   private readonly onUnused: () => void;
   private readonly waiting = new RingBuffer<{ readonly bytes: number; readonly resume: () => void }>();
-  /** The bytes since the client has last waited for the end of a turn. */
-  private turnBytes = 0;
+  /** The bytes transferred in the client's current time slice. */
+  private sliceBytes = 0;
   private isPaused = false;
 
   constructor(all: TransferShares, traffic: Traffic, client: string, onUnused: () => void) {
@@ -95,14 +97,14 @@ export class Share {
     this.client = client;
   }
 
-  /** Asks for a turn to move `bytes`. True if the transfer may go on at once. Otherwise `resume` is called later. */
+  /** Requests permission to transfer `bytes`. True if it is granted immediately; otherwise `resume` is called later. */
   take(bytes: number, resume: () => void): boolean {
     if (!this.isPaused) return this.grant(bytes, resume);
     this.waiting.push({ bytes, resume });
     return false;
   }
 
-  /** The same as a promise; undefined if there is no need to wait. */
+  /** Like {@link take}, but returns a promise, or undefined if there is no need to wait. */
   wait(bytes: number): Promise<void> | undefined {
     let resume!: () => void;
     if (this.take(bytes, () => resume())) return undefined;
@@ -115,21 +117,21 @@ export class Share {
     if (--this.transfers === 0) this.onUnused();
   }
 
-  /** A client has only one packet at a time waiting for bandwidth. So clients get it in turns. */
+  /** Each client has at most one packet waiting for bandwidth, so clients are served round-robin. */
   private grant(bytes: number, resume: () => void): boolean {
     const { clock, network, open } = this.all;
     const delayMs = this.all.delayOf(this.traffic, bytes);
-    this.turnBytes += bytes;
-    if (delayMs === 0 && this.turnBytes <= (open.size > 1 ? SHARED_TURN_BYTES : ALONE_TURN_BYTES)) return true;
+    this.sliceBytes += bytes;
+    if (delayMs === 0 && this.sliceBytes <= (open.size > 1 ? SHARED_SLICE_BYTES : SOLO_SLICE_BYTES)) return true;
     this.isPaused = true;
     const next = (): void => {
-      this.turnBytes = bytes;
-      // Still paused, so that a transfer which asks again at once gets behind those that wait.
+      this.sliceBytes = bytes;
+      // The share is still paused, so a transfer that immediately requests more queues behind the waiting ones.
       resume();
       this.resumeWaiting();
     };
     if (delayMs > 0) clock.setTimer(delayMs, next);
-    else void network.endOfTurn().then(next);
+    else void network.endOfIteration().then(next);
     return false;
   }
 

@@ -100,7 +100,7 @@ test('acknowledged data can be read while the block is being written', async () 
   for (const node of [first!, second!]) await node.end();
 });
 
-test('the answer names an unreachable datanode with its exact address', async () => {
+test('the response names an unreachable datanode with its exact address', async () => {
   const [first, second, third] = await nodes(3);
   await second!.die();
   const writer = await BlockWriter.open(client, [first!.info, second!.info, third!.info], testBlock(4));
@@ -144,7 +144,7 @@ for (const [dying, reply] of [
   });
 }
 
-test('recovery completes a failed close before it answers the request', async () => {
+test('recovery completes a failed close before it responds to the request', async () => {
   const all = await nodes(2);
   const data = testData(1000);
   const writer = await BlockWriter.open(
@@ -273,7 +273,7 @@ test('when a client says that a replica is damaged, it is checked before it is r
   await writeBlock(client, [node!], 19, data);
   const connection = await Connection.connect(client, '127.0.0.1', node!.port, 60_000);
   await readThrough(connection, testBlock(19), 0, data.length, Status.ERROR_CHECKSUM);
-  // The answer to the next request is sent after the client's status was handled.
+  // The response to the next request is sent after the client's status was handled.
   await readThrough(connection, testBlock(19), 0, data.length);
   connection.end();
   assert.deepEqual([node!.suspects, node!.bad], [['BP-1-127.0.0.1-1:blk_19_1001'], []]);

@@ -8,7 +8,7 @@ import type {
 } from '../transfer/index.js';
 import type { Worker } from './workers.js';
 
-/** One user may have one in this many of the local connections, so that they cannot keep the others out. */
+/** One user may hold at most 1/USER_SHARE of the local connections, so that other users are not locked out. */
 const USER_SHARE = 4;
 
 /** What the main thread knows of a worker's connection. */
@@ -19,8 +19,8 @@ interface Admitted {
 }
 
 /**
- * Enforces dfs.datanode.max.transfer.threads for all workers together: once for the data port, and once for the UNIX domain
- * socket. Each segment of shared memory needs a connection, so that limits the segments too.
+ * Enforces dfs.datanode.max.transfer.threads for all workers together: once for the data port, and once for the UNIX
+ * domain socket. Each segment of shared memory needs a connection, so the limit applies to the segments too.
  */
 export class ConnectionLimits {
   private readonly settings: Pick<TransferSettings, 'maxConnections'>;
@@ -36,7 +36,7 @@ export class ConnectionLimits {
     this.counters = counters;
   }
 
-  /** Answers one worker. Its connections stop counting when it exits. */
+  /** Creates the handlers for one worker's calls. The worker's connections are released when it exits. */
   callsOf(worker: Worker): ConnectionCalls {
     const { ofUsers, registry, settings } = this;
     const connections = new Map<number, Admitted>();
@@ -47,7 +47,7 @@ export class ConnectionLimits {
       admit(id, user) {
         const admitted = {};
         connections.set(id, admitted);
-        // After the limit was lowered, running transfers may end in peace.
+        // Running transfers are not evicted after the limit was lowered.
         ofUsers.max = Math.max(settings.maxConnections, ofUsers.size);
         ofUsers.add(admitted, user, () => worker.channel.notify('evict', id));
         return ofUsers.has(admitted);

@@ -4,13 +4,13 @@ import { type Block, CorruptReplica, isMediaError, type ReplicaView } from '../s
 import type { PoolService } from './pool-service.js';
 
 /**
- * Reports damage, unless the replica has changed during the read, which may look the same. A truncation cuts the file
- * before the replica has its new state. So this waits until no operation on the block runs.
+ * Reports a damaged replica, unless it changed during the read, which can look like damage. A truncation shortens the
+ * file before the replica's state is updated, so the check waits until no operation on the block runs.
  */
 export function reportIfDamaged(service: PoolService, block: Block, view: ReplicaView, error: unknown): void {
   const { store } = service;
 
-  // Somebody may have put a good file in the place of the damaged one. The next reader must get that.
+  // The damaged file may have been replaced by a valid one, so the next reader must open it again.
   store.revokeFiles(block.blockId);
   void store.serialized(block.blockId, async () => {
     const now = store.view(block.blockId);

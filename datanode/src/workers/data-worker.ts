@@ -36,13 +36,13 @@ import {
 } from '../transfer/index.js';
 import type { Outcome, SharedLimits, WorkerCalls, WorkerState } from './worker-calls.js';
 
-/** For this long, a worker does not ask again whether an address is that of a datanode. */
+/** How long a worker caches that an address belongs to a datanode of the cluster. */
 const PEER_KNOWN_MS = 60_000;
 const MAX_KNOWN_PEERS = 10_000;
 
 export interface DataWorkerOptions {
   readonly main: Channel<MainCalls>;
-  /** The number of workers, and which one this is, from 1 on. */
+  /** The number of workers, and this worker's number, starting at 1. */
   readonly workers: number;
   readonly thread: number;
   readonly shared: SharedLimits;
@@ -71,7 +71,7 @@ export class DataWorker {
   readonly revocations: Revocations = {
     covers: (user, issuedMs) => issuedMs <= (this.revokedAtMs.get(user) ?? Number.NEGATIVE_INFINITY),
   };
-  /** Null until a namenode has named the block pool. */
+  /** Null until the handshake with a namenode has identified the block pool. */
   service: TransferService | null = null;
   private readonly options: DataWorkerOptions;
   private readonly counters: TransferCounters;
@@ -123,19 +123,19 @@ export class DataWorker {
       const throttle = state && this.throttleOf(state);
       return this.run(task, (signal) => jobsOn(this.options.files)(name, args as never, { throttle, signal }));
     },
-    copy: (order) => copyReplica(this.ready, order),
-    pull: (task, order) => {
-      const pull = new Pull(this.ready, order);
+    copy: (command) => copyReplica(this.ready, command),
+    pull: (task, command) => {
+      const pull = new Pull(this.ready, command);
       const ended = this.run(task, (signal) => {
         signal.addEventListener('abort', () => void pull.stop());
         return pull.run();
       });
       return outcomeOf(ended, pull.progress);
     },
-    reconstruct: (task, order, { reading, writing }) => {
+    reconstruct: (task, command, { reading, writing }) => {
       const work = new Reconstruction(this.ready, this.throttleOf(reading), this.throttleOf(writing));
       return outcomeOf(
-        this.run(task, (signal) => work.run(order, signal)),
+        this.run(task, (signal) => work.run(command, signal)),
         work.progress,
       );
     },
@@ -145,7 +145,7 @@ export class DataWorker {
   /** Closes the idle files and connections. */
   close(): void {
     this.fileCache?.close();
-    this.service?.units.close();
+    this.service?.internalBlocks.close();
   }
 
   private get ready(): TransferService {
@@ -185,7 +185,7 @@ export class DataWorker {
       writes: this.writes,
       balancing: this.throttleOf(shared.balancing),
       shares: new TransferShares(clock, context.network, options.bandwidths, shared.traffic),
-      units: new RemoteInternalBlocks(options.client, clock, () => access.newEncryptionKey(poolId)),
+      internalBlocks: new RemoteInternalBlocks(options.client, clock, () => access.newEncryptionKey(poolId)),
       isPeer: (host, port) => this.isPeer(host, port),
     };
   }

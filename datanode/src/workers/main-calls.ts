@@ -6,13 +6,15 @@ import type { Worker } from './workers.js';
 import { writeCalls } from './write-calls.js';
 
 export interface MainCallsDeps extends Pick<PeerCalls, 'isPeer' | 'refused'> {
-  /** Workers ask about replicas only after they have heard of the block pool. */
+  /** Workers make calls about replicas only after the block pool is known. */
   readonly pool: () => PoolService;
   readonly limits: ConnectionLimits;
   readonly peers: PeerLatencies;
 }
 
-/** The main thread's answers to one worker. All that the worker holds is given back when it exits. */
+/**
+ * Creates the main thread's handlers for one worker. All resources that the worker holds are released when it exits.
+ */
 export function mainCalls({ pool, limits, peers, isPeer, refused }: MainCallsDeps, worker: Worker): MainCalls {
   return {
     ...replicaCalls(pool, worker),
@@ -21,6 +23,6 @@ export function mainCalls({ pool, limits, peers, isPeer, refused }: MainCallsDep
     isPeer,
     refused,
     reportRemoteBad: (block, holder) => pool().reportRemoteBad(block, holder),
-    forwarded: (peer, latency) => peers.record(peer, latency, pool().clock.monotonicMs()),
+    forwarded: (peer, packets, waitedMs) => peers.record(peer, { packets, waitedMs }, pool().clock.monotonicMs()),
   };
 }

@@ -1,7 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { RfsParityFindingsProto } from '@rfs/protocol/messages';
 
-/** Beyond these numbers the oldest findings are forgotten. The leader has had them by then. */
+/** Beyond these limits the oldest findings are dropped. The leader has received them by then. */
 const MAX_MISMATCHES = 256;
 const MAX_CONSISTENT = 32;
 
@@ -10,7 +10,7 @@ export class ParityFindings {
   /** Undefined before the first check. */
   message: RfsParityFindingsProto | undefined;
 
-  /** The parity of the block group is right. */
+  /** Records that the parity of the block group is consistent. */
   consistent(groupId: BlockId): void {
     const { mismatches, consistent } = this.without(groupId);
     this.message = { mismatches, consistent: [...consistent, groupId].slice(-MAX_CONSISTENT) };

@@ -6,7 +6,7 @@ import type { Block, ReplicaStore, Volume } from '../store/index.js';
 import type { TransferCounters } from '../transfer/index.js';
 import type { Workers } from './workers.js';
 
-/** What the main thread needs to answer workers, and to give them tasks. */
+/** What the main thread needs to serve the workers' calls and to assign them tasks. */
 export interface PoolService {
   readonly store: ReplicaStore;
   readonly workers: Workers;
@@ -15,9 +15,9 @@ export interface PoolService {
   readonly counters: TransferCounters;
   /** Limits the bandwidth of all moves of the balancer together. */
   readonly balancing: Throttle;
-  /** Called when a replica is damaged, to tell the namenodes. */
+  /** Called when a replica is damaged, to report it to the namenodes. */
   readonly reportBad: (block: Block, volume: Volume) => void;
-  /** Called when another datanode's replica is damaged, to tell the namenodes. */
+  /** Called when another datanode's replica is damaged, to report it to the namenodes. */
   readonly reportRemoteBad: (block: Block, holder: DatanodeInfoProto) => void;
   /** Called when a pull has replaced a replica, before any other operation on the block. */
   readonly verified: (block: Block, volume: Volume, digest: Uint8Array) => void;
@@ -26,6 +26,6 @@ export interface PoolService {
   readonly suspect: (block: Block, volume: Volume) => void;
   /** Called when a file of a finalized replica is missing on disk. */
   readonly filesMissing: (blockId: BlockId, volume: Volume) => void;
-  /** Called when a replica or a part of it was read. */
+  /** Called when all or some of a replica was read. */
   readonly read: (blockId: BlockId, volume: Volume) => void;
 }

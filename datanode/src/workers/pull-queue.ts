@@ -5,12 +5,12 @@ import { type Block, blockText } from '../store/index.js';
 import { blockFromProto, checkStorable } from '../transfer/index.js';
 import type { PoolService } from './pool-service.js';
 
-/** Further orders fail. The default of dfs.namenode.replication.max-streams-hard-limit is lower. */
+/** Additional pull commands fail. The default of dfs.namenode.replication.max-streams-hard-limit is lower. */
 const MAX_PULLS = 64;
 
-/** Gives RfsPullCommands to workers. */
+/** Dispatches RfsPullCommands to workers. */
 export class PullQueue {
-  readonly counters = { repairs: 0, copies: 0, failed: 0, fetchedBytes: 0, reusedBytes: 0, holdersLeft: 0 };
+  readonly counters = { repairs: 0, copies: 0, failed: 0, fetchedBytes: 0, reusedBytes: 0, abandonedSources: 0 };
   private readonly service: PoolService;
   private readonly running = new Map<BlockId, Promise<void>>();
   private readonly stopped = new AbortController();
@@ -20,14 +20,16 @@ export class PullQueue {
     setMaxListeners(MAX_PULLS, this.stopped.signal);
   }
 
-  /** Resolves when the pull has ended in any way. An order that is repeated while it runs has no effect. */
-  async add(order: RfsPullProto): Promise<void> {
-    const block = blockFromProto(order.block);
+  /**
+   * Runs a pull, and resolves when it has succeeded or failed. Repeating the command for a running pull has no effect.
+   */
+  async add(command: RfsPullProto): Promise<void> {
+    const block = blockFromProto(command.block);
     if (this.stopped.signal.aborted || this.running.has(block.blockId)) return;
     if (this.running.size >= MAX_PULLS || block.poolId !== this.service.store.poolId) {
       return this.fail(block, new Error('too many pulls are running, or the block is of another pool'));
     }
-    const ended = this.carryOut(block, order);
+    const ended = this.execute(block, command);
     this.running.set(block.blockId, ended);
     await ended;
     this.running.delete(block.blockId);
@@ -39,7 +41,7 @@ export class PullQueue {
     await Promise.all(this.running.values());
   }
 
-  private async carryOut(block: Block, order: RfsPullProto): Promise<void> {
+  private async execute(block: Block, command: RfsPullProto): Promise<void> {
     const { counters, service } = this;
     const { signal } = this.stopped;
     const isRepair = service.store.view(block.blockId) !== null;
@@ -47,12 +49,12 @@ export class PullQueue {
     try {
       checkStorable(block);
       const { progress, failure } = await service.workers.run(
-        (worker, task) => worker.call('pull', task, order),
+        (worker, task) => worker.call('pull', task, command),
         signal,
       );
       counters.fetchedBytes += progress.fetchedBytes;
       counters.reusedBytes += progress.reusedBytes;
-      counters.holdersLeft += progress.holdersLeft;
+      counters.abandonedSources += progress.abandonedSources;
       if (failure !== undefined) throw Object.assign(new Error(), failure);
       counters[isRepair ? 'repairs' : 'copies']++;
       const facts = { block: blockText(block), ...progress };
@@ -67,7 +69,7 @@ export class PullQueue {
 
   private fail(block: Block, error: unknown): void {
     this.counters.failed++;
-    this.service.log.warn('a replica could not be pulled, so the namenode will order a plain copy', {
+    this.service.log.warn('a replica could not be pulled, so the namenode will schedule a plain copy', {
       block: blockText(block),
       error,
     });

@@ -15,15 +15,15 @@ export interface ReconstructionSettings {
   readonly writeBytesPerSecond: number;
 }
 
-/** Further orders are dropped. The namenode gives them again after a while. */
+/** Additional commands are dropped. The namenode reissues them later. */
 const MAX_WAITING = 256;
 
 /**
- * Gives BlockECReconstructionCommands to workers, in their order and a few at a time (ErasureCodingWorker). An order without
- * targets asks for a check of the group's parity.
+ * Dispatches BlockECReconstructionCommands to workers in order, with limited concurrency (ErasureCodingWorker). A
+ * command without targets requests a parity check of the group.
  */
 export class ReconstructionQueue {
-  readonly counters = { units: 0, bytes: 0, failed: 0, invalid: 0, parityChecks: 0, parityMismatches: 0 };
+  readonly counters = { internalBlocks: 0, bytes: 0, failed: 0, invalid: 0, parityChecks: 0, parityMismatches: 0 };
   readonly parity = new ParityFindings();
   private readonly service: PoolService;
   private readonly settings: ReconstructionSettings;
@@ -42,7 +42,7 @@ export class ReconstructionQueue {
     setMaxListeners(settings.maxRunning, this.stopped.signal);
   }
 
-  /** The number of orders that run or wait. */
+  /** The number of running and queued commands. */
   get pending(): number {
     return this.running + this.waiting.length;
   }
@@ -50,16 +50,16 @@ export class ReconstructionQueue {
   add(info: BlockECReconstructionInfoProto): void {
     const { counters, log, store } = this.service;
     if (this.stopped.signal.aborted || this.waiting.length >= MAX_WAITING || info.block.poolId !== store.poolId) {
-      log.info('an order to reconstruct a block group was dropped', { block: blockText(blockFromProto(info.block)) });
+      log.info('a command to reconstruct a block group was dropped', { block: blockText(blockFromProto(info.block)) });
       return;
     }
     const isCheck = info.targetDnInfos.datanodes.length === 0;
     const { dataUnits } = policyFromMessage(info.ecPolicy);
-    // A check must not keep the namenode from ordering reconstructions.
+    // A parity check must not prevent the namenode from scheduling reconstructions.
     const xmits = isCheck ? 0 : Math.max(1, Math.floor(dataUnits * this.settings.xmitsWeight));
     counters.add('reconstructionXmits', xmits);
     this.waiting.push(async () => {
-      await this.carryOut(info);
+      await this.execute(info);
       counters.add('reconstructionXmits', -xmits);
     });
     if (this.running < this.settings.maxRunning) void this.work();
@@ -76,7 +76,7 @@ export class ReconstructionQueue {
     this.running--;
   }
 
-  private async carryOut(info: BlockECReconstructionInfoProto): Promise<void> {
+  private async execute(info: BlockECReconstructionInfoProto): Promise<void> {
     const { workers, log } = this.service;
     const { signal } = this.stopped;
     const group = blockFromProto(info.block);
@@ -85,7 +85,7 @@ export class ReconstructionQueue {
         (worker, task) => worker.call('reconstruct', task, info, this.throttles),
         signal,
       );
-      this.counters.units += progress.units;
+      this.counters.internalBlocks += progress.internalBlocks;
       this.counters.bytes += progress.bytes;
       if (failure !== undefined) throw Object.assign(new Error(), failure);
       this.noteParity(group, progress);
@@ -97,7 +97,7 @@ export class ReconstructionQueue {
     }
   }
 
-  /** An internal block that is only suspected is not reported as corrupt, because that would have it deleted. */
+  /** A suspect internal block is not reported as corrupt, because the namenode would then delete it. */
   private noteParity(group: Block, { parity: result }: ReconstructionProgress): void {
     if (result === undefined || result.kind === 'incomplete') return;
     this.counters.parityChecks++;
@@ -107,7 +107,7 @@ export class ReconstructionQueue {
     }
     this.parity.mismatch(group.blockId, result.suspect);
     this.counters.parityMismatches++;
-    const facts = { block: blockText(group), offset: result.offset, suspectedUnit: result.suspect };
+    const facts = { block: blockText(group), offset: result.offset, suspectedInternalBlock: result.suspect };
     this.service.log.error('the parity of a block group does not match its data', facts);
   }
 }

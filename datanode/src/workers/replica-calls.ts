@@ -26,7 +26,7 @@ export function moveBetweenVolumes(
   });
 }
 
-/** Answers one worker's questions about replicas. Its locks end with it. */
+/** Creates the handlers for one worker's calls about replicas. The worker's locks are released when it exits. */
 export function replicaCalls(pool: () => PoolService, worker: Worker): ReplicaCalls {
   const locks = new Map<number, () => void>();
   const volumeAt = (index: number) => pool().store.volumes[index]!;
@@ -44,7 +44,7 @@ export function replicaCalls(pool: () => PoolService, worker: Worker): ReplicaCa
       const { blockId, generationStamp } = block;
       const catalog = pool().store.viewInPool(block)?.volume.catalog;
       const digest = await catalog?.find(subdirOf(blockId), blockId, generationStamp);
-      // A view would take the whole catalog with it.
+      // Copy the digest, because sending a view would clone the whole catalog buffer.
       return digest ? Uint8Array.from(digest) : null;
     },
     lock(blockId) {

@@ -1,12 +1,12 @@
 import type { ErrorClasses } from '@rfs/base/threads';
 import type { BlockECReconstructionInfoProto, ExportedBlockKeysProto, RfsPullProto } from '@rfs/protocol/messages';
 import { CorruptReplica, type JobName, type SharedDisk } from '../store/index.js';
-import type { CopyOrder, PullProgress, ReconstructionProgress, TrafficThrottles } from '../transfer/index.js';
+import type { CopyCommand, PullProgress, ReconstructionProgress, TrafficThrottles } from '../transfer/index.js';
 
 /** The errors of the datanode that keep their class between threads. */
 export const WORKER_ERRORS: ErrorClasses = { CorruptReplica };
 
-/** The shared memory with which counters and limits are those of the datanode, and not of one worker. */
+/** The shared memory that makes counters and limits apply to the whole datanode rather than to one worker. */
 export interface SharedLimits {
   readonly counters: Float64Array;
   /** The states of throttles. */
@@ -14,13 +14,13 @@ export interface SharedLimits {
   readonly traffic: TrafficThrottles;
 }
 
-/** What workers must know of the main thread's state. They get all of it at their start, and after each change. */
+/** The main thread's state that workers need. They receive all of it at startup and after each change. */
 export interface WorkerState {
   readonly disks: readonly SharedDisk[];
   readonly keys: readonly ExportedBlockKeysProto[];
   /** When the tokens of a user were revoked, in ms since 1970. */
   readonly revocations: ReadonlyMap<string, number>;
-  /** Null until a namenode has named the block pool. */
+  /** Null until the handshake with a namenode has identified the block pool. */
   readonly pool: {
     readonly poolId: string;
     readonly datanodeUuid: string;
@@ -30,30 +30,30 @@ export interface WorkerState {
   } | null;
 }
 
-/** The end of a task that counts what it has done even if it fails. */
+/** The outcome of a task, which includes its progress even if it failed. */
 export interface Outcome<Progress> {
   readonly progress: Progress;
   readonly failure?: { readonly name: string; readonly message: string };
 }
 
-/** What the main thread may ask a worker. It chooses each `task`, and never uses it again. */
+/** The calls from the main thread to a worker. The main thread assigns each `task` id and never reuses it. */
 export interface WorkerCalls {
   update(state: WorkerState): void;
-  /** Another operation needs the replica. The worker answers with `endWrite`. */
+  /** Stops a write because another operation needs the replica. The worker responds by calling `endWrite`. */
   stopWrite(write: number): void;
-  /** Another connection needs the place of this one. */
+  /** Closes a connection to make room for another one. */
   evict(connection: number): void;
   /** Closes all connections, and refuses new ones. */
   closePorts(): Promise<void>;
-  /** @param throttle the state of one */
+  /** @param throttle the shared state of the job's throttle */
   runJob(task: number, name: JobName, args: unknown, throttle: Float64Array | undefined): Promise<unknown>;
-  copy(order: CopyOrder): Promise<void>;
-  pull(task: number, order: RfsPullProto): Promise<Outcome<PullProgress>>;
+  copy(command: CopyCommand): Promise<void>;
+  pull(task: number, command: RfsPullProto): Promise<Outcome<PullProgress>>;
   reconstruct(
     task: number,
-    order: BlockECReconstructionInfoProto,
+    command: BlockECReconstructionInfoProto,
     throttles: { readonly reading: Float64Array; readonly writing: Float64Array },
   ): Promise<Outcome<ReconstructionProgress>>;
-  /** Makes a task fail soon. */
+  /** Aborts a task. */
   cancel(task: number): void;
 }

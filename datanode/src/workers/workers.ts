@@ -4,7 +4,7 @@ import type { WorkerCalls } from './worker-calls.js';
 
 export type Worker = PoolWorker<WorkerCalls>;
 
-/** Gives the tasks of the main thread to the worker with the fewest tasks and connections. */
+/** Dispatches the tasks of the main thread to the worker with the fewest tasks and connections. */
 export class Workers {
   private readonly choose: WorkerPool<object, WorkerCalls>['choose'];
   private readonly taskCounts = new WeakMap<Worker, number>();

@@ -1,13 +1,15 @@
 import { unreachable } from '@rfs/base/assert';
 import {
   append,
-  closeFiles,
+  type BlockFile,
+  closing,
   convertTemporaryToRbw,
   createRbw,
   createRepair,
   createTemporary,
   finalizeRepair,
   finalizeReplica,
+  inOrder,
   type OpenForWrite,
   type OpenReplica,
   pinReplica,
@@ -21,8 +23,8 @@ import type { PoolService } from './pool-service.js';
 import type { Worker } from './workers.js';
 
 /**
- * Opens and settles the replicas that one worker writes. A replica keeps its owner until that worker has given it back, or
- * has exited. So nothing else touches its files while a write may still be running.
+ * Opens and settles the replicas that one worker writes. A replica keeps its owner until that worker has returned it,
+ * or has exited. So nothing else touches its files while a write may still be running.
  */
 export function writeCalls(pool: () => PoolService, worker: Worker): WriteCalls {
   const writes = new Map<number, RemoteWrite>();
@@ -74,17 +76,17 @@ function open(store: ReplicaStore, request: WriteRequest, owner: RemoteWrite): P
 class RemoteWrite implements ReplicaWriteClient {
   readonly user: string | undefined;
   private readonly service: PoolService;
-  private readonly askToStop: () => void;
+  private readonly requestStop: () => void;
   private open!: OpenForWrite;
   private markEnded!: () => void;
   private readonly ended = new Promise<void>((resolve) => {
     this.markEnded = resolve;
   });
 
-  constructor(service: PoolService, user: string | undefined, askToStop: () => void) {
+  constructor(service: PoolService, user: string | undefined, requestStop: () => void) {
     this.service = service;
     this.user = user;
-    this.askToStop = askToStop;
+    this.requestStop = requestStop;
   }
 
   opened(open: OpenForWrite): void {
@@ -92,7 +94,7 @@ class RemoteWrite implements ReplicaWriteClient {
   }
 
   stop(): Promise<void> {
-    this.askToStop();
+    this.requestStop();
     return this.ended;
   }
 
@@ -103,19 +105,24 @@ class RemoteWrite implements ReplicaWriteClient {
   /** See {@link WriteCalls.endWrite}. */
   async end(completion: Completion | null): Promise<void> {
     const { replica, files } = this.open;
+    const unclosed = [files.data, files.meta];
+    const close = () => inOrder(this.service.store.files, closing(unclosed.splice(0)));
+    const report = (error: Error): void => this.diskFailed(error);
     try {
-      await closeFiles(files).catch((error: Error) => {
-        this.diskFailed(error);
-        throw error;
-      });
-      if (completion !== null) await this.settle(replica, completion);
+      // A replica of a pipeline is closed in the disk call that finalizes it.
+      if (completion?.ending !== 'finalize' || replica.state !== 'RBW') await close();
+      if (completion !== null) await this.settle(replica, completion, unclosed);
+    } catch (error) {
+      report(error as Error);
+      throw error;
     } finally {
-      await this.abandon(replica).catch((error: Error) => this.diskFailed(error));
+      if (unclosed.length > 0) await close().catch(report);
+      await this.abandon(replica).catch(report);
       this.markEnded();
     }
   }
 
-  private async settle(replica: OpenReplica, completion: Completion): Promise<void> {
+  private async settle(replica: OpenReplica, completion: Completion, unclosed: BlockFile[]): Promise<void> {
     const { store, verified } = this.service;
     const { ending, digest } = completion;
     const { blockId, generationStamp, onDiskBytes: lengthBytes, volume } = replica;
@@ -124,7 +131,7 @@ class RemoteWrite implements ReplicaWriteClient {
       replica.leave();
       if (!store.has(replica) || replica.state === 'RUR') throw new Error(`the replica was taken over: ${replica}`);
       if (ending === 'repair') await finalizeRepair(store, replica, digest!);
-      else await finalizeReplica(store, replica, completion);
+      else await finalizeReplica(store, replica, completion, unclosed);
       if (completion.pinned) await pinReplica(store, replica);
       if (completion.confirms)
         verified({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest!);

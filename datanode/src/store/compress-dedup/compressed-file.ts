@@ -18,18 +18,18 @@ export const FRAME_BYTES: number = 32 * 1024;
 const MAX_FRAME_BYTES = 1024 * 1024;
 /** This many frames are read, compressed and written at a time. */
 const FRAMES_PER_PIECE = 8;
-/** This many frames are tried first, so that a replica that is compressed or encrypted already costs next to nothing. */
+/** The number of frames sampled first, so that compressed or encrypted content is rejected cheaply. */
 const SAMPLE_FRAMES = 16;
 const MAX_SAMPLE_RATIO = 0.98;
 /** A compressed file ends this many bytes before the end of a page. */
 const MARK_BYTES = 3;
 
-/** False for the size of nearly every plain file. So a scan, which has only the sizes, need not open them. */
+/** False for the size of nearly every plain file, so a scan can recognize plain files without opening them. */
 export function hasCompressedSize(sizeBytes: number): boolean {
   return sizeBytes % PAGE_BYTES === PAGE_BYTES - MARK_BYTES;
 }
 
-/** The size that a data file must have to be a compressed one, at least. */
+/** The minimum size of a compressed data file. */
 export const MIN_COMPRESSED_BYTES: number = PAGE_BYTES - MARK_BYTES;
 
 interface Header {
@@ -48,7 +48,7 @@ export async function readHeader(file: BlockFile): Promise<Header | null> {
   return { frameBytes, lengthBytes: Number(bytes.readBigUInt64BE(LENGTH_AT)) };
 }
 
-/** A part of a compressed file is damaged. It has the code of a bad sector, because the consequences are the same. */
+/** A region of a compressed file is damaged. The code is EIO, as for a bad sector, because the handling is the same. */
 export class DamageError extends Error {
   readonly code = 'EIO';
 
@@ -126,18 +126,18 @@ function indexAt(frame: number): number {
   return HEADER_BYTES + frame * OFFSET_BYTES;
 }
 
-/** The frames that one read needs, and their part of the index, with the offset behind the last frame. */
+/** The frames that one read needs, with their index entries and the end offset of the last frame. */
 interface Span {
   readonly first: number;
   readonly index: Buffer;
 }
 
-/** Frames from the page cache pass through this memory, so that a read allocates little. */
+/** A reusable buffer for frames read from the page cache, which reduces allocations. */
 let passing = Buffer.alloc(0);
 
 /**
- * Reads the content of a compressed file. It keeps nothing in memory: each read takes its part of the index from the
- * page cache. A read that needs a damaged frame fails with a {@link DamageError}.
+ * Reads the content of a compressed file. It keeps nothing in memory: each read takes its index entries from the page
+ * cache. A read that needs a damaged frame fails with a {@link DamageError}.
  */
 export class CompressedFile implements ContentFile {
   readonly descriptor = null;
@@ -189,12 +189,12 @@ export class CompressedFile implements ContentFile {
     throw new DamageError(this.path, `a frame between ${position} and ${position + into.length}`);
   }
 
-  /** The part of `into` for which there is content. */
+  /** The prefix of `into` that lies within the content. */
   private within(into: Uint8Array, position: number): Uint8Array {
     return into.subarray(0, Math.max(0, this.header.lengthBytes - position));
   }
 
-  /** Its index is still to be read. */
+  /** Returns the span for a read. The caller must still read the span's index entries. */
   private spanOf(into: Uint8Array, position: number): Span {
     const { frameBytes } = this.header;
     const first = Math.floor(position / frameBytes);
@@ -231,7 +231,7 @@ function offsetIn({ index }: Span, i: number): number {
   return index.readUInt32BE(i * OFFSET_BYTES) * 2 ** 32 + index.readUInt32BE(i * OFFSET_BYTES + 4);
 }
 
-/** Null when the frame is damaged. Its CRC begins with its number, so a wrong offset cannot give another frame. */
+/** Returns null if the frame is damaged. The CRC is seeded with the frame number, which detects a wrong offset. */
 function decodeFrame(frame: Buffer, number: number, contentBytes: number): Buffer | null {
   const payload = frame.subarray(CRC_BYTES);
   if (payload.length === 0 || crc32c(payload, number) !== frame.readUInt32BE(0)) return null;

@@ -1,4 +1,4 @@
-/** The data file of a finalized replica is plain or compressed. Only this file tells the two apart. */
+/** The data file of a finalized replica is plain or compressed. Only this module distinguishes the two. */
 import { unlessAbsent } from '@rfs/base/disk';
 import { readBytes, writeBytes } from '../content/integrity.js';
 import type { BlockFile, ContentFile, FileSystem } from '../disk/files.js';
@@ -15,13 +15,13 @@ import {
   readHeader,
 } from './compressed-file.js';
 
-/** The amount that is decompressed in one turn of the event loop. It takes about 0.3 ms. */
+/** The amount that is decompressed in one event-loop iteration. It takes about 0.3 ms. */
 export const PIECE_BYTES: number = 256 * 1024;
 
-/** LZ4 cannot shrink anything more than this. So a longer length is from a user's content, and not from a header. */
+/** The maximum compression ratio of LZ4. A header with a greater length is user data that resembles a header. */
 const MAX_EXPANSION = 255;
 
-/** How the data of a finalized replica lies on disk. */
+/** How the data of a finalized replica is stored on disk. */
 export interface DataFile {
   /** See {@link FileSystem.fileId}. */
   readonly id: string;
@@ -33,9 +33,9 @@ export interface DataFile {
 }
 
 /**
- * Looks at the data file of a finalized replica. Returns null when there is none. A compressed file with a damaged header
- * counts as a plain one, whose length no namenode accepts.
- * @param recordedBytes the length that the catalog has for the replica. With it, no file must be opened
+ * Inspects the data file of a finalized replica. Returns null when there is none. A compressed file with a damaged
+ * header counts as a plain one, whose length no namenode accepts.
+ * @param recordedBytes the length that the catalog has for the replica. If given, no file needs to be opened
  */
 export async function inspectData(files: FileSystem, paths: ReplicaPaths, recordedBytes = 0): Promise<DataFile | null> {
   const [stats] = await files.stats([paths.data]);
@@ -47,7 +47,10 @@ export async function inspectData(files: FileSystem, paths: ReplicaPaths, record
   return { id, links, sizeBytes, lengthBytes };
 }
 
-/** A user may store anything in a block, also a compressed replica. But then its checksums fit the size of the file. */
+/**
+ * Returns the length of a data file's content. User data may itself look like a compressed replica, but in that case
+ * the number of checksums matches the size of the file.
+ */
 async function contentLength(files: FileSystem, paths: ReplicaPaths, sizeBytes: number): Promise<number> {
   const header = await withFile(files, paths.data, 'read', readHeader);
   if (header === null || header.lengthBytes <= sizeBytes || header.lengthBytes > MAX_EXPANSION * sizeBytes)
@@ -65,7 +68,7 @@ async function contentLength(files: FileSystem, paths: ReplicaPaths, sizeBytes: 
  */
 export async function contentOf(file: BlockFile, path: string, lengthBytes: number): Promise<ContentFile> {
   if (lengthBytes <= MIN_COMPRESSED_BYTES) return file;
-  const sizeBytes = await file.sizeBytes();
+  const sizeBytes = file.openedBytes ?? (await file.sizeBytes());
   if (sizeBytes >= lengthBytes || !hasCompressedSize(sizeBytes)) return file;
   const header = await readHeader(file);
   if (header?.lengthBytes !== lengthBytes) throw new DamageError(path, 'the header');
@@ -97,9 +100,9 @@ export async function withFile<T>(
   }
 }
 
-/** Reads parts of the content, which must be there. */
+/** Returns a function that reads ranges of the content. A range beyond the end is an error. */
 export function readerOf(content: ContentFile, path: string): ReadContent {
-  // PERF: new memory for each part costs page faults and full garbage collections.
+  // PERF: new memory for each read costs page faults and full garbage collections.
   let memory = Buffer.alloc(0);
   return (position, length) =>
     new Promise((resolve, reject) => {

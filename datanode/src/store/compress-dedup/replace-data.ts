@@ -20,7 +20,7 @@ export function replaceData(store: ReplicaStore, view: ReplicaView, staged: stri
   });
 }
 
-/** Brings the savings up to date for a finalized replica. Call it only within `serialized`. */
+/** Updates the space savings for a finalized replica. Call only within `serialized`. */
 export async function countData(store: ReplicaStore, view: ReplicaView): Promise<void> {
   const { volume, blockId, generationStamp, lengthBytes } = view;
   const file = await inspectData(store.files, store.pathsAt(volume, blockId, generationStamp), lengthBytes);

@@ -2,20 +2,21 @@ import type { BlockId } from '@rfs/base/ids';
 import { wholePages } from '../disk/space.js';
 import type { DataFile } from './data-file.js';
 
-/** A data file, and the replicas that have it. */
+/** A data file, and the replicas that share it. */
 interface Entry {
   file: DataFile;
   readonly blockIds: Set<BlockId>;
 }
 
 /**
- * The replicas of a volume that are compressed or have hard links, and the space that this saves. Other replicas cost no
- * memory here. Nothing of it is stored: a scan finds it again. No data depends on it, because the file system counts the links.
+ * Tracks the replicas of a volume that are compressed or hard-linked, and the space saved. Other replicas use no memory
+ * here. The state is not persisted; the startup scan rebuilds it. No data depends on it, because the file system counts
+ * the links.
  */
 export class Savings {
   /** The space that compression saves. A shared file counts once. */
   compressionBytes = 0;
-  /** The space that the second and further replicas of each shared file would need as plain files. */
+  /** The space that the additional replicas of each shared file would need as plain files. */
   sharingBytes = 0;
   private readonly byBlock = new Map<BlockId, Entry>();
   private readonly byFile = new Map<string, Entry>();
@@ -31,7 +32,7 @@ export class Savings {
   }
 
   /** True when the data file is compressed, or has had other links. It must not be changed in place. */
-  isReduced(blockId: BlockId): boolean {
+  isCompressedOrShared(blockId: BlockId): boolean {
     return this.byBlock.has(blockId);
   }
 
@@ -39,7 +40,7 @@ export class Savings {
     return this.sharers(blockId).size > 1;
   }
 
-  /** The replica has this data file from now on. */
+  /** Records the replica's current data file. */
   set(blockId: BlockId, file: DataFile): void {
     this.delete(blockId);
     if (file.links === 1 && file.sizeBytes === file.lengthBytes) return;
@@ -52,7 +53,7 @@ export class Savings {
     this.byFile.set(file.id, entry);
   }
 
-  /** The replica is gone, or has a plain file of its own from now on. */
+  /** Removes a replica that was deleted or now has its own plain file. */
   delete(blockId: BlockId): void {
     const entry = this.byBlock.get(blockId);
     if (entry === undefined) return;

@@ -3,7 +3,6 @@ import { BLAKE3_BYTES, crc32c } from '@rfs/base/checksum';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { isMediaError } from '../disk/disk-errors.js';
 import type { FileSystem } from '../disk/files.js';
-import { GroupCommit } from '../disk/group-commit.js';
 import { SUBDIR_COUNT, subdirPath } from '../disk/layout.js';
 import { writeBytes } from './integrity.js';
 
@@ -16,26 +15,26 @@ const CATALOG_FILE = 'rfs-digests';
 const MAGIC = Buffer.from('rfsdig01', 'latin1');
 const RECORD_BYTES = 64;
 const CRC_AT = 60;
-/** A bit of the flags. */
+/** The bit in a record's flags that marks an incompressible replica. */
 const INCOMPRESSIBLE = 1;
-/** A catalog is rewritten when it has more records than two for each live replica plus this many. */
+/** A catalog file is compacted when its record count exceeds twice the number of live replicas plus this many. */
 const SPARE_RECORDS = 64;
 
-/** Describes a finalized replica when it was written. The content for an id and a generation stamp never changes. */
+/** Describes a replica as it was finalized. The content for a given block id and generation stamp never changes. */
 export interface CatalogRecord {
   readonly blockId: BlockId;
   readonly generationStamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly digest: Uint8Array;
-  /** An attempt to compress it has saved too little. */
+  /** Set if compressing the replica saved too little space. */
   readonly isIncompressible?: true;
 }
 
 /**
- * Stores digests and lengths of the finalized replicas of one volume, in one append-only file for each directory. A record
- * is valid only while a replica with its id and generation stamp exists. So nothing has to be written here when a
- * replica is deleted, appended to or recovered. Outdated records are removed when there are more of them than of the
- * others. The format is in docs/reference/formats/datanode.md.
+ * Stores digests and lengths of the finalized replicas of one volume, in one append-only file for each directory. A
+ * record is valid only while a replica with its id and generation stamp exists. So nothing has to be written here when
+ * a replica is deleted, appended to or recovered. Outdated records are removed when they outnumber the valid ones. The
+ * format is in docs/reference/formats/datanode.md.
  */
 export class DigestCatalog {
   private readonly files: FileSystem;
@@ -44,12 +43,10 @@ export class DigestCatalog {
   /** The position of the next record of each directory; 0 until its file was read. */
   private readonly ends = new Float64Array(SUBDIR_COUNT);
   private readonly liveCounts = new Int32Array(SUBDIR_COUNT);
-  /** The last operation on each directory's file that is still running. Operations on one file run one after another. */
+  /** The latest running operation on each directory's catalog file. Operations on one file are serialized. */
   private readonly running = new Map<number, Promise<unknown>>();
-  /** PERF: blocks that are written at the same time have neighbouring ids, and so the same directory. */
-  private readonly appends = new GroupCommit<number, CatalogRecord>((subdir, records) =>
-    this.appendAll(subdir, records),
-  );
+  /** The records of each directory that wait for {@link flush}. */
+  private readonly unwritten = new Map<number, CatalogRecord[]>();
 
   /** @param isLive returns whether the volume has the finalized replica that a record describes */
   constructor(files: FileSystem, finalized: string, isLive: (record: CatalogRecord) => boolean) {
@@ -65,7 +62,8 @@ export class DigestCatalog {
 
   /** All complete records of a directory, oldest first. */
   load(subdir: number): Promise<CatalogRecord[]> {
-    return this.serialized(subdir, () => this.read(subdir));
+    const unwritten = [...(this.unwritten.get(subdir) ?? [])];
+    return this.serialized(subdir, async () => (await this.read(subdir)).concat(unwritten));
   }
 
   /** The newest digest of a replica's content; null if there is none. */
@@ -75,11 +73,30 @@ export class DigestCatalog {
     return found?.digest ?? null;
   }
 
+  /** Adds a record, and resolves when it has been written. */
   append(subdir: number, record: CatalogRecord): Promise<void> {
-    return this.appends.add(subdir, record);
+    this.appendLater(subdir, record);
+    return this.write(subdir);
   }
 
-  private appendAll(subdir: number, records: readonly CatalogRecord[]): Promise<void> {
+  /** Adds a record in memory, where readers of the catalog find it until it is written. */
+  appendLater(subdir: number, added: CatalogRecord): void {
+    const record = { ...added, digest: Buffer.from(added.digest) };
+    const records = this.unwritten.get(subdir);
+    if (records === undefined) this.unwritten.set(subdir, [record]);
+    else records.push(record);
+  }
+
+  /** Writes the records that are only in memory, and waits for earlier writes. Records that cannot be written are dropped. */
+  async flush(): Promise<void> {
+    const writes = [...this.unwritten.keys()].map((subdir) => this.write(subdir));
+    await Promise.allSettled(this.running.values());
+    await Promise.all(writes);
+  }
+
+  private write(subdir: number): Promise<void> {
+    const records = this.unwritten.get(subdir)!;
+    this.unwritten.delete(subdir);
     return this.serialized(subdir, async () => {
       if (this.ends[subdir] === 0) await this.read(subdir);
       const recordsHeld = (this.ends[subdir]! - MAGIC.length) / RECORD_BYTES;

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { chunkCount, computeChunks, crc32c, verifyChunks } from '@rfs/base/checksum';
 import { type ChecksumFormat, ChecksumType } from '../disk/meta-header.js';
 
-/** The CRC of `bytes` and everything before them. `initial` is the CRC of the part before. */
+/** Extends a CRC over `bytes`. `initial` is the CRC of the preceding data. */
 export function continueCrc(format: ChecksumFormat, bytes: Uint8Array, initial: number): number {
   return format.type === ChecksumType.CRC32 ? crc32(bytes, initial) : crc32c(bytes, initial);
 }

@@ -27,7 +27,7 @@ export class DigestQueue {
     this.running ??= this.work();
   }
 
-  /** Resolves when no replica waits. */
+  /** Resolves when the queue is empty. */
   async idle(): Promise<void> {
     await this.running;
   }

@@ -9,10 +9,10 @@ import {
 } from '../disk/meta-header.js';
 import { continueCrc, findBadChunk } from './chunk-checksums.js';
 
-/** What is left of a replica that was not closed. */
+/** The verified prefix of a replica that was not closed. */
 export interface VerifiedPrefix {
   readonly lengthBytes: number;
-  /** Null when even the header of the checksums is missing. The length is then 0. */
+  /** Null if the header of the meta file is missing. The length is then 0. */
   readonly format: ChecksumFormat | null;
 }
 
@@ -20,12 +20,11 @@ export interface VerifiedPrefix {
 const VERIFIED_PIECE_BYTES = 1024 * 1024;
 
 /**
- * Finds how much of a replica in `rbw` matches its checksums, and cuts off the rest
- * (BlockPoolSlice.validateIntegrityAndSetLength). HDFS drops a last chunk that does not match its checksum. We keep the
- * longest part from its beginning that does match: this part was acknowledged before the crash interrupted a write to the
- * chunk.
- * @param suspect Data is written before its checksums, so after a crash of the process only the last chunk can be
- * incomplete. After a power loss any page of either file can be missing.
+ * Truncates a replica in `rbw` to the prefix that matches its checksums (BlockPoolSlice.validateIntegrityAndSetLength).
+ * HDFS drops a last chunk that does not match its checksum. rfs keeps the longest prefix of that chunk that matches,
+ * because the prefix was acknowledged before the crash interrupted a write to the chunk.
+ * @param suspect which chunks to verify. Data is written before its checksums, so after a process crash only the last
+ * chunk can be incomplete. After a power loss, any page of either file can be missing.
  */
 export async function truncateToVerified(
   files: FileSystem,
@@ -86,7 +85,7 @@ async function cutOpen(
   return { lengthBytes, format };
 }
 
-/** The length of the longest part from the beginning of `chunk` whose CRC is `sum`; 0 if there is none. */
+/** The length of the longest prefix of `chunk` whose CRC is `sum`; 0 if there is none. */
 export function longestMatch(format: ChecksumFormat, chunk: Uint8Array, sum: number): number {
   if (continueCrc(format, chunk, 0) === sum) return chunk.length;
   let longest = 0;

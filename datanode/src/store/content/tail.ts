@@ -1,4 +1,4 @@
-import { ROOM_BYTES } from '../disk/descriptors.js';
+import { PREALLOCATION_BYTES } from '../disk/descriptors.js';
 import type { BlockFile, ContentFile, FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import {
@@ -13,7 +13,7 @@ import { refusal } from '../refusal.js';
 import { continueCrc } from './chunk-checksums.js';
 import { longestMatch, readBytes, syncOpenFile, writeBytes } from './integrity.js';
 
-/** A replica that is ready for more data after a certain length. */
+/** The checksum state needed to append to a replica. */
 export interface ReadyTail {
   readonly format: ChecksumFormat;
   /** The CRC of the partial chunk at the end; 0 if the replica ends at a chunk boundary. */
@@ -21,9 +21,9 @@ export interface ReadyTail {
 }
 
 /**
- * Truncates a replica that nobody writes to `lengthBytes`, and updates the checksum of its last chunk. If that chunk is
- * cut or will get more data, it is verified first, because a new checksum must not hide damage. Throws when the replica
- * is too short or damaged there.
+ * Truncates a replica that has no writer to `lengthBytes`, and updates the checksum of its last chunk. If that chunk is
+ * shortened or will get more data, it is verified first, because a new checksum must not hide damage. Throws when the
+ * replica is too short or damaged there.
  */
 export async function truncateReplica(files: FileSystem, paths: ReplicaPaths, lengthBytes: number): Promise<ReadyTail> {
   const data = await files.open(paths.data, 'update');
@@ -69,26 +69,27 @@ async function cutOpen(data: BlockFile, meta: BlockFile, paths: ReplicaPaths, le
       newSum = sum;
     }
   }
-  // In this order, the last checksum always matches bytes that are on disk, and never fewer bytes than are kept.
+  // This order ensures that the last checksum always covers bytes that are on disk, and at least the bytes that are
+  // kept.
   if ((await meta.sizeBytes()) > metaLength(format, lengthBytes)) await meta.truncate(metaLength(format, lengthBytes));
   if (newSum !== null) {
     await writeBytes(meta, newSum, sumAt);
     // Otherwise a power loss could leave the old checksum without the bytes that it covers.
     await syncOpenFile(meta);
   }
-  // A writer that has crashed may have left reserved space behind the end. This gives it back too.
-  if (dataLength > lengthBytes || lengthBytes > ROOM_BYTES) await data.truncate(lengthBytes);
+  // The truncation also releases space that a crashed writer has preallocated beyond the end.
+  if (dataLength > lengthBytes || lengthBytes > PREALLOCATION_BYTES) await data.truncate(lengthBytes);
   return { format, crc };
 }
 
-/** How often to try to read a checksum that is being overwritten. */
+/** The maximum number of attempts to read a checksum that is being overwritten. */
 const MAX_READS = 5;
 
 /**
  * Reads the last, partial chunk of the first `endBytes` bytes. Data may be appended to the replica at the same time.
  * Returns null when the chunk is damaged. The checksum on disk may already be that of a longer chunk, which also
- * verifies the beginning of the chunk. Call this only while no other operation on the block runs, so that nobody
- * truncates the replica. The checksum is read first, because a writer writes it last.
+ * verifies the beginning of the chunk. Call this only while no other operation on the block runs, so that the replica
+ * is not truncated. The checksum is read first, because a writer writes it last.
  */
 export async function readLastChunk(
   data: ContentFile,

@@ -12,14 +12,14 @@ export interface StoredReplica extends ReplicaName {
   readonly volume: Volume;
 }
 
-/** The paths of its files. */
+/** Returns the paths of a stored replica's files. */
 export function storedPaths({ volume, blockId, generationStamp, isFinalized }: StoredReplica): ReplicaPaths {
   return replicaPaths(isFinalized ? volume.finalizedPath(blockId) : volume.directories.rbw, blockId, generationStamp);
 }
 
 /**
- * Deletes a replica by order of a namenode, and reports that. Returns false when there is none with this generation
- * stamp (FsDatasetImpl.invalidate).
+ * Deletes a replica on a namenode's command, and reports the deletion. Returns false when no replica has this
+ * generation stamp (FsDatasetImpl.invalidate).
  * @param toTrash true when the namenode does not know the block
  */
 export async function invalidate(
@@ -48,8 +48,8 @@ export async function invalidate(
 }
 
 /**
- * Moves the second replica of a block on this datanode to the trash, since nobody has read the one that is kept. Does
- * nothing without proof that the kept one exists and is another file. The store must not have `duplicate` in memory.
+ * Moves a duplicate replica to the trash instead of deleting it, because the kept replica has not been verified. Does
+ * nothing unless the kept replica exists and is a different file. The store must not have `duplicate` in memory.
  */
 export async function dropDuplicate(store: ReplicaStore, duplicate: StoredReplica, kept: StoredReplica): Promise<void> {
   assert(duplicate.blockId === kept.blockId, `block ${duplicate.blockId} is no duplicate of ${kept.blockId}`);

@@ -5,13 +5,15 @@ import type { Volume } from '../volumes/volume.js';
 
 const CHECK_MS = 1000;
 /**
- * The trash gives way when less space is available than the larger of these. It must do so before the volume is full,
- * because namenodes send no blocks to a full volume, and so nothing would ask for the space.
+ * The trash is purged early when available space falls below the larger of these two limits. This must happen before
+ * the volume is full, because namenodes place no blocks on a full volume, so no write would trigger the purge.
  */
 const MIN_AVAILABLE_BYTES = 1024 ** 3;
 const MIN_AVAILABLE_SHARE = 0.01;
 
-/** Deletes replicas in the trash when they have expired or their space is needed, oldest first. A trial suspends that. */
+/**
+ * Purges replicas from the trash, oldest first, when they expire or their space is needed. Suspended during a trial.
+ */
 export class TrashEmptier {
   private readonly store: ReplicaStore;
   private readonly intervalMs: number;
@@ -20,10 +22,10 @@ export class TrashEmptier {
   private readonly running = new Map<Volume, Promise<void>>();
   private timer: Timer | null = null;
   private stopped = false;
-  /** What the active namenode has last said about a trial. */
+  /** The trial status last reported by the active namenode. */
   private isFinalized: boolean | undefined;
 
-  /** @param intervalMs how long a replica stays (rfs.datanode.trash.interval) */
+  /** @param intervalMs how long a replica stays in the trash (rfs.datanode.trash.interval) */
   constructor(store: ReplicaStore, intervalMs: number, log: Logger) {
     this.store = store;
     this.intervalMs = intervalMs;
@@ -43,7 +45,7 @@ export class TrashEmptier {
     await Promise.all(this.running.values());
   }
 
-  /** Takes the status of a trial from the active namenode, which sends it as that of a rolling upgrade. */
+  /** Records the trial status, which the active namenode sends as a rolling upgrade status. */
   follow(isFinalized: boolean): void {
     this.isFinalized = isFinalized;
     if (!isFinalized) for (const volume of this.store.volumes) volume.keepsDeleted = true;
@@ -52,7 +54,7 @@ export class TrashEmptier {
   /** Checks all volumes now. Resolves when nothing more is to be deleted. */
   async check(): Promise<void> {
     for (const volume of this.store.volumes) {
-      const isIdle = volume.trash.checkpoints.length === 0 && !volume.keepsDeleted;
+      const isIdle = volume.trash.batches.length === 0 && !volume.keepsDeleted;
       if (isIdle || volume.failure !== null || this.running.has(volume)) continue;
       const run = this.empty(volume).catch((error: Error) => {
         this.log.warn('the replica trash could not be emptied', { directory: volume.directory, error });
@@ -70,33 +72,39 @@ export class TrashEmptier {
     const { trash, directory } = volume;
     if (volume.keepsDeleted) await (this.isFinalized ? this.endTrial(volume) : this.markTrial(volume));
     while (!this.stopped && volume.failure === null && !volume.keepsDeleted) {
-      const [oldest] = trash.checkpoints;
+      const [oldest] = trash.batches;
       if (oldest === undefined) return;
       const isExpired = this.store.clock.monotonicMs() >= oldest.closedAtMs + this.intervalMs;
       const wantedBytes = isExpired ? Number.POSITIVE_INFINITY : await this.missingBytes(volume);
       if (wantedBytes <= 0) return;
       const { replicas } = oldest;
       if (isExpired) this.log.info('replicas in the trash have expired', { directory, replicas });
-      else this.log.warn('replicas in the trash are deleted early, because space runs out', { directory, wantedBytes });
+      else
+        this.log.warn('replicas in the trash are deleted early because space is running out', {
+          directory,
+          wantedBytes,
+        });
       await trash.expunge(oldest, wantedBytes);
-      // A file system may show the new space only later.
-      if (!isExpired && trash.checkpoints[0] === oldest) return;
+      // A file system may report freed space with a delay.
+      if (!isExpired && trash.batches[0] === oldest) return;
     }
   }
 
-  /** The marker is Apache's. With it, the trash is kept after a start too, before a namenode has answered. */
+  /**
+   * Writes Apache's rolling upgrade marker, which preserves the trash after a restart until a namenode has responded.
+   */
   private async markTrial({ directories: { upgradeMarker } }: Volume): Promise<void> {
     const { files } = this.store;
     if ((await files.sizeBytes(upgradeMarker)) === null) await files.replace(upgradeMarker, '');
   }
 
-  /** Also empties the trash that a datanode of Apache has left on this disk. */
+  /** Ends a trial by emptying the trash, including any trash that an Apache datanode has left on the volume. */
   private async endTrial(volume: Volume): Promise<void> {
     const { trash, directories, directory } = volume;
     this.log.info('the trial has ended, so the trash is emptied', { directory, replicas: trash.replicas });
-    for (const checkpoint of [...trash.checkpoints]) {
+    for (const batch of [...trash.batches]) {
       if (this.stopped) return;
-      await trash.expunge(checkpoint, Number.POSITIVE_INFINITY);
+      await trash.expunge(batch, Number.POSITIVE_INFINITY);
     }
     await this.store.files.removeTree(directories.apacheTrash);
     await this.store.files.remove(directories.upgradeMarker);
@@ -105,8 +113,8 @@ export class TrashEmptier {
 
   private async missingBytes(volume: Volume): Promise<number> {
     await volume.refreshSpace();
-    // A disk that does not answer shows no space, but is not known to be full.
-    if (!this.store.files.answers(volume.directory)) return 0;
+    // An unresponsive disk reports no available space, but is not known to be full.
+    if (!this.store.files.isResponsive(volume.directory)) return 0;
     return Math.max(MIN_AVAILABLE_BYTES, volume.capacityBytes * MIN_AVAILABLE_SHARE) - volume.availableBytes;
   }
 }

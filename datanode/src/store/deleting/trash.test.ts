@@ -87,10 +87,10 @@ test('a replica stays for a day, counted from the last start', async () => {
 
 test('when space runs out, the trash gives up as much as is needed, but not for a disk that is only silent', async () => {
   const fixture = await withTrash([1, 2, 3, 4], (one) => GIB + 2 * spaceOf(700) - trashOf(one).bytes);
-  fixture.files.answers = () => false;
+  fixture.files.isResponsive = () => false;
   await emptyAfter(fixture, 0);
   assert.equal(trashOf(fixture).replicas, 4);
-  fixture.files.answers = () => true;
+  fixture.files.isResponsive = () => true;
   await emptyAfter(fixture, 0);
   assert.equal(await restoreTrash(fixture.store), 2);
   await fixture.end();

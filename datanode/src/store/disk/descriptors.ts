@@ -1,36 +1,46 @@
+import { getSystemErrorName } from 'node:util';
 import { compiledFunctions } from '@rfs/base/system';
-import type { NextWrite } from './files.js';
 
-type Write = [descriptor: number, pieces: readonly Uint8Array[], position: number];
+export const [OPEN, CLOSE, RENAME, WRITE, SYNC_DIRECTORY] = [0, 1, 2, 3, 4] as const;
+
+/** One system call for {@link runSteps}. */
+export type NativeStep =
+  | readonly [typeof OPEN, path: string, flags: number]
+  | readonly [typeof CLOSE, descriptor: number]
+  | readonly [typeof RENAME, from: string, to: string]
+  | readonly [typeof WRITE, descriptor: number, pieces: readonly Uint8Array[], position: number]
+  | readonly [typeof SYNC_DIRECTORY, path: string];
+
+/**
+ * @param errno the negative error number of the step after the completed ones; 0 if there is none
+ * @param opened the descriptor and the size in bytes of each file that was opened
+ */
+type StepsDone = (completed: number, errno: number, ...opened: number[]) => void;
 
 interface Native {
   readonly readCached: (descriptor: number, into: Uint8Array, position: number) => number;
-  readonly writeTwo: (...all: [...Write, ...Write, done: (complete: number) => void]) => number;
+  readonly runSteps: (steps: readonly NativeStep[], done: StepsDone) => number;
 }
 
 const native = compiledFunctions<Native>('common/base/native/descriptors.node');
 
-/**
- * A file that has grown longer than this gets its space on the disk in steps of this size, before the data is there. A
- * truncation gives back what was not needed.
- */
-export const ROOM_BYTES = 8 * 1024 * 1024;
+/** Files longer than this are preallocated in increments of this size. A truncation releases the unused space. */
+export const PREALLOCATION_BYTES = 8 * 1024 * 1024;
 
-/** Reads from a file as far as the data is in the page cache. Returns the number of bytes; 0 also without a compiler. */
+/**
+ * Reads the data that is in the page cache. Returns the number of bytes, which is always 0 without the native module.
+ */
 export function readCached(descriptor: number, into: Uint8Array, position: number): number {
   return Math.max(0, native.readCached?.(descriptor, into, position) ?? 0);
 }
 
 /**
- * Writes to one file and then to another, with one trip to another thread. `done` gets the number of complete writes,
- * which is 0 without a compiler. The caller must keep all pieces until then.
+ * Runs the steps in one job of the thread pool, in order, until one fails. The caller must keep the buffers of writes
+ * until `done` is called. Undefined without the native module.
  */
-export function writeTwo(
-  descriptor: number,
-  pieces: readonly Uint8Array[],
-  position: number,
-  next: NextWrite,
-  done: (complete: number) => void,
-): void {
-  if (native.writeTwo?.(descriptor, pieces, position, next.descriptor, next.pieces, next.position, done) !== 0) done(0);
-}
+export const runSteps: ((steps: readonly NativeStep[], done: StepsDone) => void) | undefined =
+  native.runSteps &&
+  ((steps, done) => {
+    const errno = native.runSteps!(steps, done);
+    if (errno !== 0) throw new Error(`the disk calls could not be submitted (${getSystemErrorName(errno)})`);
+  });

@@ -1,17 +1,17 @@
 /** `error` is null when the disk call succeeded. */
 export type DiskResult<T> = (error: Error | null, value: T) => void;
 
-/** What a caller does while the disk does not answer. A reader or a writer should use another datanode. */
+/** Whether a caller keeps waiting for a stalled disk or fails. Readers and writers fail, and use another datanode. */
 export type CallTimeout = 'waits' | 'leaves';
 
-/** One call to a disk. It ends for the caller when it gets an answer. For the system it may end later. */
+/** One I/O call to a disk. The caller may receive an error while the system call is still running. */
 export class DiskCall<T> {
-  /** For whom it is made. */
+  /** The client on whose behalf the call is made. */
   readonly client: string;
   readonly timeouts: CallTimeout;
-  /** When the call began, counted in the looks of the queue. */
+  /** When the call began, in ticks of the queue's timer. */
   begun = 0;
-  private readonly ask: (answer: DiskResult<T>) => void;
+  private readonly start: (response: DiskResult<T>) => void;
   private over: (() => void) | null;
   private done: DiskResult<T> | null;
 
@@ -19,35 +19,32 @@ export class DiskCall<T> {
   constructor(
     client: string,
     timeouts: CallTimeout,
-    ask: (answer: DiskResult<T>) => void,
+    start: (response: DiskResult<T>) => void,
     done: DiskResult<T>,
     over: () => void,
   ) {
     this.client = client;
     this.timeouts = timeouts;
-    this.ask = ask;
+    this.start = start;
     this.done = done;
     this.over = over;
   }
 
-  /** @param left called when the system call has returned, before the caller gets the answer */
+  /** @param left called when the system call has returned, before the caller gets the result */
   begin(left: (call: DiskCall<unknown>) => void): void {
-    this.ask((error, value) => {
+    this.start((error, value) => {
       left(this as DiskCall<unknown>);
       this.end();
       this.complete(error, value);
     });
   }
 
-  /** The caller stops waiting. The system call may still be running. */
+  /** Fails the call for its caller. The system call may still be running. */
   refuse(error: Error): void {
     this.complete(error, undefined as T);
   }
 
-  /**
-   * Ends a call that will never begin, or whose disk will not be used again. The caller gets the error after its
-   * current function has returned.
-   */
+  /** Cancels a call that will never begin, or whose disk has failed. The error is delivered asynchronously. */
   drop(error: Error): void {
     this.end();
     queueMicrotask(() => this.refuse(error));

@@ -1,6 +1,6 @@
 import { isShortage } from './shortage.js';
 
-/** Errors that only a whole disk can cause: it is read-only or gone, or has not answered for too long. */
+/** Errors that concern the whole disk: it is read-only, missing, or has been unresponsive for too long. */
 const DISK_ERRORS: ReadonlySet<string> = new Set(['EROFS', 'ENODEV', 'ENXIO', 'ETIME']);
 /** The errnos EBADMSG and EUCLEAN, with which Linux reports a damaged inode. Node.js has no codes for them. */
 const DAMAGED_INODE: ReadonlySet<number | undefined> = new Set([-74, -117]);
@@ -11,8 +11,8 @@ export function isDiskError(error: unknown): boolean {
 }
 
 /**
- * True for an error of the system that may concern only one file or directory, such as EIO for a bad sector. Only a
- * check of the volume can tell whether more is broken. EBUSY is from a disk that does not answer at the moment.
+ * True for a system error that may affect only one file or directory, such as EIO for a bad sector. Only a volume check
+ * can tell whether the failure is wider. EBUSY is excluded, because it indicates a stalled disk.
  */
 export function isFileError(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;

@@ -5,7 +5,7 @@ import type { DiskCall } from './disk-call.js';
 /** How long to wait for a disk. */
 export interface DiskTimeouts {
   /**
-   * If the disk does not answer for this long (ms), readers and writers get an error, and other callers keep waiting.
+   * If the disk does not respond for this long (ms), readers and writers get an error, and other callers keep waiting.
    */
   readonly stallMs: number;
   /** If a call takes this long (ms), the disk has failed (dfs.datanode.disk.check.timeout). */
@@ -14,21 +14,23 @@ export interface DiskTimeouts {
 
 type AnyCall = DiskCall<unknown>;
 
-/** The most waiting calls. This is more than all transfers together need at a time. A client's first one may always wait. */
+/**
+ * The maximum number of queued calls, which exceeds what all transfers need. A client's first call is always accepted.
+ */
 const MAX_WAITING = 16_384;
-/** The precision of all times here. One timer counts them, so that calls need not read the clock. */
-const LOOK_MS = 500;
+/** The tick of the queue's timer. All durations are measured in ticks, so that calls need not read the clock. */
+const CHECK_MS = 500;
 
-/** One disk, as all threads of a datanode know it. */
+/** The state of one disk that all threads of a datanode share. */
 export interface SharedDisk {
   readonly directory: string;
-  /** Shared memory. The first cells are about the disk. Then each thread has two. */
+  /** Shared memory: the cells for the disk, followed by two cells per thread. */
   readonly cells: Int32Array;
 }
 
-/** The most calls that may run at the same time, the number of answers so far, and two flags. */
-const [LIMIT, ANSWERS, IS_STALLED, HAS_FAILED, DISK_CELLS] = [0, 1, 2, 3, 4];
-/** Of each thread: the number of its running calls, and of those that may never return. */
+/** The disk's cells: the concurrency limit, the number of completed calls, and two flags. */
+const [LIMIT, RESPONSES, IS_STALLED, HAS_FAILED, DISK_CELLS] = [0, 1, 2, 3, 4];
+/** The cells of each thread: the number of running calls and the number of stuck calls. */
 const [RUNNING, STUCK, THREAD_CELLS] = [0, 1, 2];
 
 /** @param workers the number of threads besides the main one */
@@ -36,8 +38,8 @@ export function newSharedDisk(directory: string, workers: number): SharedDisk {
   return { directory, cells: new Int32Array(new SharedArrayBuffer(4 * (DISK_CELLS + THREAD_CELLS * (workers + 1)))) };
 }
 
-/** A disk does not answer: either at the moment (EBUSY), or for so long that it is not used any more (ETIME). */
-class DiskSilent extends Error {
+/** A disk is unresponsive, either temporarily (EBUSY) or for so long that it is considered failed (ETIME). */
+class DiskUnresponsive extends Error {
   readonly code: string;
 
   constructor(message: string, code: 'EBUSY' | 'ETIME') {
@@ -47,15 +49,16 @@ class DiskSilent extends Error {
 }
 
 /**
- * The queue of calls to one disk. All disk calls of a process share its threads, and a call to a hanging disk blocks
- * its thread. So each disk may use only a few threads. Other calls wait, but not forever. Their clients take turns.
+ * The queue of calls to one disk. All disk calls of a process share its thread pool, and a call to a hung disk blocks
+ * its thread, so each disk may use only a few threads. Other calls wait, with a timeout, and are scheduled round-robin
+ * by client.
  *
- * The main thread and each worker have a queue for the disk. They share its limit and what they know of its health. Each may
- * always run one call, so that no queue must wake another.
+ * The main thread and each worker have their own queue for the disk. The queues share the concurrency limit and the
+ * disk's health state. Each queue may always run one call, so that no queue needs to wake another.
  */
 export class DiskQueue {
   readonly disk: SharedDisk;
-  /** Where the cells of this thread begin. */
+  /** The offset of this thread's cells. */
   private readonly own: number;
   private readonly clock: Clock;
   private readonly timeouts: DiskTimeouts;
@@ -64,13 +67,15 @@ export class DiskQueue {
   private readonly waiting = new RoundRobinQueue<AnyCall>();
   /** How often the timer has fired. The duration of calls is counted in this unit. */
   private checkCount = 0;
-  /** The value of `checkCount` when the disk last answered, or when it got its first call after a rest. */
+  /** The value of `checkCount` when the disk last responded, or when it received its first call after being idle. */
   private heard = 0;
-  /** The number of answers to all threads at the last check. */
-  private answers = 0;
+  /** The number of calls that all threads had completed at the last check. */
+  private responses = 0;
   private timer: Timer | null = null;
 
-  /** @param thread 0 for the main thread, and from 1 on for workers. A worker that replaces another has its number */
+  /**
+   * @param thread 0 for the main thread, 1 and above for workers. A replacement worker reuses its predecessor's number
+   */
   constructor(disk: SharedDisk, thread: number, clock: Clock, timeouts: DiskTimeouts) {
     this.disk = disk;
     this.own = DISK_CELLS + THREAD_CELLS * thread;
@@ -79,7 +84,7 @@ export class DiskQueue {
     this.publish();
   }
 
-  /** The most calls of all threads that may run at the same time. */
+  /** The maximum number of concurrent calls across all threads. */
   set limit(calls: number) {
     Atomics.store(this.disk.cells, LIMIT, calls);
   }
@@ -90,7 +95,7 @@ export class DiskQueue {
     return this.silence(`a call for ${Math.round(this.timeouts.failureMs / 1000)} s`, 'ETIME');
   }
 
-  /** Why no new call should use the disk now; null when the disk answers. */
+  /** The error for new calls while the disk is stalled or failed; null while it responds. */
   get stall(): Error | null {
     const { failure } = this;
     if (failure !== null || Atomics.load(this.disk.cells, IS_STALLED) === 0) return failure;
@@ -113,10 +118,11 @@ export class DiskQueue {
     else if (this.waiting.length === 0 && this.hasRoom) this.begin(call);
     else if (this.waiting.length < this.maxWaiting || this.waiting.lengthOf(call.client) === 0)
       this.waiting.push(call.client, call);
-    else call.drop(new DiskSilent(`too many calls wait for the disk with ${this.disk.directory}`, 'EBUSY'));
+    else
+      call.drop(new DiskUnresponsive(`too many calls are waiting for the disk with ${this.disk.directory}`, 'EBUSY'));
   }
 
-  /** Stops the timer, so that the process can end. */
+  /** Stops the timer, so that the process can exit. */
   stop(): void {
     this.timer?.cancel();
   }
@@ -130,7 +136,7 @@ export class DiskQueue {
     return MAX_WAITING / Math.max(1, workers);
   }
 
-  /** The sum of one cell of all threads. */
+  /** The sum of one cell across all threads. */
   private total(cell: number): number {
     const { cells } = this.disk;
     let sum = 0;
@@ -138,7 +144,7 @@ export class DiskQueue {
     return sum;
   }
 
-  /** Tells the other threads about the running calls. The set has the oldest ones first. */
+  /** Publishes this thread's numbers of running and stuck calls. The set is ordered oldest first. */
   private publish(): void {
     let stuck = 0;
     for (const { begun } of this.running) {
@@ -150,7 +156,7 @@ export class DiskQueue {
   }
 
   private silence(what: string, code: 'EBUSY' | 'ETIME'): Error {
-    return new DiskSilent(`the disk with ${this.disk.directory} has not answered ${what}`, code);
+    return new DiskUnresponsive(`the disk with ${this.disk.directory} has not responded to ${what}`, code);
   }
 
   private begin(call: AnyCall): void {
@@ -158,7 +164,7 @@ export class DiskQueue {
     call.begun = this.checkCount;
     this.running.add(call);
     this.publish();
-    this.timer ??= this.clock.setTimer(LOOK_MS, this.check);
+    this.timer ??= this.clock.setTimer(CHECK_MS, this.check);
     call.begin(this.left);
   }
 
@@ -166,9 +172,9 @@ export class DiskQueue {
     this.running.delete(call);
     this.publish();
     const { cells } = this.disk;
-    // While stuck calls use up the limit, an answer proves nothing: the kernel knows the free space without the disk.
+    // While stuck calls exhaust the limit, a completed call does not prove health: statfs succeeds without disk I/O.
     if (this.total(STUCK) < Atomics.load(cells, LIMIT)) {
-      Atomics.add(cells, ANSWERS, 1);
+      Atomics.add(cells, RESPONSES, 1);
       Atomics.store(cells, IS_STALLED, 0);
     }
     while (this.waiting.length > 0 && this.hasRoom) this.begin(this.waiting.shift()!);
@@ -179,20 +185,20 @@ export class DiskQueue {
     const [oldest] = this.running;
     this.timer = null;
     if (oldest === undefined) return;
-    const answers = Atomics.load(cells, ANSWERS);
-    if (answers !== this.answers) this.heard = this.checkCount;
-    this.answers = answers;
+    const responses = Atomics.load(cells, RESPONSES);
+    if (responses !== this.responses) this.heard = this.checkCount;
+    this.responses = responses;
     this.checkCount++;
     this.publish();
-    if ((this.checkCount - oldest.begun) * LOOK_MS >= this.timeouts.failureMs) Atomics.store(cells, HAS_FAILED, 1);
-    if ((this.checkCount - this.heard) * LOOK_MS >= this.timeouts.stallMs) Atomics.store(cells, IS_STALLED, 1);
+    if ((this.checkCount - oldest.begun) * CHECK_MS >= this.timeouts.failureMs) Atomics.store(cells, HAS_FAILED, 1);
+    if ((this.checkCount - this.heard) * CHECK_MS >= this.timeouts.stallMs) Atomics.store(cells, IS_STALLED, 1);
     const { stall, failure } = this;
     // After a failure no call waits, and no new one begins.
-    if (failure === null) this.timer = this.clock.setTimer(LOOK_MS, this.check);
+    if (failure === null) this.timer = this.clock.setTimer(CHECK_MS, this.check);
     if (stall !== null) this.rejectWaiting(stall, failure !== null);
   };
 
-  /** Ends the calls whose callers leave, or all calls when the disk has failed. */
+  /** Rejects the calls whose callers do not wait for a stalled disk, or all calls if the disk has failed. */
   private rejectWaiting(stall: Error, hasFailed: boolean): void {
     const leaves = (call: AnyCall): boolean => hasFailed || call.timeouts === 'leaves';
     for (const call of this.running) {

@@ -4,7 +4,7 @@ import type { DirectoryLock } from '@rfs/base/disk';
 export type ReadDone = (error: Error | null, bytesRead: number) => void;
 export type WriteDone = (error: Error | null) => void;
 
-/** The client of all work that the datanode does by itself or for another datanode. */
+/** The client name for background work, which the datanode does on its own or for another datanode. */
 export const BACKGROUND = '';
 
 /** A write to a second file on the same disk. That file must stay open until the first one is closed. */
@@ -15,12 +15,15 @@ export interface NextWrite {
 }
 
 /**
- * An open block or checksum file. Operations run on other threads. Operations on the same position keep their order if
- * each waits for the one before. `client` says for whom an operation is, by default BACKGROUND. Clients take turns at a disk.
+ * An open block or meta file. Operations run on other threads. Operations on the same position keep their order only if
+ * each waits for the previous one. `client` identifies on whose behalf an operation runs (default BACKGROUND). A disk
+ * serves its clients round-robin.
  */
 export interface BlockFile {
   /** For system calls that take two files, or a file and a socket. */
   readonly descriptor: number;
+  /** The size of the file when it was opened, if that is known without another disk call. */
+  readonly openedBytes?: number | undefined;
   /** Reads from `position` until `into` is full or the file ends. */
   read(into: Uint8Array, position: number, done: ReadDone, client?: string): void;
   /**
@@ -30,7 +33,7 @@ export interface BlockFile {
   readCached(into: Uint8Array, position: number): number;
   /**
    * Writes the pieces one after another, starting at `position`. Done when they are in the page cache.
-   * @param next is written after that, and before `done`. It costs less than a call of its own
+   * @param next a second write that completes before `done`. This is cheaper than a separate call
    */
   write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite, client?: string): void;
   /** fdatasync. */
@@ -41,9 +44,9 @@ export interface BlockFile {
   close(): Promise<void>;
 }
 
-/** The bytes of a replica, however they lie on disk. */
+/** The content of a replica, whether its data file is plain or compressed. */
 export interface ContentFile extends Pick<BlockFile, 'read' | 'readCached' | 'close'> {
-  /** Null when the file is compressed, so that nobody else can take the bytes from it. */
+  /** Null if the file is compressed, because its content cannot be read directly from the descriptor. */
   readonly descriptor: number | null;
 }
 
@@ -62,16 +65,22 @@ export interface FileSystemSpace {
   readonly availableBytes: number;
 }
 
-/** How to open a file. `create` empties an existing file, which can only be left from a crash. */
+/** How to open a file. `create` truncates an existing file, which can only be a leftover from a crash. */
 export type OpenMode = 'read' | 'update' | 'create';
+
+/** One of several operations on the same disk. */
+export type Step =
+  | { readonly kind: 'open'; readonly path: string; readonly mode: OpenMode }
+  | { readonly kind: 'close'; readonly file: BlockFile }
+  | { readonly kind: 'rename'; readonly from: string; readonly to: string };
 
 /** The file system for a datanode's volumes. No method blocks the event loop. Errors are Node's, with a `code`. */
 export interface FileSystem {
-  /**
-   * Calls `action` after all data that has arrived by now was handled, so that it can be written to disk in one write.
-   */
-  endOfTurn(action: () => void): void;
+  /** Calls `action` at the end of the event-loop iteration, so that all data received in it can be written at once. */
+  endOfIteration(action: () => void): void;
   open(path: string, mode: OpenMode): Promise<BlockFile>;
+  /** Implements `inOrder` of steps.ts with a single disk call, if the file system can do that. */
+  inOrder?(steps: readonly Step[]): Promise<BlockFile[]>;
   /** The names in `directory`, in no particular order. A missing directory has none. */
   list(directory: string): Promise<string[]>;
   /**
@@ -86,7 +95,7 @@ export interface FileSystem {
   removeTree(directory: string): Promise<void>;
   /** Null when the file does not exist. */
   sizeBytes(path: string): Promise<number | null>;
-  /** About many files in one directory; null for each that does not exist. */
+  /** Returns the status of several files in one directory; null for each file that does not exist. */
   stats(paths: readonly string[]): Promise<(FileStats | null)[]>;
   /** The number of hard links to the file's content. */
   linkCount(path: string): Promise<number>;
@@ -105,14 +114,14 @@ export interface FileSystem {
   replace(path: string, content: Uint8Array | string): Promise<void>;
   syncDirectory(directory: string): Promise<void>;
   space(directory: string): Promise<FileSystemSpace>;
-  /** False while the disk with the directory does not answer. */
-  answers(directory: string): boolean;
-  /** Must be called before a data directory is used that was not there at the start, or whose disk was replaced. */
+  /** False while the disk that holds the directory is unresponsive. */
+  isResponsive(directory: string): boolean;
+  /** Must be called before using a data directory that was added after startup, or whose disk was replaced. */
   addDisk?(directory: string): void;
-  /** Takes the lock file at `path`. Throws when it is held, also by this process. */
+  /** Acquires the lock file at `path`. Throws if the lock is held, even by this process. */
   lock(path: string): Promise<DirectoryLock>;
-  /** A text that changes only when the machine restarts; undefined where the system does not provide it. */
+  /** A string that changes only when the machine restarts; undefined where the system does not provide it. */
   bootId(): Promise<string | undefined>;
-  /** How many files and sockets this process may have open; undefined where the system does not tell. */
+  /** How many files and sockets this process may have open; undefined where the system does not report a limit. */
   descriptorLimit(): Promise<number | undefined>;
 }

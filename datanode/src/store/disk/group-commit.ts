@@ -15,7 +15,7 @@ export class GroupCommit<Key, Item = void> {
     this.commit = commit;
   }
 
-  /** Ends with the result of a run that begins after this call, and that has the item. */
+  /** Adds an item. Settles with the result of the run that commits the item, which begins after this call. */
   add(key: Key, item: Item): Promise<void> {
     const group = this.waiting.get(key) ?? this.newGroup(key);
     group.items.push(item);

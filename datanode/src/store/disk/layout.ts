@@ -7,8 +7,9 @@ import { type BlockId, type GenerationStamp, idFromText, idLow, idToText } from 
 export const DATANODE_LAYOUT_VERSION = -57;
 
 /**
- * The version of all that only rfs has in a volume: the catalog, compressed and shared replicas, and the replica trash. A release
- * must raise it in VERSION before it writes what older ones would take for damage (docs/reference/formats/datanode.md).
+ * The layout version of the rfs-specific contents of a volume: the catalog, compressed and shared replicas, and the
+ * replica trash. A release must raise it in VERSION before writing anything that older releases would treat as
+ * corruption (docs/reference/formats/datanode.md).
  */
 export const RFS_LAYOUT_VERSION = 1;
 
@@ -34,10 +35,7 @@ export function metaFileName(blockId: BlockId, generationStamp: GenerationStamp)
   return `blk_${idToText(blockId)}_${generationStamp}.meta`;
 }
 
-/**
- * What the name of a replica's file contains. For block files, `generationStamp` is 0, because their names do not have
- * it.
- */
+/** The fields of a replica's file name. `generationStamp` is 0 for block files, whose names do not contain one. */
 export interface ReplicaFileName {
   kind: 'block' | 'meta' | 'other';
   blockId: BlockId;

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import { resolve as absolute, dirname } from 'node:path';
 import { descriptorLimit, lockDirectory, setPermissions, unlessAbsent } from '@rfs/base/disk';
-import { readCached, writeTwo } from './descriptors.js';
+import { readCached, runSteps, WRITE } from './descriptors.js';
 import type {
   BlockFile,
   FileStats,
@@ -15,13 +15,14 @@ import type {
 } from './files.js';
 import { splitPieces } from './pieces.js';
 
-const OPEN_FLAGS: Record<OpenMode, number> = {
+export const OPEN_FLAGS: Record<OpenMode, number> = {
   read: fs.constants.O_RDONLY,
   update: fs.constants.O_RDWR,
   create: fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_TRUNC,
 };
 
-class NodeBlockFile implements BlockFile {
+/** A file that `fs.open` has opened. */
+export class NodeBlockFile implements BlockFile {
   readonly descriptor: number;
 
   constructor(descriptor: number) {
@@ -46,15 +47,21 @@ class NodeBlockFile implements BlockFile {
       writeAll(descriptor, pieces, position, done);
       return;
     }
-    // What is not complete is written again by Node.js, which continues short writes and describes errors.
-    writeTwo(descriptor, pieces, position, next, (complete) => {
+    // Incomplete writes are retried through Node.js, which continues short writes and produces descriptive errors.
+    const writeRest = (complete: number): void => {
       const writeNext: WriteDone = (error) => {
         if (error !== null || complete === 2) done(error);
         else writeAll(next.descriptor, next.pieces, next.position, done);
       };
       if (complete === 0) writeAll(descriptor, pieces, position, writeNext);
       else writeNext(null);
-    });
+    };
+    const steps = [
+      [WRITE, descriptor, pieces, position],
+      [WRITE, next.descriptor, next.pieces, next.position],
+    ] as const;
+    if (runSteps === undefined) writeRest(0);
+    else runSteps(steps, writeRest);
   }
 
   sync(done: WriteDone): void {
@@ -82,7 +89,7 @@ class BorrowedFile extends NodeBlockFile {
   }
 }
 
-/** A file that another thread has opened. It must stay open until this one is closed. */
+/** Wraps a descriptor that another thread has opened. That thread must keep it open until the wrapper is closed. */
 export function borrowedFile(descriptor: number): BlockFile {
   return new BorrowedFile(descriptor);
 }
@@ -121,9 +128,9 @@ async function syncDirectory(directory: string): Promise<void> {
 /** The sticky bit (S_ISVTX). */
 const STICKY = 0o1000;
 
-/** The file system of this machine. */
+/** The file system of this machine, with one Node.js call for each operation. Daemons use `systemFiles`. */
 export const nodeFiles: FileSystem = {
-  endOfTurn: (action) => setImmediate(action),
+  endOfIteration: (action) => setImmediate(action),
   open: (path, mode) =>
     new Promise((resolve, reject) => {
       fs.open(path, OPEN_FLAGS[mode], 0o644, (error, fd) =>
@@ -134,7 +141,7 @@ export const nodeFiles: FileSystem = {
   async makeDirectory(directory, mode) {
     const first = await fsp.mkdir(directory, { recursive: true });
     if (mode !== undefined) setPermissions(directory, mode);
-    // A synced replica would be lost with any directory above it.
+    // Sync the new ancestors too. Losing any of them would lose a synced replica.
     for (
       let made = absolute(directory);
       first !== undefined && made.startsWith(absolute(first));
@@ -210,7 +217,7 @@ export const nodeFiles: FileSystem = {
     const { blocks, bfree, bavail, bsize } = await fsp.statfs(directory);
     return { totalBytes: blocks * bsize, freeBytes: bfree * bsize, availableBytes: bavail * bsize };
   },
-  answers: () => true,
+  isResponsive: () => true,
   lock: lockDirectory,
   async bootId() {
     const text = await unlessAbsent<string | undefined>(

@@ -10,7 +10,7 @@ import { QueuedFiles } from './queued-files.js';
 class Disks {
   readonly clock = new VirtualClock();
   /** Calls that have begun and were not answered yet, oldest first. */
-  readonly asked: { path: string; answer: (error?: Error) => void }[] = [];
+  readonly requested: { path: string; respond: (error?: Error) => void }[] = [];
   /** Those of the main thread, and of a worker. */
   readonly files = this.filesOf(0);
   readonly worker = this.filesOf(1);
@@ -24,8 +24,8 @@ class Disks {
     return new QueuedFiles({
       latencies: declareLatencies(new Metrics()).disks,
       files: {
-        open: (path: string) => this.ask(path).then(() => this.file(path)),
-        sizeBytes: (path: string) => this.ask(path).then(() => 7),
+        open: (path: string) => this.start(path).then(() => this.file(path)),
+        sizeBytes: (path: string) => this.start(path).then(() => 7),
       } as Partial<FileSystem> as FileSystem,
       clock: this.clock,
       timeouts: { stallMs: 30_000, failureMs: 600_000 },
@@ -35,27 +35,27 @@ class Disks {
     });
   }
 
-  private ask(path: string): Promise<void> {
+  private start(path: string): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.asked.push({ path, answer: (error) => (error === undefined ? resolve() : reject(error)) });
+      this.requested.push({ path, respond: (error) => (error === undefined ? resolve() : reject(error)) });
     });
   }
 
   private file(path: string): BlockFile {
     return {
       write: (_: unknown, at: number, done: (error: Error | null) => void) =>
-        this.ask(`write ${path} ${at}`).then(() => done(null)),
-      close: () => this.ask(`close ${path}`),
+        this.start(`write ${path} ${at}`).then(() => done(null)),
+      close: () => this.start(`close ${path}`),
     } as Partial<BlockFile> as BlockFile;
   }
 
-  async answer(error?: Error): Promise<void> {
-    this.asked.shift()!.answer(error);
+  async respond(error?: Error): Promise<void> {
+    this.requested.shift()!.respond(error);
     await new Promise(setImmediate);
   }
 
   get paths(): string[] {
-    return this.asked.map(({ path }) => path);
+    return this.requested.map(({ path }) => path);
   }
 
   pass(seconds: number): Promise<void> {
@@ -77,40 +77,40 @@ test('a hanging disk blocks only its own threads, and the other disk works', asy
   assert.deepEqual(disks.paths, ['/a/0', '/a/1', '/a/2', '/a/3']);
   const other = outcome(disks.files.sizeBytes('/b/0'));
   assert.equal(disks.paths.at(-1), '/b/0');
-  disks.asked.pop()!.answer();
+  disks.requested.pop()!.respond();
   assert.equal(await other, 'answered');
-  await disks.answer();
+  await disks.respond();
   assert.deepEqual(disks.paths, ['/a/1', '/a/2', '/a/3', '/a/4']);
 });
 
-test('clients and background work take turns at a disk, however many calls each has', async () => {
+test('clients and background work share a disk fairly, however many calls each has', async () => {
   const disks = new Disks();
   const opening = disks.files.open('/a/f', 'update');
-  await disks.answer();
+  await disks.respond();
   const file = await opening;
   const write = (at: number, client?: string) => file.write([], at, () => undefined, undefined, client);
   for (let at = 0; at < 100; at++) write(at, 'greedy');
   for (let at = 100; at < 200; at++) write(at);
   write(200, 'modest');
-  for (let i = 0; i < 4; i++) await disks.answer();
+  for (let i = 0; i < 4; i++) await disks.respond();
   assert.deepEqual(
     disks.paths,
     [4, 100, 200, 5].map((at) => `write /a/f ${at}`),
   );
 });
 
-test('when a disk does not answer, readers and writers get an error, and other calls wait', async () => {
+test('when a disk does not respond, readers and writers get an error, and other calls wait', async () => {
   const disks = new Disks();
   disks.files.serve();
   const opening = disks.files.open('/a/x', 'create');
-  await disks.answer();
+  await disks.respond();
   const file = await opening;
   const written = new Promise<unknown>((resolve) => file.write([], 5, resolve));
   const size = outcome(disks.files.sizeBytes('/a/y'));
   await disks.pass(29);
-  assert.equal(disks.files.answers('/a'), true);
+  assert.equal(disks.files.isResponsive('/a'), true);
   await disks.pass(2);
-  assert.deepEqual([disks.files.answers('/a'), disks.files.answers('/b')], [false, true]);
+  assert.deepEqual([disks.files.isResponsive('/a'), disks.files.isResponsive('/b')], [false, true]);
   assert.equal(((await written) as NodeJS.ErrnoException).code, 'EBUSY');
   assert.equal(await outcome(disks.files.open('/a/z', 'read')), 'EBUSY');
   assert.equal(disks.files.isStuck, true);
@@ -118,19 +118,19 @@ test('when a disk does not answer, readers and writers get an error, and other c
   // The write may still change the file, so nobody else may use it before the write ends.
   const closed = outcome(file.close());
   assert.deepEqual(disks.paths, ['write /a/x 5', '/a/y']);
-  await disks.answer();
+  await disks.respond();
   assert.deepEqual(disks.paths, ['/a/y', 'close /a/x']);
-  await disks.answer();
-  await disks.answer();
+  await disks.respond();
+  await disks.respond();
   assert.deepEqual([await size, await closed], ['answered', 'answered']);
-  assert.deepEqual([disks.files.answers('/a'), disks.files.isStuck], [true, false]);
+  assert.deepEqual([disks.files.isResponsive('/a'), disks.files.isStuck], [true, false]);
 });
 
-test('a disk that does not answer a call for too long has failed, and all calls end', async () => {
+test('a disk that does not respond to a call for too long has failed, and all calls end', async () => {
   const disks = new Disks();
   disks.files.serve();
   const opening = disks.files.open('/a/x', 'update');
-  await disks.answer();
+  await disks.respond();
   const file = await opening;
   file.write([], 0, () => undefined);
   const waiting = Array.from({ length: 9 }, (_, i) => outcome(disks.files.sizeBytes(`/a/${i}`)));
@@ -138,7 +138,7 @@ test('a disk that does not answer a call for too long has failed, and all calls 
   assert.deepEqual(new Set(await Promise.all(waiting)), new Set(['ETIME']));
   assert.equal(await outcome(file.close()), 'answered');
   assert.equal(await outcome(disks.files.sizeBytes('/a/x')), 'ETIME');
-  assert.equal(disks.asked.length, 4);
+  assert.equal(disks.requested.length, 4);
 });
 
 test('the datanode does not wait for a silent disk at start', async () => {
@@ -153,14 +153,14 @@ test('when no file descriptors are left, a call is repeated for a while', async 
   const none = Object.assign(new Error('too many open files'), { code: 'EMFILE' });
   const size = outcome(disks.files.sizeBytes('/a/x'));
   for (let i = 0; i < 5; i++) {
-    await disks.answer(none);
+    await disks.respond(none);
     await disks.pass(1);
   }
-  await disks.answer();
+  await disks.respond();
   assert.equal(await size, 'answered');
   const never = outcome(disks.files.sizeBytes('/a/x'));
-  while (disks.asked.length > 0) {
-    await disks.answer(none);
+  while (disks.requested.length > 0) {
+    await disks.respond(none);
     await disks.pass(1);
   }
   assert.equal(await never, 'EMFILE');
@@ -172,21 +172,21 @@ test('threads share the limit of a disk, and a worker that replaces another free
   for (let i = 0; i < 6; i++) void outcome(disks.files.sizeBytes(`/a/m${i}`));
   assert.deepEqual(disks.paths, ['/a/w0', '/a/w1', '/a/w2', '/a/w3', '/a/m0']);
   disks.filesOf(1).follow(disks.files.disks);
-  disks.asked.splice(0, 4);
-  await disks.answer();
+  disks.requested.splice(0, 4);
+  await disks.respond();
   assert.deepEqual(disks.paths, ['/a/m1', '/a/m2', '/a/m3', '/a/m4']);
 });
 
-test('a disk that hangs for a worker has stalled and then failed for all, although the main thread gets answers', async () => {
+test('a disk that hangs for a worker has stalled and then failed for all, although the main thread gets responses', async () => {
   const disks = new Disks();
   disks.files.serve();
   for (let i = 0; i < 4; i++) void outcome(disks.worker.open(`/a/${i}`, 'read'));
   for (let second = 0; second < 33; second++) {
     void disks.files.sizeBytes('/a/in-memory');
-    disks.asked.pop()!.answer();
+    disks.requested.pop()!.respond();
     await disks.pass(1);
   }
-  assert.deepEqual([disks.files.answers('/a'), disks.files.isStuck], [false, true]);
+  assert.deepEqual([disks.files.isResponsive('/a'), disks.files.isStuck], [false, true]);
   await disks.pass(600);
   assert.equal(await outcome(disks.files.sizeBytes('/a/x')), 'ETIME');
 });

@@ -10,11 +10,13 @@ import {
   type FileSystem,
   type NextWrite,
   type OpenMode,
+  type Step,
   type WriteDone,
 } from './files.js';
 import { isOutOfFiles } from './shortage.js';
+import { closing, inOrder } from './steps.js';
 
-/** In seconds, how long writes to replicas and their syncs take, with the time in the disk's queue. */
+/** The latencies of replica writes and syncs in seconds, including the time in the disk's queue. */
 export interface DiskLatencies {
   readonly write: HistogramSeries;
   readonly sync: HistogramSeries;
@@ -36,9 +38,16 @@ export interface QueuedFilesOptions {
 /** Wraps the callback of a call that begins now, so that its time is recorded. */
 type Timed = (kind: keyof DiskLatencies, done: WriteDone) => WriteDone;
 
-/** More calls at the same time do not make a disk faster. */
+/** What a file needs of the {@link QueuedFiles} that it belongs to. */
+interface FileOwner {
+  readonly timed: Timed;
+  /** Closes a reader's file, in one disk call with the others that are closed in this event-loop iteration. */
+  closeLater(queue: DiskQueue, file: BlockFile): void;
+}
+
+/** Higher concurrency does not make a disk faster. */
 const MAX_THREADS_PER_DISK = 16;
-/** One in this many threads is not used for disks, because other tasks such as name look-ups need threads too. */
+/** One in this many threads is not used for disks, because other tasks such as name lookups need threads too. */
 const THREADS_PER_SPARE = 16;
 /**
  * The number of files in one call. It is small enough that a disk that must seek for each file does not seem stalled.
@@ -47,24 +56,26 @@ const STATS_AT_ONCE = 64;
 /** When the process has no file descriptors left, a call is repeated this many times, for 2 s in total. */
 const OUT_OF_FILES_TRIES = 20;
 const OUT_OF_FILES_PAUSE_MS = 100;
-/** Opening, renaming and the like count as one client, so that they do not wait behind anybody's data. */
+/** Metadata operations such as open and rename count as one client, so that they do not queue behind data transfers. */
 const METADATA = '/metadata';
 
 /**
  * The file system of this machine, with a separate queue for each disk. So a hanging disk does not block anything else.
  */
 export class QueuedFiles implements FileSystem {
-  readonly endOfTurn: FileSystem['endOfTurn'];
+  readonly endOfIteration: FileSystem['endOfIteration'];
   readonly bootId: FileSystem['bootId'];
   readonly descriptorLimit: FileSystem['descriptorLimit'];
-  /** Is told when there is a new one among {@link disks}. */
+  /** Called when a disk is added to {@link disks}. */
   onDiskAdded: (() => void) | null = null;
   private readonly options: QueuedFilesOptions;
   private readonly files: FileSystem;
   private readonly clock: Clock;
-  /** The queue of a disk that is gone stays, because calls may still be in it. */
+  /** The queue of a removed disk is kept, because it may still hold calls. */
   private readonly queues: DiskQueue[] = [];
-  /** While the datanode starts, no work can be interrupted halfway. So it does not wait for a stalled disk. */
+  /** The files that will be closed together when the current event-loop iteration ends, for each disk. */
+  private readonly unclosed = new Map<DiskQueue, BlockFile[]>();
+  /** During startup, calls fail instead of waiting for a stalled disk, because no operation can be left half done. */
   private timeouts: CallTimeout = 'leaves';
 
   constructor(options: QueuedFilesOptions) {
@@ -72,12 +83,12 @@ export class QueuedFiles implements FileSystem {
     this.options = options;
     this.files = files;
     this.clock = options.clock;
-    this.endOfTurn = files.endOfTurn;
+    this.endOfIteration = files.endOfIteration;
     this.bootId = files.bootId;
     this.descriptorLimit = files.descriptorLimit;
   }
 
-  /** All disks so far, in their order. */
+  /** All disks, in the order in which they were added. */
   get disks(): SharedDisk[] {
     return this.queues.map(({ disk }) => disk);
   }
@@ -93,18 +104,18 @@ export class QueuedFiles implements FileSystem {
     this.onDiskAdded?.();
   }
 
-  /** Makes queues for the new ones among the {@link disks} of the main thread. */
+  /** Creates queues for the disks that were added to the main thread's {@link disks}. */
   follow(disks: readonly SharedDisk[]): void {
     const { thread, clock, timeouts } = this.options;
     for (const disk of disks.slice(this.queues.length)) this.queues.push(new DiskQueue(disk, thread, clock, timeouts));
   }
 
-  /** Puts the calls to a file that another thread has opened for writing into the queue of the disk with `path`. */
+  /** Routes the calls on a file that another thread has opened for writing through the queue of the disk of `path`. */
   adopt(path: string, file: BlockFile): BlockFile {
-    return new QueuedFile(this.queueOf(path), file, false, this.timed);
+    return new QueuedFile(this.queueOf(path), file, false, this.owner);
   }
 
-  /** True while a thread waits for a disk that may never answer. Such a process cannot exit normally. */
+  /** True while a thread waits for a disk that may never respond. Such a process cannot exit normally. */
   get isStuck(): boolean {
     return this.queues.some((queue) => queue.isStuck);
   }
@@ -114,32 +125,60 @@ export class QueuedFiles implements FileSystem {
     return this.queues.some((queue) => queue.isBusy);
   }
 
-  /** Must be called when the start is complete. */
+  /** Must be called when startup is complete. */
   serve(): void {
     this.timeouts = 'waits';
   }
 
-  /** Stops the timers, so that the process can end. */
+  /** Stops the timers, so that the process can exit. */
   stop(): void {
     for (const queue of this.queues) queue.stop();
   }
 
-  answers(directory: string): boolean {
+  isResponsive(directory: string): boolean {
     return this.queueOf(directory).stall === null;
   }
 
   async open(path: string, mode: OpenMode): Promise<BlockFile> {
-    const queue = this.queueOf(path);
-    const file = await this.run(path, () => this.files.open(path, mode), mode === 'read' ? 'leaves' : undefined);
-    return new QueuedFile(queue, file, mode === 'read', this.timed);
+    return (await this.inOrder([{ kind: 'open', path, mode }]))[0]!;
   }
 
-  private readonly timed: Timed = (kind, done) => {
-    const beganMs = this.clock.monotonicMs();
-    return (error) => {
-      this.options.latencies[kind].observe((this.clock.monotonicMs() - beganMs) / 1000);
-      done(error);
-    };
+  /** Files that are opened together must have the same mode. No operation may be running on a file that is closed. */
+  async inOrder(steps: readonly Step[]): Promise<BlockFile[]> {
+    const [first] = steps;
+    if (first === undefined) return [];
+    const queue =
+      first.kind === 'close'
+        ? (first.file as QueuedFile).queue
+        : this.queueOf(first.kind === 'open' ? first.path : first.from);
+    const isReader = first.kind === 'open' && first.mode === 'read';
+    const own = steps.map((step) => (step.kind === 'close' ? { ...step, file: (step.file as QueuedFile).file } : step));
+    const opened = await this.runIn(queue, () => inOrder(this.files, own), isReader ? 'leaves' : this.timeouts);
+    return opened.map((file) => new QueuedFile(queue, file, isReader, this.owner));
+  }
+
+  private readonly owner: FileOwner = {
+    timed: (kind, done) => {
+      const beganMs = this.clock.monotonicMs();
+      return (error) => {
+        this.options.latencies[kind].observe((this.clock.monotonicMs() - beganMs) / 1000);
+        done(error);
+      };
+    },
+    closeLater: (queue, file) => {
+      const waiting = this.unclosed.get(queue);
+      if (waiting !== undefined) {
+        waiting.push(file);
+        return;
+      }
+      const all = [file];
+      this.unclosed.set(queue, all);
+      this.endOfIteration(() => {
+        this.unclosed.delete(queue);
+        // Closing a file that was only read cannot lose data.
+        enter(queue, () => inOrder(this.files, closing(all)), 'waits').catch(() => undefined);
+      });
+    },
   };
 
   list(directory: string): Promise<string[]> {
@@ -218,7 +257,7 @@ export class QueuedFiles implements FileSystem {
   async lock(path: string): ReturnType<FileSystem['lock']> {
     const queue = this.queueOf(path);
     const lock = await this.run(path, () => this.files.lock(path));
-    // If the disk has failed, its lock ends with the process.
+    // If the disk has failed, its lock is released when the process exits.
     return { release: async () => void (queue.failure ?? (await this.run(path, () => lock.release()))) };
   }
 
@@ -235,12 +274,15 @@ export class QueuedFiles implements FileSystem {
     return found;
   }
 
-  /** Makes a disk call when it is its turn. Repeats it for a while when the process has too many open files. */
-  private async run<T>(path: string, ask: () => Promise<T>, timeouts = this.timeouts): Promise<T> {
-    const queue = this.queueOf(path);
+  private async run<T>(path: string, request: () => Promise<T>): Promise<T> {
+    return this.runIn(this.queueOf(path), request, this.timeouts);
+  }
+
+  /** Queues a disk call. Retries it for a limited time if the process has run out of file descriptors. */
+  private async runIn<T>(queue: DiskQueue, request: () => Promise<T>, timeouts: CallTimeout): Promise<T> {
     for (let tries = 1; ; tries++) {
       try {
-        return await enter(queue, ask, timeouts);
+        return await enter(queue, request, timeouts);
       } catch (error) {
         if (!isOutOfFiles(error) || tries === OUT_OF_FILES_TRIES) throw error;
         await new Promise<void>((resolve) => this.clock.setTimer(OUT_OF_FILES_PAUSE_MS, resolve));
@@ -250,16 +292,16 @@ export class QueuedFiles implements FileSystem {
 }
 
 class QueuedFile implements BlockFile {
-  private readonly queue: DiskQueue;
-  private readonly file: BlockFile;
+  readonly queue: DiskQueue;
+  readonly file: BlockFile;
   private readonly isReader: boolean;
-  private readonly timed: Timed;
+  private readonly owner: FileOwner;
   /** The number of system calls that are still running, even if their callers already got an error. */
   private calls = 0;
   private idle: (() => void) | null = null;
 
-  constructor(queue: DiskQueue, file: BlockFile, isReader: boolean, timed: Timed) {
-    this.timed = timed;
+  constructor(queue: DiskQueue, file: BlockFile, isReader: boolean, owner: FileOwner) {
+    this.owner = owner;
     this.queue = queue;
     this.file = file;
     this.isReader = isReader;
@@ -269,8 +311,12 @@ class QueuedFile implements BlockFile {
     return this.file.descriptor;
   }
 
+  get openedBytes(): number | undefined {
+    return this.file.openedBytes;
+  }
+
   read(into: Uint8Array, position: number, done: DiskResult<number>, client?: string): void {
-    this.enter((answer) => this.file.read(into, position, answer), done, client);
+    this.enter((response) => this.file.read(into, position, response), done, client);
   }
 
   readCached(into: Uint8Array, position: number): number {
@@ -279,14 +325,14 @@ class QueuedFile implements BlockFile {
 
   write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite, client?: string): void {
     this.enter(
-      (answer: DiskResult<void>) => this.file.write(pieces, position, answer, next),
-      this.timed('write', done),
+      (response: DiskResult<void>) => this.file.write(pieces, position, response, next),
+      this.owner.timed('write', done),
       client,
     );
   }
 
   sync(done: WriteDone, client?: string): void {
-    this.enter((answer: DiskResult<void>) => this.file.sync(answer), this.timed('sync', done), client);
+    this.enter((response: DiskResult<void>) => this.file.sync(response), this.owner.timed('sync', done), client);
   }
 
   truncate(lengthBytes: number): Promise<void> {
@@ -298,13 +344,12 @@ class QueuedFile implements BlockFile {
   }
 
   /**
-   * Closes the file. A writer waits until its last write has returned, because nobody else may use the file before
-   * that. A reader does not wait. If the disk has failed, the file stays open until the process ends.
+   * Closes the file. A writer waits until its last write has returned, because the file must not be reused before then.
+   * A reader does not wait. If the disk has failed, the file stays open until the process exits.
    */
   async close(): Promise<void> {
     const closed = this.closeIdle();
-    if (this.isReader) closed.catch(() => undefined);
-    else await closed;
+    if (!this.isReader) await closed;
   }
 
   private async closeIdle(): Promise<void> {
@@ -313,12 +358,14 @@ class QueuedFile implements BlockFile {
         this.idle = resolve;
       });
     }
-    if (this.queue.failure === null) await enter(this.queue, () => this.file.close(), 'waits');
+    if (this.queue.failure !== null) return;
+    if (this.isReader) this.owner.closeLater(this.queue, this.file);
+    else await enter(this.queue, () => this.file.close(), 'waits');
   }
 
-  private enter<T>(ask: (answer: DiskResult<T>) => void, done: DiskResult<T>, client = BACKGROUND): void {
+  private enter<T>(request: (response: DiskResult<T>) => void, done: DiskResult<T>, client = BACKGROUND): void {
     this.calls++;
-    this.queue.enter(new DiskCall<T>(client, 'leaves', ask, done, this.over) as DiskCall<unknown>);
+    this.queue.enter(new DiskCall<T>(client, 'leaves', request, done, this.over) as DiskCall<unknown>);
   }
 
   private readonly over = (): void => {
@@ -327,15 +374,15 @@ class QueuedFile implements BlockFile {
   };
 }
 
-function enter<T>(queue: DiskQueue, ask: () => Promise<T>, timeouts: CallTimeout): Promise<T> {
+function enter<T>(queue: DiskQueue, request: () => Promise<T>, timeouts: CallTimeout): Promise<T> {
   return new Promise((resolve, reject) => {
     const call = new DiskCall<T>(
       METADATA,
       timeouts,
-      (answer) => {
-        ask().then(
-          (value) => answer(null, value),
-          (error: Error) => answer(error, undefined as T),
+      (respond) => {
+        request().then(
+          (value) => respond(null, value),
+          (error: Error) => respond(error, undefined as T),
         );
       },
       (error, value) => (error === null ? resolve(value) : reject(error)),

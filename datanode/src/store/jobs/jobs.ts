@@ -6,15 +6,15 @@ import { areEqual, recode } from './rewrite.js';
 import { copyVerified, verify } from './verify.js';
 
 /**
- * The work on whole replicas that the main thread gives to workers. A job knows only files. Its caller decides which, and
- * checks afterwards that the replica has not changed.
+ * The jobs on whole replicas that the main thread delegates to workers. A job operates only on files. The caller
+ * selects the files, and checks afterwards that the replica has not changed.
  */
 const JOBS = { verify, digest, copyVerified, copyContent, recode, areEqual };
 
 type Jobs = typeof JOBS;
 export type JobName = keyof Jobs;
 
-/** Runs a job. When this ends in any way, the job does not touch its files any more. */
+/** Runs a job. Once the promise has settled, the job no longer accesses its files. */
 export type RunJob = <Name extends JobName>(
   name: Name,
   args: Parameters<Jobs[Name]>[1],

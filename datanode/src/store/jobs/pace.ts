@@ -1,6 +1,6 @@
 import type { Throttle } from '@rfs/base/env';
 
-/** How fast a job may read, and until when. */
+/** The rate limit and the abort signal of a job. */
 export interface Pace {
   readonly throttle?: Throttle | undefined;
   /** The job fails soon after this is aborted. */

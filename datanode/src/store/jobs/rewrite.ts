@@ -5,7 +5,7 @@ import type { ReplicaPaths } from '../disk/layout.js';
 import { closeFiles, openFiles } from '../replica-files.js';
 import { type Pace, spend } from './pace.js';
 
-/** A replica stays plain unless it shrinks to this share of its length, because reading it would cost more. */
+/** A replica is compressed only if it shrinks to this fraction of its length, because compressed reads cost more. */
 const MAX_RATIO = 0.9;
 
 interface Recoding {
@@ -21,7 +21,7 @@ export async function recode(files: FileSystem, recoding: Recoding, pace: Pace):
   const replica = await openFiles(files, paths, lengthBytes);
   const readNow = readerOf(replica.data, paths.data);
   const read: ReadContent = (position, length) => spend(pace, length).then(() => readNow(position, length));
-  // The number of checksums must tell a compressed file from a plain one (inspectData).
+  // The number of checksums must distinguish a compressed file from a plain one (inspectData).
   const maxBytes =
     replica.meta === null ? 0 : Math.min(lengthBytes * MAX_RATIO, lengthBytes - replica.format.bytesPerChecksum);
   try {

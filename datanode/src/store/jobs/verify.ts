@@ -8,7 +8,7 @@ import { checksumBytes, checksumsLength, META_HEADER_BYTES } from '../disk/meta-
 import { closeFiles, openFiles, type ReplicaFiles } from '../replica-files.js';
 import { type Pace, spend } from './pace.js';
 
-/** The amount that is read and checked in one turn of the event loop. It takes much less than a millisecond. */
+/** The amount that is read and checked in one event-loop iteration. It takes much less than a millisecond. */
 const SLICE_BYTES = 1024 * 1024;
 
 export type Verdict =
@@ -27,7 +27,7 @@ interface Verification {
   readonly recorded: Uint8Array | null;
 }
 
-/** Gets each part of the data after it has matched its checksums. */
+/** Receives each slice of the data after its checksums were verified. */
 type Sink = (bytes: Uint8Array, position: number) => Promise<void>;
 
 /**
@@ -43,7 +43,7 @@ export async function verify(files: FileSystem, wanted: Verification, pace: Pace
   }
 }
 
-/** Does the same as {@link verify}, and writes the data to the new file `to`. An error of reading has `isOfSource`. */
+/** Like {@link verify}, but also writes the data to the new file `to`. Read errors have `isOfSource` set. */
 export function copyVerified(files: FileSystem, wanted: Verification & { to: string }, pace: Pace): Promise<Verdict> {
   return withFile(files, wanted.to, 'create', (file) => {
     let isOfSource = true;
@@ -53,7 +53,7 @@ export function copyVerified(files: FileSystem, wanted: Verification & { to: str
       isOfSource = true;
     };
     return verify(files, wanted, pace, write).catch((error: Error) => {
-      // A disk's queue gives one error to many callers.
+      // Copy the error, because a disk queue passes the same error object to many callers.
       throw Object.assign(new Error(error.message), error, { isOfSource: isOfSource && !pace.signal?.aborted });
     });
   });

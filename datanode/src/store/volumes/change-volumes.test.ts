@@ -78,7 +78,7 @@ test('a wrong disk is refused with the reason, and the other changes are made', 
   };
   const told = await change('data0', 'data1', ...Object.keys(reasons), 'good');
   for (const reason of [/^\+good \//, ...Object.values(reasons)]) assert.match(told, reason);
-  assert.match(await change('cluster'), /^-data0 -data1 .*clusterIDs.*good: it is the last volume that works/);
+  assert.match(await change('cluster'), /^-data0 -data1 .*clusterIDs.*good: it is the last working volume/);
 });
 
 test('a failed volume counts as failed until its disk is replaced', async (t) => {

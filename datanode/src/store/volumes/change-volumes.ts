@@ -6,7 +6,7 @@ import { type ScanSink, scanVolume } from '../scan.js';
 import type { NamespaceIdentity, StorageDirectories } from './storage-directories.js';
 import type { Volume, VolumeLocation } from './volume.js';
 
-/** This many replicas of a new volume are added in one turn of the event loop. */
+/** This many replicas of a new volume are added in one event-loop iteration. */
 const REPLICAS_PER_SLICE = 1000;
 
 /** The volumes of a running datanode. */
@@ -16,7 +16,7 @@ export interface VolumeSet {
   readonly namespace: NamespaceIdentity;
 }
 
-/** What a change of the volumes has done. */
+/** The result of reconfiguring the volumes. */
 export interface VolumeChanges {
   readonly added: Volume[];
   readonly removed: string[];
@@ -25,8 +25,9 @@ export interface VolumeChanges {
 }
 
 /**
- * Makes the volumes those of `wanted` (DataNode.refreshVolumes). A wanted directory that has failed is opened again, because
- * its disk may have been replaced. Each directory succeeds or fails by itself. Only one change may run at a time.
+ * Adds and removes volumes to match `wanted` (DataNode.refreshVolumes). A wanted directory that has failed is opened
+ * again, because its disk may have been replaced. Each directory succeeds or fails independently. Only one change may
+ * run at a time.
  */
 export async function changeVolumes(set: VolumeSet, wanted: readonly VolumeLocation[]): Promise<VolumeChanges> {
   const { store, directories } = set;
@@ -56,7 +57,7 @@ export async function changeVolumes(set: VolumeSet, wanted: readonly VolumeLocat
     await attempt(directory, async () => {
       const volume = volumeAt(directory);
       if (!store.volumes.some((other) => other !== volume && other.failure === null)) {
-        throw new Error('it is the last volume that works, so it stays. Add another one first');
+        throw new Error('it is the last working volume and cannot be removed. Add another volume first');
       }
       if (volume !== undefined) await store.removeVolume(volume);
       forgetFailure(directory);
@@ -94,7 +95,7 @@ async function addVolume({ store, directories, namespace }: VolumeSet, location:
   store.volumes = [...store.volumes, volume];
   let count = 0;
   const merge = async (blockId: BlockId, resolve: () => Promise<void>): Promise<void> => {
-    if (++count % REPLICAS_PER_SLICE === 0) await new Promise<void>(store.files.endOfTurn);
+    if (++count % REPLICAS_PER_SLICE === 0) await new Promise<void>(store.files.endOfIteration);
     await store.serialized(blockId, async () => {
       if (volume.failure === null && !isInUse(store.openReplica(blockId))) await resolve();
     });

@@ -13,12 +13,12 @@ import type { StorageType, Volume } from './volume.js';
 /** Describes the move of a replica. */
 export interface VolumeMove {
   readonly storageType: StorageType;
-  /** The id of a certain target volume, if there is one. */
+  /** The storage id of the target volume, if one is specified. */
   readonly storageId: string | undefined;
   /** For the namenode: the uuid of the datanode whose replica should be deleted. */
   readonly deleteHint: string;
   readonly pace: Pace;
-  /** Is told when the replica could not be read, or is damaged. */
+  /** Called when the replica could not be read, or is damaged. */
   readonly unreadable: (view: ReplicaView, error: Error) => void;
 }
 
@@ -65,7 +65,7 @@ function check(view: ReplicaView, lengthBytes: number, move: VolumeMove): void {
       `Corrupted replica ${describe(view)} with a length of ${view.lengthBytes} expected length is ${lengthBytes}`,
     );
   }
-  // HDFS moves replicas only between storage types. If another volume of the same type is named, that one is meant.
+  // HDFS moves replicas only between storage types. rfs also accepts an explicit target volume of the same type.
   const { storageId } = move;
   const elsewhere = storageId !== undefined && storageId !== '' && storageId !== view.volume.storageId;
   if (view.volume.storageType === move.storageType && !elsewhere) throw alreadyThere(view, move);
@@ -109,7 +109,7 @@ export async function copyChecksums(
   if (await files.isSticky(from.data)) await files.setSticky(staged.data).catch(blaming(store, volume));
 }
 
-/** For errors of the target volume. Errors of reading are not its fault. */
+/** Returns the error handler for the target volume. Errors in reading the source must not be passed to it. */
 function blaming(store: ReplicaStore, volume: Volume): (error: Error) => never {
   return (error) => {
     store.diskError(volume, error);
@@ -117,22 +117,22 @@ function blaming(store: ReplicaStore, volume: Volume): (error: Error) => never {
   };
 }
 
-/** Throws unless the copied data matches the copied checksums, and what was read. */
+/** Throws unless the copied data matches both the copied checksums and the digest of the source. */
 async function verify(store: ReplicaStore, paths: Files, view: ReplicaView, recorded: Uint8Array): Promise<void> {
   const { kind } = await store.runJob('verify', { paths, lengthBytes: view.lengthBytes, recorded });
   if (kind === 'good') return;
   throw refusal('IOException', `The copy ${paths.data} of ${describe(view)} does not match its checksums`);
 }
 
-/** What the namenodes are told about a moved replica. */
+/** The information that is reported to the namenodes about a moved replica. */
 interface MoveReport {
   readonly digest: Uint8Array;
   readonly deleteHint: string;
 }
 
 /**
- * Ends the move of a replica whose data is at `staged.data` on `volume`, synced and verified. Throws
- * ReplicaNotFoundException when the replica is no longer the one of `before`. Call it only within `serialized`.
+ * Completes the move of a replica whose data is at `staged.data` on `volume`, synced and verified. Throws
+ * ReplicaNotFoundException when the replica no longer matches `before`. Call it only within `serialized`.
  */
 export async function settleMove(
   store: ReplicaStore,
@@ -149,7 +149,7 @@ export async function settleMove(
   if ((await store.files.fileId(from.data)) === (await store.files.fileId(to.data))) {
     throw refusal('IOException', `${from.data} and ${to.data} are the same file`);
   }
-  // Checksums without data are no replica, so they are moved first. The directory scanner removes them after a crash.
+  // The meta file is moved first, because alone it is not a replica. After a crash, the directory scanner removes it.
   await moveIn(store.files, staged, to);
   await volume.syncFinalized(blockId);
   checkWorks(before.volume);

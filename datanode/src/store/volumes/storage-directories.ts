@@ -11,7 +11,8 @@ import { type Reservation, Volume, type VolumeLocation } from './volume.js';
 const MAX_VOLUMES = 255;
 
 /**
- * The namespace that a datanode serves. All its namenodes return the same one, and it never changes (NamespaceInfo).
+ * The namespace that a datanode serves. All its namenodes report the same identity, and it never changes
+ * (NamespaceInfo).
  */
 export interface NamespaceIdentity {
   readonly namespaceId: number;
@@ -26,7 +27,7 @@ export interface FailedDirectory {
   readonly error: Error;
 }
 
-/** A directory has the data of another file system than the namenode's. Either of them may be the wrong one. */
+/** A directory belongs to a different file system than the namenode. Either one may be misconfigured. */
 class OtherNamespace extends Error {
   override readonly name = 'OtherNamespace';
 }
@@ -53,7 +54,7 @@ export interface DirectoryOptions {
 }
 
 /**
- * The locked directories of `dfs.datanode.data.dir`. They exist before and after the datanode knows its namespace
+ * The locked directories of `dfs.datanode.data.dir`. They are locked before the datanode knows its namespace
  * (DataStorage, BlockPoolSliceStorage).
  */
 export class StorageDirectories {
@@ -75,7 +76,7 @@ export class StorageDirectories {
     this.datanodeUuid = datanodeUuid;
   }
 
-  /** The cluster that the directories had at the start; undefined when none was formatted. */
+  /** The cluster id stored in the directories at startup; undefined if none was formatted. */
   get clusterId(): string | undefined {
     return this.directories.find(({ version }) => version.size > 0)?.version.get('clusterID');
   }
@@ -96,7 +97,7 @@ export class StorageDirectories {
     const locked = tried.filter((one): one is OpenDirectory => 'lock' in one);
     const failed = tried.filter((one): one is FailedDirectory => 'error' in one);
     try {
-      // Such a volume is not a failed one: an operator would replace its disk.
+      // A volume with a newer layout must not be reported as failed, or an operator would replace its disk.
       const newer = failed.find(({ error }) => error instanceof NewerRelease);
       if (newer !== undefined) throw newer.error;
       const uuid = commonUuid(locked) ?? newUuid(options.random);
@@ -257,7 +258,7 @@ export class StorageDirectories {
         ['layoutVersion', String(DATANODE_LAYOUT_VERSION)],
       ]);
     }
-    // Apache's datanode would believe these caches when it gets the disk back (BlockPoolSlice).
+    // Apache's datanode would trust these stale caches after a rollback to HDFS (BlockPoolSlice).
     for (const cache of ['dfsUsed', 'replicas']) await files.remove(`${directories.current}/${cache}`);
     await files.makeDirectory(directories.finalized);
     await files.makeDirectory(directories.rbw);
@@ -343,7 +344,7 @@ function checkTolerated({ locations, toleratedFailures }: DirectoryOptions, fail
 
 /** The datanode uuid that most directories have; undefined when none is formatted. Throws StartRefused at a tie. */
 function commonUuid(directories: readonly OpenDirectory[]): string | undefined {
-  // By storage id, so that a copied directory has no second vote.
+  // Count by storage id, so that a copied directory is counted only once.
   const storages = new Map(directories.map(({ version }) => [version.get('storageID'), version.get('datanodeUuid')]));
   const counts = new Map<string, number>();
   for (const uuid of storages.values()) if (uuid) counts.set(uuid, (counts.get(uuid) ?? 0) + 1);
@@ -373,10 +374,10 @@ function identityError({ version }: OpenDirectory, uuid: string, accepted: reado
   const own = version.get('datanodeUuid') || uuid;
   if (own !== uuid) return new Error(`DatanodeUuid=${own}, does not match ${uuid} of the other volumes`);
   const storageId = version.get('storageID');
-  const twin = accepted.find((other) => other.storageId === storageId);
-  if (twin === undefined) return null;
+  const duplicate = accepted.find((other) => other.storageId === storageId);
+  if (duplicate === undefined) return null;
   return new Error(
-    `Found duplicated storage UUID ${storageId}, which ${twin.directory} has too: one is a copy of the other, or ` +
+    `Found duplicated storage UUID ${storageId}, which ${duplicate.directory} has too: one is a copy of the other, or ` +
       'one disk is mounted twice',
   );
 }

@@ -33,7 +33,7 @@ export class RoundRobinPolicy implements VolumeChoosingPolicy {
 export interface AvailableSpaceSettings {
   /** Volumes count as equal when their free space differs by less than this. */
   readonly balancedWithinBytes: number;
-  /** How often, from 0 to 1, a volume with more free space is chosen. */
+  /** The probability, from 0 to 1, that a volume with more free space is chosen. */
   readonly preference: number;
 }
 

@@ -6,7 +6,7 @@ import { type Reservation, Volume } from './volume.js';
 
 /** Creates a volume on a file system with this space. HDFS uses `usedBytes` of it. */
 async function volume(space: FileSystemSpace, usedBytes: number, reservation: Partial<Reservation> = {}) {
-  const files = { space: () => Promise.resolve(space), answers: () => true } as Partial<FileSystem> as FileSystem;
+  const files = { space: () => Promise.resolve(space), isResponsive: () => true } as Partial<FileSystem> as FileSystem;
   const made = new Volume({
     index: 0,
     location: { directory: '/data', storageType: 'DISK' },

@@ -26,7 +26,7 @@ export interface Reservation {
 
 /** A volume in use: its directory, its identity and its free space. */
 export class Volume {
-  /** The position among the volumes of the store, which no later volume gets. Replica maps store this index. */
+  /** The position in the store's list of volumes, which is never reused. The replica map stores this index. */
   readonly index: number;
   readonly directory: string;
   readonly storageType: StorageType;
@@ -34,23 +34,25 @@ export class Volume {
   readonly storageId: string;
   readonly directories: BlockPoolDirectories;
   readonly catalog: DigestCatalog;
-  /** Its files do not count as `usedBytes`. */
+  /** The replica trash. Its files are not included in `usedBytes`. */
   readonly trash: ReplicaTrash;
-  /** True during a trial or a rolling upgrade of Apache: all deleted replicas go to the trash, and none leaves it. */
+  /**
+   * True during a trial or an Apache rolling upgrade. All deleted replicas then go to the trash, and none is purged.
+   */
   keepsDeleted = false;
   /** Set once, when the disk cannot be used any more, or is removed. */
   failure: Error | null = null;
   /** True after an operator has removed or replaced the volume. It does not count as failed then. */
   isRemoved = false;
   failedAtMs = 0;
-  /** The finalized replicas that a power loss before this start may have torn. The scanners take them. */
+  /** The finalized replicas that a power loss before this startup may have torn. The scanners verify them. */
   readonly writtenBeforeBoot = new RecentWrites();
   /** The space that block and meta files would use if none were compressed or shared. */
   plainBytes = 0;
   readonly savings = new Savings();
   /** Space that is reserved for replicas that are being written. */
   claimedBytes = 0;
-  /** The parts of it that users' writers have. */
+  /** Each user's share of `claimedBytes`. */
   readonly claimedByUser = new Map<string, number>();
 
   /** The replicas that have a writer. Their growth is counted whenever the free space is measured. */
@@ -64,7 +66,7 @@ export class Volume {
   private refreshing: Promise<void> | null = null;
   /** Directories for finalized replicas that surely exist. */
   private readonly madeSubdirs = new Set<number>();
-  /** Those of them whose own names are synced. */
+  /** The directories in `madeSubdirs` whose own directory entries have been synced. */
   private readonly durableSubdirs = new Set<number>();
   private readonly directorySyncs = new GroupCommit<string>((directory) => this.files.syncDirectory(directory));
 
@@ -105,9 +107,9 @@ export class Volume {
     return Math.max(0, this.space.totalBytes - this.reservedBytes);
   }
 
-  /** The space for new replicas (FsVolumeImpl.getAvailable). It is 0 while the disk does not answer. */
+  /** The space for new replicas (FsVolumeImpl.getAvailable). It is 0 while the disk is unresponsive. */
   get availableBytes(): number {
-    if (!this.files.answers(this.directory)) return 0;
+    if (!this.files.isResponsive(this.directory)) return 0;
     const sinceRefresh = this.usedBytes - this.usedAtRefresh;
     const stillReserved = Math.max(0, this.reservedBytes - this.othersBytes);
     const onDisk = this.space.availableBytes - sinceRefresh - stillReserved;
@@ -120,7 +122,7 @@ export class Volume {
   }
 
   /**
-   * Space that other programs use on the same file system, without the part that is reserved for root
+   * Space that other programs use on the same file system, excluding the space reserved for root
    * (FsVolumeImpl.getActualNonDfsUsed).
    */
   private get othersBytes(): number {
@@ -128,11 +130,11 @@ export class Volume {
   }
 
   async refreshSpace(): Promise<void> {
-    this.refreshing ??= this.askSpace();
+    this.refreshing ??= this.querySpace();
     await this.refreshing;
   }
 
-  private async askSpace(): Promise<void> {
+  private async querySpace(): Promise<void> {
     try {
       this.space = await this.files.space(this.directory);
       for (const replica of this.written) replica.countSpace();
@@ -158,7 +160,7 @@ export class Volume {
     return directory;
   }
 
-  /** Makes the names of a finalized replica survive a power loss. Another writer may still be syncing the directories above. */
+  /** Makes the directory entries of a finalized replica durable. Another writer may still be syncing the ancestors. */
   async syncFinalized(blockId: BlockId): Promise<void> {
     const subdir = subdirOf(blockId);
     const directory = this.finalizedPath(blockId);
@@ -167,7 +169,7 @@ export class Volume {
     this.durableSubdirs.add(subdir);
   }
 
-  /** Makes the names of the replicas in `rbw` survive a power loss. */
+  /** Makes the directory entries of the replicas in `rbw` durable. */
   syncRbw(): Promise<void> {
     return this.directorySyncs.add(this.directories.rbw);
   }

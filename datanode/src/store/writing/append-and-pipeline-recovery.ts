@@ -165,7 +165,7 @@ async function reopen(
   const replica = new OpenReplica(view.blockId, newStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
-  if (view.volume.savings.isReduced(view.blockId)) await unshareData(store, replica, from.data);
+  if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareData(store, replica, from.data);
   await breakHardLinks(files, replica, from);
   const tail = await truncateReplica(files, from, view.lengthBytes);
   // A recovery of the append needs the length that the namenode has recorded.

@@ -64,8 +64,8 @@ export function initReplicaRecovery(
 /**
  * Ends a recovery: the replica gets the stamp of the recovery and the agreed length, and is finalized
  * (FsDatasetImpl.updateReplicaUnderRecovery).
- * @param newBlockId if it is another id than the block's, the truncated content becomes this block, and the old block
- * does not change (truncate of a block that a snapshot needs)
+ * @param newBlockId if it differs from the block's id, the truncated content is stored under this id and the old block
+ * is unchanged (copy-on-truncate, for a block in a snapshot)
  * @returns the volume with the replica
  */
 export function updateReplicaUnderRecovery(
@@ -108,27 +108,27 @@ export function updateReplicaUnderRecovery(
 }
 
 /**
- * Truncates a copy of what stays. A compressed or shared file cannot be changed. And pages of a plain one may still wait in
- * the sockets of readers, where a truncation would fill a part of them with zeros.
+ * Truncates a finalized replica by copying the retained prefix. A compressed or shared file must not be modified. Pages
+ * of a plain file may still be queued in readers' sockets, where an in-place truncation would partly zero them.
  */
 async function shortenFinalized(store: ReplicaStore, replica: OpenReplica, lengthBytes: number): Promise<void> {
   try {
     await unshareData(store, replica, (await replica.paths()).data, await chunkEnd(store, replica, lengthBytes));
   } catch (error) {
-    // A full disk must not prevent the truncation of a plain file. Such a reader then gets a checksum error, as with HDFS.
-    if (!isOutOfSpace(error) || replica.volume.savings.isReduced(replica.blockId)) throw error;
+    // On a full disk, truncate a plain file in place. A concurrent reader may then get a checksum error, as in HDFS.
+    if (!isOutOfSpace(error) || replica.volume.savings.isCompressedOrShared(replica.blockId)) throw error;
   }
   await shorten(store, replica, lengthBytes);
 }
 
-/** How much of a replica a truncation to `lengthBytes` needs: it verifies the whole chunk that it cuts. */
+/** The length needed to truncate to `lengthBytes`. It includes the whole last chunk, which must be verified. */
 async function chunkEnd({ files }: ReplicaStore, replica: OpenReplica, lengthBytes: number): Promise<number> {
   const { meta } = await replica.paths();
   const { bytesPerChecksum } = await withFile(files, meta, 'read', (file) => readFormat(file, meta));
   return Math.min(replica.onDiskBytes, Math.ceil(lengthBytes / bytesPerChecksum) * bytesPerChecksum);
 }
 
-/** An object for a finalized replica, whose files stay in their directory. */
+/** Creates an `OpenReplica` for a finalized replica, without moving its files. */
 function finalizedForRecovery(store: ReplicaStore, blockId: BlockId): OpenReplica {
   const view = store.view(blockId)!;
   const replica = new OpenReplica(blockId, view.generationStamp, view.volume, 'RBW');

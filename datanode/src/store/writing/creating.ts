@@ -14,14 +14,14 @@ import { alreadyExists, handOver, type OpenForWrite, openWritable, type ReplicaW
 export interface Target {
   readonly storageType: StorageType;
   readonly format: ChecksumFormat;
-  /** The volume to take instead, if it has room. */
+  /** The preferred volume, which is used if it has enough space. */
   readonly storageId?: string;
 }
 
 /**
  * Creates a new replica for a client's pipeline (FsDatasetImpl.createRbw).
- * @param newStamp if it is not 0, the pipeline was already set up once with the block's stamp, and the replica from
- * then is removed
+ * @param newStamp if it is not 0, the pipeline was already set up once with the block's stamp, and the replica of that
+ * attempt is removed
  */
 export function createRbw(
   store: ReplicaStore,
@@ -34,8 +34,8 @@ export function createRbw(
     const existing = store.view(block.blockId);
     if (existing !== null) {
       const open = store.openReplica(block.blockId);
-      // A request that arrives late must not remove what a later pipeline has written, or what a recovery needs.
-      // A replica with acknowledged bytes may belong to a closed file, which its writer's token outlives.
+      // A delayed request must not remove data that a later pipeline has written or that a recovery needs. A replica
+      // with acknowledged bytes may belong to a closed file, and the writer's token remains valid after the close.
       const isAbandoned =
         open !== undefined && open.state !== 'RUR' && open.generationStamp <= newStamp && open.ackedBytes === 0;
       if (newStamp === 0 || !isAbandoned) throw alreadyExists(block, existing.state);
@@ -51,8 +51,8 @@ export function createRbw(
 
 /**
  * Creates a new replica for a copy from another datanode (FsDatasetImpl.createTemporary). An older replica of the block
- * stays until the copy is complete. HDFS refuses a copy that the namenode has ordered if there is an older replica from
- * before a restart. The namenode may not know about that one, and then orders the copy again and again.
+ * is kept until the copy is complete. HDFS refuses the copy if an older replica from before a restart exists. The
+ * namenode may not know that replica, and then repeats the replication command indefinitely.
  */
 export function createTemporary(
   store: ReplicaStore,

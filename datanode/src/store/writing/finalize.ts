@@ -1,11 +1,12 @@
 import type { Block } from '../block.js';
+import type { BlockFile } from '../disk/files.js';
 import { subdirOf } from '../disk/layout.js';
 import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { installCopy, moveIn } from './moving.js';
 import { syncReplica } from './syncing.js';
 
-/** What the writer of a replica knows about it. */
+/** The information that a replica's writer supplies for finalization. */
 export interface Finalization {
   /** The digest of the whole content; null when it must be computed later from the disk (DigestQueue). */
   readonly digest: Uint8Array | null;
@@ -18,23 +19,29 @@ export interface Finalization {
 /**
  * Finalizes a replica that has no writer any more. A copy is always synced. Call it only while no other operation on the
  * block runs.
+ * @param unclosed open files of a replica in `rbw`. They are removed from this list, and closed in the disk call that moves them
  */
 export async function finalizeReplica(
   store: ReplicaStore,
   replica: OpenReplica,
   { digest, isSynced, deleteHint = '' }: Finalization,
+  unclosed: BlockFile[] = [],
 ): Promise<void> {
   const { volume, blockId, generationStamp } = replica;
-  if (replica.state === 'TEMPORARY') await installCopy(store, replica, 'FINALIZED');
-  else {
-    if (replica.directory !== null) {
-      await volume.finalizedDirectory(blockId);
-      await moveIn(store.files, await replica.paths(), store.pathsAt(volume, blockId, generationStamp));
-    }
-    store.settle(replica);
-    if (isSynced) await volume.syncFinalized(blockId);
+  if (replica.state === 'TEMPORARY') {
+    await installCopy(store, replica, 'FINALIZED');
+    return announce(store, store.view(blockId)!, digest, deleteHint);
   }
-  await announce(store, store.view(blockId)!, digest, deleteHint);
+  if (replica.directory !== null) {
+    await volume.finalizedDirectory(blockId);
+    const from = await replica.paths();
+    await moveIn(store.files, from, store.pathsAt(volume, blockId, generationStamp), unclosed.splice(0));
+  }
+  store.settle(replica);
+  if (isSynced) await volume.syncFinalized(blockId);
+  const { lengthBytes } = store.view(blockId)!;
+  if (digest !== null) store.catalogs.appendLater(volume, { blockId, generationStamp, lengthBytes, digest });
+  store.events.received({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest, deleteHint);
 }
 
 /** Syncs and finalizes a replica at the end of a recovery. Call it only while no other operation on the block runs. */

@@ -22,8 +22,8 @@ export async function breakHardLinks(
 }
 
 /**
- * Replaces the data file of a finalized replica by a plain copy of its first `keptBytes`, which can be changed. Whoever
- * still has the old file does not see the changes.
+ * Replaces the data file of a finalized replica by a plain copy of its first `keptBytes`, which can be changed. Readers
+ * that still have the old file open do not see the changes.
  */
 export async function unshareData(
   { files, runJob }: ReplicaStore,

@@ -1,5 +1,6 @@
-import type { FileSystem } from '../disk/files.js';
+import type { BlockFile, FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
+import { closing, inOrder } from '../disk/steps.js';
 import { type OpenReplica, replicaPaths } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
@@ -8,41 +9,40 @@ import { alreadyExists } from './replica-user.js';
 import { syncReplica } from './syncing.js';
 
 /**
- * Moves a replica into `finalized` or `rbw`. The checksums are moved first. If a crash happens in between, the data is
- * left without checksums next to it, and a scan moves it to them. If the disk refuses one of the renames, the other one
- * is undone.
+ * Moves a replica into `finalized` or `rbw`. The meta file is moved first. After a crash in between, the startup scan
+ * finds the data file without a meta file and completes the move. If one rename fails, the other is undone.
+ * @param unclosed open files of the replica, which are closed first
  */
-export async function moveIn(files: FileSystem, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
-  await inOrder(files, from.meta, to.meta, from.data, to.data);
-}
-
-/** Moves a finalized replica to `rbw`. The data is moved first, for the same reason. */
-export async function moveOut(files: FileSystem, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
-  await inOrder(files, from.data, to.data, from.meta, to.meta);
-}
-
-async function inOrder(
+export async function moveIn(
   files: FileSystem,
-  first: string,
-  firstTo: string,
-  second: string,
-  secondTo: string,
+  from: ReplicaPaths,
+  to: ReplicaPaths,
+  unclosed: readonly BlockFile[] = [],
 ): Promise<void> {
-  await files.rename(first, firstTo);
-  try {
-    await files.rename(second, secondTo);
-  } catch (error) {
-    await files.rename(firstTo, first);
-    throw error;
-  }
+  await inOrder(files, [
+    ...closing(unclosed),
+    { kind: 'rename', from: from.meta, to: to.meta },
+    { kind: 'rename', from: from.data, to: to.data },
+  ]);
 }
 
 /**
- * Makes a complete copy durable in its place, and then removes the existing replica of the block, which must be older. The
- * namenode may delete the source of the copy as soon as the copy is reported. If a crash happens before the copy's data is
- * renamed, the old replica is unchanged, but there are also checksums that do not match it. Call it only while no other
- * operation on the block runs.
- * @param state what the copy becomes
+ * Moves a finalized replica to `rbw`. The data file is moved first, so that a crash leaves the state that
+ * {@link moveIn} describes.
+ */
+export async function moveOut(files: FileSystem, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
+  await inOrder(files, [
+    { kind: 'rename', from: from.data, to: to.data },
+    { kind: 'rename', from: from.meta, to: to.meta },
+  ]);
+}
+
+/**
+ * Makes a complete copy durable at its final location, and then removes the existing replica of the block, which must
+ * be older. The namenode may delete the source of the copy as soon as the copy is reported. If a crash happens before
+ * the copy's data is renamed, the old replica is unchanged, but there are also checksums that do not match it. Call it
+ * only while no other operation on the block runs.
+ * @param state the new state of the copy
  */
 export async function installCopy(store: ReplicaStore, copy: OpenReplica, state: 'FINALIZED' | 'RBW'): Promise<void> {
   const { files } = store;
@@ -76,7 +76,7 @@ export async function installCopy(store: ReplicaStore, copy: OpenReplica, state:
   }
 }
 
-/** Throws when the volume has failed. A replica there is no reason to delete another one. */
+/** Throws if the volume has failed. A replica on a failed volume must not cause another replica to be deleted. */
 export function checkWorks({ directory, failure }: Volume): void {
   if (failure !== null) throw refusal('IOException', `The volume ${directory} has failed: ${failure.message}`);
 }

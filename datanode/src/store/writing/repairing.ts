@@ -10,8 +10,8 @@ import { alreadyExists, type OpenForWrite, type ReplicaWriteClient } from './rep
 import { syncReplica } from './syncing.js';
 
 /**
- * Creates the copy that will replace a damaged replica with the block's own stamp. It is on the same volume: of two
- * replicas with one stamp, a start after a crash could keep the damaged one.
+ * Creates the copy that will replace a damaged replica with the same generation stamp. The copy is on the same volume,
+ * because with two such replicas on different volumes, a restart after a crash could keep the damaged one.
  */
 export function createRepair(
   store: ReplicaStore,
@@ -27,9 +27,9 @@ export function createRepair(
 }
 
 /**
- * Gives the files of a complete copy the names of the damaged replica. A crash between the two renames leaves the right
- * data with the old checksums, so every chunk that could be read before still can. Call it only while no other operation on
- * the block runs.
+ * Renames the files of a complete copy over those of the damaged replica. A crash between the two renames leaves the
+ * right data with the old checksums, so every chunk that was readable stays readable. Call it only while no other
+ * operation on the block runs.
  */
 export async function finalizeRepair(store: ReplicaStore, copy: OpenReplica, digest: Uint8Array): Promise<void> {
   const { files } = store;

@@ -2,6 +2,7 @@ import { type Block, blockText } from '../block.js';
 import type { ReadyTail } from '../content/tail.js';
 import type { BlockFile, FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
+import { openBoth } from '../disk/steps.js';
 import type { OpenReplica, ReplicaOwner } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
@@ -9,8 +10,8 @@ import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 /** The future writer of a replica. It is stopped when another operation needs the replica. */
 export interface ReplicaWriteClient extends ReplicaOwner {
   /**
-   * The replica and its open files now belong to this user, who may be stopped from now on. Called while no other operation
-   * on the block runs.
+   * Transfers the replica and its open files to the writer, which may be stopped from now on. Called while no other
+   * operation on the block runs.
    */
   opened(opened: OpenForWrite): void;
 }
@@ -19,7 +20,7 @@ export interface ReplicaWriteClient extends ReplicaOwner {
 export interface WritableFiles extends ReadyTail {
   readonly data: BlockFile;
   readonly meta: BlockFile;
-  /** True when they are empty, so that the checksums need their header. */
+  /** True if the files are empty, so the meta file still needs its header. */
   readonly isNew: boolean;
 }
 
@@ -30,8 +31,8 @@ export interface OpenForWrite {
 }
 
 /**
- * Opens the checksums first. Data without checksums next to it would count as a replica that is being moved, and a scan
- * would complete that move.
+ * Opens a replica's files for writing, the meta file first. A scan would treat a data file without a meta file as an
+ * interrupted move and complete the move.
  */
 export async function openWritable(
   files: FileSystem,
@@ -39,17 +40,12 @@ export async function openWritable(
   mode: 'create' | 'update',
   tail: ReadyTail,
 ): Promise<WritableFiles> {
-  const meta = await files.open(paths.meta, mode);
-  try {
-    return { ...tail, meta, data: await files.open(paths.data, mode), isNew: mode === 'create' };
-  } catch (error) {
-    await meta.close();
-    throw error;
-  }
+  const [meta, data] = await openBoth(files, paths.meta, paths.data, mode);
+  return { format: tail.format, crc: tail.crc, meta, data, isNew: mode === 'create' };
 }
 
 /**
- * The last step of every opening. A replica gets an owner only when nothing can fail any more.
+ * Assigns the replica to its writer. This is the last step of opening a replica, after all steps that can fail.
  * @param expectedBytes the approximate final length of the replica
  */
 export function handOver(

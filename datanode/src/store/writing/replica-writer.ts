@@ -1,7 +1,7 @@
 import { Blake3 } from '@rfs/base/checksum';
 import { continueCrc } from '../content/chunk-checksums.js';
 
-import { ROOM_BYTES } from '../disk/descriptors.js';
+import { PREALLOCATION_BYTES } from '../disk/descriptors.js';
 import type { BlockFile, FileSystem, WriteDone } from '../disk/files.js';
 
 import { type ChecksumFormat, checksumBytes } from '../disk/meta-header.js';
@@ -12,32 +12,32 @@ import type { WriteProgress } from './write-progress.js';
 /** PERF: shared, because capturing a stack for each replica is expensive. */
 const CLOSED = new Error('closed');
 
-/** PERF: the page cache takes data for half the cost if a write begins and ends at multiples of this. */
+/** PERF: writes to the page cache cost half as much if they begin and end at multiples of this size. */
 const LARGE_PAGE_BYTES = 256 * 1024;
 
-/** Is told about the progress of a writer, in order. */
+/** Receives the progress events of a writer, in order. */
 export interface WriteListener {
-  /** In whose turn the disk writes. By default it is background work. */
+  /** The client to which the disk writes are attributed. The default is background work. */
   readonly client?: string | undefined;
-  /** Everything below `lengthBytes` is on disk, or a sync is complete. */
+  /** Called when all data below `lengthBytes` is on disk, or when a sync has completed. */
   written(lengthBytes: number): void;
-  /** The disk has refused a write, and nothing more is written. */
+  /** Called when a write has failed. Nothing more is written. */
   failed(error: Error): void;
 }
 
 /** What a writer needs of its replica. */
 export interface WriteTarget extends WritableFiles {
   readonly progress: WriteProgress;
-  /** The directory `rbw` of its volume. */
+  /** The `rbw` directory of the replica's volume. */
   readonly directory: string;
 }
 
 /**
- * Writes the data and checksums of a replica in order. Packets that arrive in one turn of the event loop, or while a
+ * Writes the data and checksums of a replica in order. Packets that arrive in one event-loop iteration, or while a
  * write is running, are written together. In each batch the data is written first. So after a crash, the last checksum
  * matches the beginning of the data on disk, which recovery can find. The checksum of a partial chunk is overwritten in
- * place. If that chunk has synced bytes, the new data is synced first: otherwise a power loss could leave a checksum that
- * verifies none of them.
+ * place. If that chunk has synced bytes, the new data is synced first: otherwise a power loss could leave a checksum
+ * that verifies none of them.
  */
 export class ReplicaWriter {
   readonly format: ChecksumFormat;
@@ -52,11 +52,11 @@ export class ReplicaWriter {
   private readonly buffer: WriteBuffer;
   private running = false;
   private failure: Error | null = null;
-  /** How many syncs were requested so far, how many of them the running batch does, and how many are complete. */
+  /** The numbers of syncs that were requested, that the running batch covers, and that have completed. */
   private syncsWanted = 0;
   private syncing = 0;
   private synced = 0;
-  /** The names of the files in `rbw`. */
+  /** Whether the directory entries of the files in `rbw` are unsynced, due to be synced, or synced. */
   private names: 'new' | 'due' | 'synced';
   /** The length that may be durable: what an earlier writer has left, or what the last sync has covered. */
   private syncedBytes: number;
@@ -111,7 +111,8 @@ export class ReplicaWriter {
   }
 
   /**
-   * With true, only whole pages are written from now on. The rest waits for more data, for a sync, or for a call with false.
+   * If `only` is true, writes only whole pages from now on. The remainder waits for more data, a sync, or a call with
+   * false.
    */
   writeWholePages(only: boolean): void {
     this.keepsPartialPage = only && LARGE_PAGE_BYTES % this.format.bytesPerChecksum === 0;
@@ -119,9 +120,8 @@ export class ReplicaWriter {
   }
 
   /**
-   * Syncs everything that was passed to the writer so far. This is done when `syncsDone` has reached the returned
-   * number.
-   * @param isLast the replica is finalized next, and its names are synced where they are then
+   * Syncs all data passed to the writer so far. The sync is complete when `syncsDone` reaches the returned number.
+   * @param isLast true if the replica is finalized next, which syncs its directory entries at their final location
    */
   sync(isLast = false): number {
     if (!isLast && this.names === 'new') this.names = 'due';
@@ -150,10 +150,10 @@ export class ReplicaWriter {
   async close(): Promise<void> {
     await this.drained();
     // After a failure, a write may still be running.
-    const hasSpareRoom = this.failure === null && this.lengthBytes > ROOM_BYTES;
+    const isPreallocated = this.failure === null && this.lengthBytes > PREALLOCATION_BYTES;
     this.failure ??= CLOSED;
     try {
-      if (hasSpareRoom) await this.data.truncate(await this.data.sizeBytes());
+      if (isPreallocated) await this.data.truncate(await this.data.sizeBytes());
     } finally {
       await this.data.close();
       await this.meta.close();
@@ -165,7 +165,7 @@ export class ReplicaWriter {
     return this.hasher === null ? null : this.hasher.digest();
   }
 
-  /** Where the next write would end. */
+  /** The offset at which the next write would end. */
   private get dueBytes(): number {
     const { startBytes, endBytes } = this.buffer;
     if (!this.keepsPartialPage || this.syncsWanted > this.synced) return endBytes;
@@ -178,7 +178,7 @@ export class ReplicaWriter {
     const isDue = this.keepsPartialPage ? this.dueBytes > buffer.startBytes : !buffer.isEmpty;
     if (!isDue && this.syncsWanted === this.synced) return;
     this.running = true;
-    this.files.endOfTurn(this.writeBatch);
+    this.files.endOfIteration(this.writeBatch);
   }
 
   private readonly writeBatch = (): void => {

@@ -11,7 +11,7 @@ export interface Batch {
 
 /** The data and the checksums at the end of a replica that wait to be written. */
 export class WriteBuffer {
-  /** The part of the block that waits. */
+  /** The buffered range of the block. */
   startBytes: number;
   endBytes: number;
   private readonly format: ChecksumFormat;
@@ -20,7 +20,7 @@ export class WriteBuffer {
   private checksumsAt = 0;
   private checksumsEnd = 0;
 
-  /** @param lengthBytes how much the replica has already */
+  /** @param lengthBytes the current length of the replica */
   constructor(format: ChecksumFormat, lengthBytes: number) {
     this.format = format;
     this.startBytes = lengthBytes;
@@ -31,7 +31,7 @@ export class WriteBuffer {
     return this.data.length === 0 && this.checksums.length === 0;
   }
 
-  /** Adds the beginning of the file of checksums. This must come first. */
+  /** Adds the header of the meta file. Must be called before `add`. */
   addHeader(): void {
     this.checksums.push(encodeMetaHeader(this.format));
   }
@@ -61,7 +61,7 @@ export class WriteBuffer {
     return { data, checksums, checksumsAt };
   }
 
-  /** Where the checksum of the chunk with this position is in its file. */
+  /** The offset in the meta file of the checksum for the chunk that contains `position`. */
   private sumAt(position: number): number {
     return META_HEADER_BYTES + Math.floor(position / this.format.bytesPerChecksum) * checksumBytes(this.format);
   }

@@ -10,7 +10,7 @@ const [RECEIVED, ON_DISK, ACKED] = [0, 1, 2];
 export class WriteProgress {
   readonly cells: BigInt64Array;
 
-  /** @param cells those of the same replica on another thread */
+  /** @param cells the cells of the same replica on another thread */
   constructor(cells: BigInt64Array = new BigInt64Array(new SharedArrayBuffer(3 * 8))) {
     this.cells = cells;
   }
@@ -25,23 +25,23 @@ export class WriteProgress {
     return Number(Atomics.load(this.cells, ON_DISK));
   }
 
-  /** Bytes that the whole pipeline has. Readers may see them. */
+  /** Bytes that the whole pipeline has acknowledged. They are visible to readers. */
   get ackedBytes(): number {
     return Number(Atomics.load(this.cells, ACKED));
   }
 
-  /** Everything below `endBytes` has arrived. */
+  /** Records that all data below `endBytes` has been received. */
   receive(endBytes: number): void {
     Atomics.store(this.cells, RECEIVED, BigInt(endBytes));
   }
 
-  /** Everything below `endBytes` is on disk. */
+  /** Records that all data below `endBytes` is on disk. */
   advance(endBytes: number): void {
     this.checkReceived(endBytes);
     Atomics.store(this.cells, ON_DISK, BigInt(endBytes));
   }
 
-  /** The whole pipeline has everything below `endBytes`. */
+  /** Records that the whole pipeline has acknowledged all data below `endBytes`. */
   acknowledge(endBytes: number): void {
     if (endBytes <= this.ackedBytes) return;
     this.checkReceived(endBytes);

@@ -37,7 +37,7 @@ const UNLIMITED = { readBytesPerSecond: Number.POSITIVE_INFINITY, writeBytesPerS
 /** Internal block i is on datanode i. Datanodes 5 and 6 are empty. */
 class Group {
   readonly nodes: readonly TestNode[];
-  readonly units: Buffer[];
+  readonly internalBlocks: Buffer[];
   readonly worker: ReconstructionQueue;
   private readonly block;
 
@@ -48,8 +48,12 @@ class Group {
       DATA.subarray(0, lengthBytes).filter((_, at) => Math.floor(at / CELL) % 3 === index),
     );
     const coder = new ErasureCoder(policyFromMessage(ecPolicy));
-    const parity = coder.compute(new Map(data.map((unit, index) => [index, [unit]])), [3, 4], data[0]!.length);
-    this.units = [...data.map((unit) => Buffer.from(unit)), ...parity];
+    const parity = coder.compute(
+      new Map(data.map((internalBlock, index) => [index, [internalBlock]])),
+      [3, 4],
+      data[0]!.length,
+    );
+    this.internalBlocks = [...data.map((internalBlock) => Buffer.from(internalBlock)), ...parity];
     this.worker = new ReconstructionQueue(nodes[5]!.pool, { maxRunning: 2, xmitsWeight: 1, ...UNLIMITED });
   }
 
@@ -58,25 +62,25 @@ class Group {
     t: TestContext,
     lengthBytes: number,
     security: TestSecurity = {},
-    change?: (units: Buffer[]) => void,
+    change?: (internalBlocks: Buffer[]) => void,
   ): Promise<Group> {
     const nodes = await Promise.all(
       Array.from({ length: 7 }, (_, at) => TestNode.start(`dn${at}`, ['DISK'], {}, security)),
     );
     t.after(() => Promise.all(nodes.map((node) => node.end())));
     const group = new Group(nodes, lengthBytes);
-    change?.(group.units);
-    for (const [index, unit] of group.units.entries()) {
-      if (unit.length > 0) await stored(nodes[index]!.store, group.unit(index), unit);
+    change?.(group.internalBlocks);
+    for (const [index, internalBlock] of group.internalBlocks.entries()) {
+      if (internalBlock.length > 0) await stored(nodes[index]!.store, group.internalBlock(index), internalBlock);
     }
     return group;
   }
 
-  unit(index: number) {
+  internalBlock(index: number) {
     return {
       ...blockFromProto(this.block),
       blockId: internalBlockId(ID, index),
-      lengthBytes: this.units[index]!.length,
+      lengthBytes: this.internalBlocks[index]!.length,
     };
   }
 
@@ -86,10 +90,10 @@ class Group {
     return store.pathsAt(view.volume, view.blockId, view.generationStamp).data;
   }
 
-  /** Resolves when the worker has carried out the order. */
-  async order(sources: number[], targets: number[], excluded: number[] = []): Promise<void> {
+  /** Resolves when the worker has executed the order. */
+  async command(sources: number[], targets: number[], excluded: number[] = []): Promise<void> {
     const infos = (nodes: number[]) => ({ datanodes: nodes.map((at) => this.nodes[at]!.info) });
-    const order: BlockECReconstructionInfoProto = {
+    const command: BlockECReconstructionInfoProto = {
       block: this.block,
       ecPolicy,
       sourceDnInfos: infos(sources),
@@ -99,15 +103,15 @@ class Group {
       targetStorageTypes: { storageTypes: targets.map(() => StorageTypeProto.DISK) },
       targetStorageUuids: { storageUuids: targets.map(() => '') },
     };
-    this.worker.add(order);
+    this.worker.add(command);
     assert.equal(this.nodes[5]!.counters.reconstructionXmits, targets.length === 0 ? 0 : 3);
     while (this.worker.pending > 0) await fs.promises.stat('.');
     assert.equal(this.nodes[5]!.counters.reconstructionXmits, 0);
   }
 
   async assertGets(node: number, index: number): Promise<void> {
-    await this.nodes[node]!.told(`received ${internalBlockId(ID, index)}_1001 ${this.units[index]!.length}`);
-    assert.ok(fs.readFileSync(this.fileOf(node, index)).equals(this.units[index]!), `unit ${index}`);
+    await this.nodes[node]!.told(`received ${internalBlockId(ID, index)}_1001 ${this.internalBlocks[index]!.length}`);
+    assert.ok(fs.readFileSync(this.fileOf(node, index)).equals(this.internalBlocks[index]!), `unit ${index}`);
   }
 
   async checksum(sources: number[], requestedNumBytes: number, blockChecksumType: BlockChecksumTypeProto) {
@@ -117,7 +121,7 @@ class Group {
     connection.sendOp(Op.BLOCK_GROUP_CHECKSUM, OpBlockGroupChecksumProto, {
       header: { block: this.block, token },
       datanodes: { datanodes: sources.map((at) => this.nodes[at]!.info) },
-      blockTokens: sources.map((index) => service.access.readToken(this.unit(index))),
+      blockTokens: sources.map((index) => service.access.readToken(this.internalBlock(index))),
       ecPolicy,
       blockIndices: sources,
       requestedNumBytes,
@@ -136,7 +140,7 @@ const SECURITIES: Record<string, TestSecurity> = {
 for (const [name, security] of Object.entries(SECURITIES)) {
   test(`two lost internal blocks are reconstructed on their targets, in ${name}`, async (t) => {
     const group = await Group.start(t, DATA.length, security);
-    await group.order([4, 0, 2], [5, 6]);
+    await group.command([4, 0, 2], [5, 6]);
     await group.assertGets(5, 1);
     await group.assertGets(6, 3);
     const { checksumResponse } = await group.checksum([0, 2, 3], DATA.length, BlockChecksumTypeProto.COMPOSITE_CRC);
@@ -146,19 +150,19 @@ for (const [name, security] of Object.entries(SECURITIES)) {
 
 test('empty internal blocks and excluded internal blocks are not reconstructed', async (t) => {
   const group = await Group.start(t, 700);
-  await group.order([4], [5, 6], [0]);
+  await group.command([4], [5, 6], [0]);
   await group.assertGets(5, 3);
-  assert.deepEqual([group.worker.counters.units, group.nodes[6]!.heard], [1, []]);
+  assert.deepEqual([group.worker.counters.internalBlocks, group.nodes[6]!.heard], [1, []]);
 });
 
 test('a damaged source is replaced by another, and a dead target does not stop the other', async (t) => {
   const group = await Group.start(t, DATA.length);
-  fs.writeFileSync(group.fileOf(0, 0), Buffer.from(group.units[0]!).fill(0, 4 * CELL));
-  await group.order([0, 1, 3, 4], [5]);
+  fs.writeFileSync(group.fileOf(0, 0), Buffer.from(group.internalBlocks[0]!).fill(0, 4 * CELL));
+  await group.command([0, 1, 3, 4], [5]);
   await group.assertGets(5, 2);
   assert.equal(group.nodes[0]!.bad.length, 1);
   await group.nodes[0]!.die();
-  await group.order([1, 2, 3], [0, 6]);
+  await group.command([1, 2, 3], [0, 6]);
   await group.assertGets(6, 4);
   assert.equal(group.worker.counters.failed, 1);
 });
@@ -172,22 +176,22 @@ test('an internal block that was decoded wrongly, or only in part, never becomes
     cells[1]![77]! ^= 1;
     return cells;
   }, 2);
-  await group.order([1, 2, 3], [5, 6]);
+  await group.command([1, 2, 3], [5, 6]);
   fs.truncateSync(group.fileOf(1, 1), 4 * CELL);
-  await group.order([1, 2, 3], [0]);
-  assert.deepEqual(group.worker.counters, { ...group.worker.counters, units: 0, failed: 2, invalid: 1 });
+  await group.command([1, 2, 3], [0]);
+  assert.deepEqual(group.worker.counters, { ...group.worker.counters, internalBlocks: 0, failed: 2, invalid: 1 });
   assert.deepEqual(
     [5, 6].map((at) => group.nodes[at]!.store.finalizedCount),
     [0, 0],
   );
 });
 
-test('an order without targets checks the parity, and a mismatch has nothing deleted', async (t) => {
+test('a command without targets checks the parity, and a mismatch has nothing deleted', async (t) => {
   for (const flip of [0, 1]) {
-    const group = await Group.start(t, DATA.length, {}, (units) => {
-      units[1]![4 * CELL + 999]! ^= flip;
+    const group = await Group.start(t, DATA.length, {}, (internalBlocks) => {
+      internalBlocks[1]![4 * CELL + 999]! ^= flip;
     });
-    await group.order([0, 1, 2, 3, 4], []);
+    await group.command([0, 1, 2, 3, 4], []);
     assert.deepEqual(group.worker.counters, { ...group.worker.counters, parityChecks: 1, parityMismatches: flip });
     assert.deepEqual(
       [group.worker.parity.message],

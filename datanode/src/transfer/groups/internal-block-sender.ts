@@ -15,10 +15,10 @@ import type { Connection } from '../wire/connection.js';
 const PACKET_BYTES = 256 * 1024;
 const NOTHING = new Uint8Array(0);
 
-/** An internal block that is to be reconstructed, and where it goes. */
+/** An internal block to reconstruct, and its target datanode. */
 export interface InternalBlockTarget {
   readonly index: number;
-  readonly unit: Block;
+  readonly internalBlock: Block;
   readonly node: DatanodeInfoProto;
   readonly storageType: StorageTypeProto | undefined;
   readonly storageId: string | undefined;
@@ -41,7 +41,7 @@ export class InternalBlockSender {
     this.target = target;
   }
 
-  /** Sends the next bytes. Only the last ones may end within a chunk. */
+  /** Sends the next bytes. Only the last call may end within a chunk. */
   async send(bytes: Uint8Array, format: ChecksumFormat): Promise<void> {
     this.connection ??= await this.connect(format);
     const packetBytes = format.bytesPerChecksum * Math.ceil(PACKET_BYTES / format.bytesPerChecksum);
@@ -52,7 +52,7 @@ export class InternalBlockSender {
   }
 
   async finish(): Promise<void> {
-    const { lengthBytes } = this.target.unit;
+    const { lengthBytes } = this.target.internalBlock;
     assert(this.sentBytes === lengthBytes, `an internal block of ${lengthBytes} bytes ends after ${this.sentBytes}`);
     await this.sendPacket(NOTHING, NOTHING);
     this.connection!.end();
@@ -64,11 +64,11 @@ export class InternalBlockSender {
   }
 
   private async connect(format: ChecksumFormat): Promise<Connection> {
-    const { unit, node, storageType, storageId } = this.target;
-    const token = this.service.access.writeToken(unit);
+    const { internalBlock, node, storageType, storageId } = this.target;
+    const token = this.service.access.writeToken(internalBlock);
     const connection = await connectToPeer(this.service, node.id, token, this.service.settings.readTimeoutMs);
     connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, {
-      header: { baseHeader: { block: blockToProto(unit), token }, clientName: '' },
+      header: { baseHeader: { block: blockToProto(internalBlock), token }, clientName: '' },
       targets: [],
       stage: Stage.PIPELINE_SETUP_CREATE,
       pipelineSize: 0,

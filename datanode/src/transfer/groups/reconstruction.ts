@@ -6,20 +6,20 @@ import { blockFromProto, transferAddress } from '../peers.js';
 import type { TransferService } from '../service.js';
 import { InternalBlockSender } from './internal-block-sender.js';
 import { rebuild } from './rebuild.js';
-import { type ReconstructionOrder, readOrder } from './reconstruction-order.js';
+import { parseReconstructionCommand, type ReconstructionCommand } from './reconstruction-command.js';
 
-/** What the work on a block group has done, also if it has failed. */
+/** The progress of a reconstruction. It is also reported after a failure. */
 export interface ReconstructionProgress {
   /** The internal blocks that were sent, and their bytes. */
-  units: number;
+  internalBlocks: number;
   bytes: number;
   /** The result of a check of the parity. */
   parity?: Awaited<ReturnType<typeof checkParity>>;
 }
 
-/** Carries out one BlockECReconstructionCommand. An order without targets asks for a check of the group's parity. */
+/** Executes one BlockECReconstructionCommand. A command without targets requests a parity check of the group. */
 export class Reconstruction {
-  readonly progress: ReconstructionProgress = { units: 0, bytes: 0 };
+  readonly progress: ReconstructionProgress = { internalBlocks: 0, bytes: 0 };
   private readonly service: TransferService;
   private readonly reading: Throttle;
   private readonly writing: Throttle;
@@ -31,20 +31,24 @@ export class Reconstruction {
   }
 
   async run(info: BlockECReconstructionInfoProto, signal: AbortSignal): Promise<void> {
-    const { access, units, log, main } = this.service;
-    const order = readOrder(info, access);
-    const reader = units.reader(order.sources, order.policy, ({ b, locs: [holder] }, { kind, message }) => {
-      const unit = blockFromProto(b);
-      if (kind === 'checksum') return main.notify('reportRemoteBad', unit, holder!);
-      log.info('an internal block could not be read', {
-        block: blockText(unit),
-        from: transferAddress(holder!),
-        message,
-      });
-    });
+    const { access, internalBlocks, log, main } = this.service;
+    const command = parseReconstructionCommand(info, access);
+    const reader = internalBlocks.reader(
+      command.sources,
+      command.policy,
+      ({ b, locs: [holder] }, { kind, message }) => {
+        const internalBlock = blockFromProto(b);
+        if (kind === 'checksum') return main.notify('reportRemoteBad', internalBlock, holder!);
+        log.info('an internal block could not be read', {
+          block: blockText(internalBlock),
+          from: transferAddress(holder!),
+          message,
+        });
+      },
+    );
     signal.addEventListener('abort', () => reader.close());
     try {
-      if (info.targetDnInfos.datanodes.length > 0) await this.reconstruct(order, reader);
+      if (info.targetDnInfos.datanodes.length > 0) await this.reconstruct(command, reader);
       else this.progress.parity = await checkParity(reader, (bytes) => this.reading.wait(bytes));
     } finally {
       reader.close();
@@ -52,7 +56,7 @@ export class Reconstruction {
   }
 
   /** A target that fails does not stop the others. Its error is thrown at the end. */
-  private async reconstruct({ group, targets }: ReconstructionOrder, reader: StripeReader): Promise<void> {
+  private async reconstruct({ group, targets }: ReconstructionCommand, reader: StripeReader): Promise<void> {
     if (targets.length === 0) return;
     const senders = targets.map((target) => new InternalBlockSender(this.service, target));
     const errors = new Map<InternalBlockSender, unknown>();
@@ -74,8 +78,8 @@ export class Reconstruction {
       }
       await toAll(async (sender) => {
         await sender.finish();
-        this.progress.units++;
-        this.progress.bytes += sender.target.unit.lengthBytes;
+        this.progress.internalBlocks++;
+        this.progress.bytes += sender.target.internalBlock.lengthBytes;
       });
     } finally {
       for (const sender of senders) sender.abort();
@@ -83,7 +87,7 @@ export class Reconstruction {
     if (errors.size > 0) throw [...errors.values()][0];
     this.service.log.debug('reconstructed internal blocks', {
       block: blockText(group),
-      units: targets.map(({ index }) => index),
+      internalBlocks: targets.map(({ index }) => index),
     });
   }
 }

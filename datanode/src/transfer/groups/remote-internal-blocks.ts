@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { askChecksum, blockChecksumRequest } from '@rfs/client/checksums';
+import { blockChecksumRequest, requestChecksum } from '@rfs/client/checksums';
 import { DatanodeDialer } from '@rfs/client/network';
 import { BlockReader, DatanodeConnections, StripeReader, type StripeReaderOptions } from '@rfs/client/reading';
 import type { ClientSettings } from '@rfs/client/settings';
@@ -19,7 +19,7 @@ import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 
 const READ_AHEAD_BYTES = 1024 * 1024;
 
-/** Reaches replicas and the internal blocks of block groups on any datanode, in the same way as a client. */
+/** Reads replicas and the internal blocks of block groups on any datanode, in the same way as a client. */
 export class RemoteInternalBlocks {
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
@@ -47,7 +47,7 @@ export class RemoteInternalBlocks {
       span: undefined,
       connections: this.connections,
       clock: this.clock,
-      slowMs: this.settings.slowUnitMs,
+      slowMs: this.settings.slowInternalBlockMs,
       onFailure,
     });
   }
@@ -70,12 +70,18 @@ export class RemoteInternalBlocks {
 
   /** The checksum of the first bytes of an internal block, or the reason why its datanode gives none. */
   checksum(
-    unit: LocatedBlockProto,
+    internalBlock: LocatedBlockProto,
     lengthBytes: number,
     options: BlockChecksumOptionsProto,
   ): Promise<OpBlockChecksumResponseProto | string> {
-    const request = blockChecksumRequest(unit, lengthBytes, options);
-    return askChecksum(unit.locs[0]!.id, unit.blockToken, request, this.settings.slowUnitMs, this.dialer);
+    const request = blockChecksumRequest(internalBlock, lengthBytes, options);
+    return requestChecksum(
+      internalBlock.locs[0]!.id,
+      internalBlock.blockToken,
+      request,
+      this.settings.slowInternalBlockMs,
+      this.dialer,
+    );
   }
 
   close(): void {

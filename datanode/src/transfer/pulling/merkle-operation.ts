@@ -13,22 +13,25 @@ import type { TransferService } from '../service.js';
 import type { Connection } from '../wire/connection.js';
 import { MAX_LEVEL, merkleTree } from './merkle-tree.js';
 
-/** RFS_MERKLE_NODES. The tree is that of the stored checksums, so it is cheap, and is right even if the data is damaged. */
+/**
+ * RFS_MERKLE_NODES. The tree is built from the stored checksums, so it is cheap and is correct even if the data is
+ * damaged.
+ */
 export async function sendMerkleNodes(
   service: TransferService,
   connection: Connection,
   request: OpRfsMerkleNodesProto,
 ): Promise<void> {
-  const answer = await readNodes(service, request).then(
+  const response = await readNodes(service, request).then(
     (rfsMerkleNodes) => ({ status: Status.SUCCESS, rfsMerkleNodes }),
     (error) => ({ status: Status.ERROR, message: String(error) }),
   );
-  connection.sendMessage(BlockOpResponseProto, answer);
+  connection.sendMessage(BlockOpResponseProto, response);
   connection.end();
 }
 
-/** Sends such a request to another datanode. Throws when it refuses or does not answer. */
-export async function askMerkleNodes(
+/** Sends an RFS_MERKLE_NODES request to another datanode. Throws if it is refused or times out. */
+export async function requestMerkleNodes(
   service: TransferService,
   holder: DatanodeIDProto,
   request: OpRfsMerkleNodesProto,

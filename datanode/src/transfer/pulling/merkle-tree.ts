@@ -1,13 +1,16 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { BLAKE3_BYTES, blake3 } from '@rfs/base/checksum';
 
-/** The children of a node. With chunks of 512 bytes, a node at level 1 covers 64 KiB, and one at level 2 covers 8 MiB. */
+/**
+ * The number of children per node. With chunks of 512 bytes, a node at level 1 covers 64 KiB, and one at level 2 covers
+ * 8 MiB.
+ */
 const FANOUT = 128;
 /** A leaf is the checksum of a chunk. */
 const LEAF_BYTES = 4;
 /** Enough for 2^35 chunks. */
 export const MAX_LEVEL = 4;
-/** The most nodes whose children one comparison asks for. Further nodes that differ are taken as a whole. */
+/** The maximum number of nodes that one comparison descends into. Additional differing nodes are fetched whole. */
 const MAX_DESCENTS = 256;
 
 /** Returns the checksums of `count` chunks from `first` on; fewer or none at the end of the replica. */
@@ -16,7 +19,7 @@ export type Leaves = (first: number, count: number) => Promise<Uint8Array>;
 /** Returns the nodes at `level` whose parent has this index, one after another. Level 0 has the leaves. */
 export type MerkleTree = (level: number, parent: number) => Promise<Uint8Array>;
 
-/** The chunks from `first` up to, but without, `end`. */
+/** The chunks from `first` (inclusive) to `end` (exclusive). */
 export interface ChunkRange {
   readonly first: number;
   end: number;
@@ -39,7 +42,9 @@ export function merkleTree(leaves: Leaves): MerkleTree {
   return tree;
 }
 
-/** The chunks of a block with `chunkCount` chunks that `mine` lacks or has differently, in ascending order. */
+/**
+ * The chunks of a block with `chunkCount` chunks that `mine` lacks or that differ from `theirs`, in ascending order.
+ */
 export async function differingChunks(mine: MerkleTree, theirs: MerkleTree, chunkCount: number): Promise<ChunkRange[]> {
   const ranges: ChunkRange[] = [];
   let descents = 0;

@@ -11,14 +11,14 @@ import {
 import { wholeChunks } from '../sending/block-sender.js';
 import { type MerkleTree, merkleTree } from './merkle-tree.js';
 
-/** A bad sector or a damaged frame costs this much of the replica. */
-const SLICE_BYTES = 64 * 1024;
-/** The amount whose checksums are computed in one turn of the event loop. */
-const TURN_BYTES = 1024 * 1024;
+/** The amount of the replica that is discarded for a bad sector or a damaged frame. */
+const DISCARD_BYTES = 64 * 1024;
+/** The amount whose checksums are computed in one event-loop iteration. */
+const SLICE_BYTES = 1024 * 1024;
 
-/** The damaged or outdated replica that a repair takes most bytes from. Nothing of it is trusted, not even its checksums. */
+/** The damaged or outdated replica from which a repair reuses data. Neither its data nor its checksums are trusted. */
 export class OldReplica {
-  /** Not more than the block has. */
+  /** The usable length, limited to the length of the block. */
   readonly lengthBytes: number;
   private readonly replica: ReadableReplica;
 
@@ -35,9 +35,9 @@ export class OldReplica {
     );
   }
 
-  /** The tree of the bytes that the disk has now, with checksums of this format. */
+  /** Builds the Merkle tree of the data currently on disk, using checksums of this format. */
   tree(format: ChecksumFormat): MerkleTree {
-    const stepBytes = wholeChunks(TURN_BYTES, format);
+    const stepBytes = wholeChunks(SLICE_BYTES, format);
     return merkleTree(async (first, count) => {
       const endBytes = Math.min(this.lengthBytes, (first + count) * format.bytesPerChecksum);
       const leaves = new ByteWriter();
@@ -53,7 +53,7 @@ export class OldReplica {
     const bytes = Buffer.alloc(endBytes - startBytes);
     if (await this.fill(bytes, startBytes)) return bytes;
     for (let at = startBytes, end = at; at < endBytes; at = end) {
-      end = Math.min(endBytes, at - (at % SLICE_BYTES) + SLICE_BYTES);
+      end = Math.min(endBytes, at - (at % DISCARD_BYTES) + DISCARD_BYTES);
       const slice = bytes.subarray(at - startBytes, end - startBytes);
       if (!(await this.fill(slice, at))) slice.fill(0);
     }

@@ -22,23 +22,23 @@ async function start(t: TestContext, count: number, security: TestSecurity = {})
     Array.from({ length: count }, (_, at) => TestNode.start(`dn${at}`, ['DISK', 'DISK'], {}, security)),
   );
   t.after(() => Promise.all(nodes.map((node) => node.end())));
-  const [target, ...holders] = nodes as [TestNode, ...TestNode[]];
-  for (const { store } of holders) await stored(store, BLOCK, DATA);
+  const [target, ...sources] = nodes as [TestNode, ...TestNode[]];
+  for (const { store } of sources) await stored(store, BLOCK, DATA);
   /** Resolves to what the namenodes are told, and the bytes that were fetched. */
   const pull = async () => {
     const worker = new PullQueue(target.pool);
-    await worker.add(orderFor(holders));
+    await worker.add(orderFor(sources));
     const told = target.pulled.pop() ?? 'received';
     for (const { directories } of target.store.volumes) assert.deepEqual(fs.readdirSync(directories.tmp), []);
     if (told !== 'failed') assert.ok(DATA.equals(await content(target.store, 5)));
     return [told, worker.counters.fetchedBytes];
   };
-  return { target, holders, pull };
+  return { target, sources, pull };
 }
 
-function orderFor(holders: readonly TestNode[]) {
-  const datanodes = holders.map(({ info }) => info);
-  return { block: blockToProto(BLOCK), holders: { datanodes }, storageType: StorageTypeProto.DISK };
+function orderFor(sources: readonly TestNode[]) {
+  const datanodes = sources.map(({ info }) => info);
+  return { block: blockToProto(BLOCK), sources: { datanodes }, storageType: StorageTypeProto.DISK };
 }
 
 function pathsAt({ store }: TestNode) {
@@ -78,8 +78,8 @@ for (const [name, security] of Object.entries({
 }
 
 test('a tree is only given for a block token', async (t) => {
-  const { target, holders } = await start(t, 2, { keys: TEST_KEYS });
-  const connection = await connectToPeer(target.service, holders[0]!.info.id, undefined, 60_000);
+  const { target, sources } = await start(t, 2, { keys: TEST_KEYS });
+  const connection = await connectToPeer(target.service, sources[0]!.info.id, undefined, 60_000);
   const request = { header: { block: blockToProto(BLOCK) }, level: 0, parent: 0 };
   connection.sendOp(Op.RFS_MERKLE_NODES, OpRfsMerkleNodesProto, request);
   assert.equal((await connection.nextMessage(BlockOpResponseProto)).status, Status.ERROR_ACCESS_TOKEN);
@@ -109,16 +109,16 @@ test('damaged checksums and a short file are repaired', async (t) => {
   assert.deepEqual(await pull(), ['verified', DATA.length]);
 });
 
-test('a damaged frame of a compressed replica costs 64 KiB, also from a compressed holder', async (t) => {
-  const { target, holders, pull } = await start(t, 2);
+test('a damaged frame of a compressed replica costs 64 KiB, also from a compressed source', async (t) => {
+  const { target, sources, pull } = await start(t, 2);
   await stored(target.store, BLOCK, DATA);
-  for (const { store } of [target, ...holders]) await compress(store, 5);
+  for (const { store } of [target, ...sources]) await compress(store, 5);
   flip(pathsAt(target).data, 100_000);
   assert.deepEqual(await pull(), ['verified', 65_536]);
 });
 
 test('a repair is reported before a deletion that has waited for it', async (t) => {
-  const { target, holders } = await start(t, 2);
+  const { target, sources } = await start(t, 2);
   const { store } = target;
   await stored(store, BLOCK, DATA);
   const told = target.pulled;
@@ -127,17 +127,17 @@ test('a repair is reported before a deletion that has waited for it', async (t) 
     deleting = invalidate(store, BLOCK.blockId, BLOCK.generationStamp);
   };
   store.events.deleted = () => told.push('deleted');
-  await new PullQueue(target.pool).add(orderFor(holders));
+  await new PullQueue(target.pool).add(orderFor(sources));
   await deleting;
   assert.deepEqual(told, ['verified', 'deleted']);
 });
 
 test('two replicas with different damage give a good one, and with the same damage nothing changes', async (t) => {
-  const { target, holders, pull } = await start(t, 2);
+  const { target, sources, pull } = await start(t, 2);
   await stored(target.store, BLOCK, DATA);
   flip(pathsAt(target).data, 1000);
-  flip(pathsAt(holders[0]!).data, 1100);
-  flip(pathsAt(holders[0]!).meta, 1000);
+  flip(pathsAt(sources[0]!).data, 1100);
+  flip(pathsAt(sources[0]!).meta, 1000);
   assert.deepEqual(await pull(), ['verified', 512]);
   flip(pathsAt(target).data, 1101);
   const before = fs.readFileSync(pathsAt(target).data);
@@ -145,21 +145,21 @@ test('two replicas with different damage give a good one, and with the same dama
   assert.ok(before.equals(fs.readFileSync(pathsAt(target).data)));
 });
 
-test('a copy comes from all holders that work', async (t) => {
-  const { holders, pull } = await start(t, 4);
-  holders[0]!.refuse();
+test('a copy comes from all sources that work', async (t) => {
+  const { sources, pull } = await start(t, 4);
+  sources[0]!.refuse();
   assert.deepEqual(await pull(), ['received', DATA.length]);
   assert.deepEqual(
-    holders.map(({ justRead }) => justRead.length > 0),
+    sources.map(({ justRead }) => justRead.length > 0),
     [false, true, true],
   );
 });
 
-test('ranges of holders that differ are not kept, and a replica with another digest is not replaced', async (t) => {
-  const { target, holders, pull } = await start(t, 3);
+test('ranges of sources that differ are not kept, and a replica with another digest is not replaced', async (t) => {
+  const { target, sources, pull } = await start(t, 3);
   const other = bytes(DATA.length, 2);
-  holders[1]!.store.forget(holders[1]!.store.exact(BLOCK));
-  await stored(holders[1]!.store, BLOCK, other);
+  sources[1]!.store.forget(sources[1]!.store.exact(BLOCK));
+  await stored(sources[1]!.store, BLOCK, other);
   assert.deepEqual([await pull(), target.store.view(BLOCK.blockId)], [['failed', DATA.length], null]);
   await stored(target.store, BLOCK, other);
   assert.deepEqual(await pull(), ['failed', 0]);

@@ -5,14 +5,14 @@ import { blockFromProto, formatFromProto, storageTypeFromProto } from '../peers.
 import type { PipelineClient, ReplicaInPipeline } from '../receiving/replica-in-pipeline.js';
 import { wholeChunks } from '../sending/block-sender.js';
 import type { TransferService } from '../service.js';
-import { Holders } from './holders.js';
-import { askMerkleNodes } from './merkle-operation.js';
+import { requestMerkleNodes } from './merkle-operation.js';
 import { type ChunkRange, differingChunks } from './merkle-tree.js';
 import { OldReplica } from './old-replica.js';
+import { PullSources } from './sources.js';
 
-/** The most that one request fetches. */
+/** The maximum size of one range request. */
 const PIECE_BYTES = 1024 * 1024;
-/** The pieces that are fetched or wait in memory. They are written in order, because the digest needs that. */
+/** The number of ranges that are in flight or buffered. They are written in order, as the digest requires. */
 const PIECES_AHEAD = 8;
 
 /** What a pull has done so far. */
@@ -20,8 +20,8 @@ export interface PullProgress {
   /** Bytes of the block that came from other datanodes, and from the old replica. */
   fetchedBytes: number;
   reusedBytes: number;
-  /** Holders that were left because they were slow or failed. */
-  holdersLeft: number;
+  /** The number of source datanodes that were abandoned because they were slow or failed. */
+  abandonedSources: number;
 }
 
 /** A range of the block, and whether the old replica has it. */
@@ -32,30 +32,30 @@ interface Piece {
 }
 
 /**
- * Builds a replica in `tmp` from ranges of its holders, and from the ranges of this datanode's old replica that are equal
- * to theirs. It replaces the old replica only if it has the digest that a holder has recorded.
+ * Builds a replica in `tmp` from ranges fetched from the datanodes that store the block, and from the matching ranges
+ * of the local old replica. The result replaces the old replica only if it has the digest that a source has recorded.
  */
 export class Pull implements PipelineClient {
   readonly block: Block;
-  readonly progress: PullProgress = { fetchedBytes: 0, reusedBytes: 0, holdersLeft: 0 };
+  readonly progress: PullProgress = { fetchedBytes: 0, reusedBytes: 0, abandonedSources: 0 };
   private readonly service: TransferService;
   private readonly header: BaseHeaderProto;
   private readonly storageType: StorageType;
   private readonly stopped = new AbortController();
-  /** The same datanodes twice, because the two kinds of requests take different times. */
-  private readonly trees: Holders<DatanodeIDProto>;
-  private readonly ranges: Holders<DatanodeIDProto>;
+  /** The source datanodes, tracked separately for tree and range requests because their latencies differ. */
+  private readonly trees: PullSources<DatanodeIDProto>;
+  private readonly ranges: PullSources<DatanodeIDProto>;
   private copy: ReplicaInPipeline | undefined;
   private closing: Promise<void> | undefined;
 
-  constructor(service: TransferService, { block, holders, storageType }: RfsPullProto) {
-    const nodes = holders.datanodes.map(({ id }) => id);
+  constructor(service: TransferService, { block, sources, storageType }: RfsPullProto) {
+    const nodes = sources.datanodes.map(({ id }) => id);
     this.service = service;
     this.block = blockFromProto(block);
     this.header = { block, token: service.access.readToken(this.block) };
     this.storageType = storageTypeFromProto(storageType);
-    this.trees = new Holders(nodes, service.clock, this.stopped.signal);
-    this.ranges = new Holders(nodes, service.clock, this.stopped.signal);
+    this.trees = new PullSources(nodes, service.clock, this.stopped.signal);
+    this.ranges = new PullSources(nodes, service.clock, this.stopped.signal);
   }
 
   /** Resolves when the replica is finalized. After a rejection, the old replica is no worse than before. */
@@ -64,7 +64,7 @@ export class Pull implements PipelineClient {
     const { block } = this;
     const old = await OldReplica.open(readers, block);
     try {
-      const { checksum, digest } = await this.askNodes(0, 0);
+      const { checksum, digest } = await this.requestNodes(0, 0);
       const format = formatFromProto(checksum);
       if (format === null) throw new Error(`unknown checksum type ${checksum.type}`);
       const present = await main.call('view', block);
@@ -85,7 +85,7 @@ export class Pull implements PipelineClient {
       const ending = hasSameStamp ? 'repair' : 'finalize';
       await copy.settle({ ending, confirms: present !== null }, digest);
     } finally {
-      this.progress.holdersLeft = this.ranges.leftCount;
+      this.progress.abandonedSources = this.ranges.leftCount;
       await this.stop();
       await old?.close();
     }
@@ -104,11 +104,11 @@ export class Pull implements PipelineClient {
     this.stopped.abort(error);
   }
 
-  /** Makes `run` fail soon. Resolves when nothing is written any more. */
+  /** Aborts `run`. Resolves when all writes have stopped. */
   async stop(): Promise<void> {
     this.stopped.abort(new Error('the pull was stopped'));
     const { copy } = this;
-    // `run` reports an error of closing.
+    // An error in closing is reported by `run`.
     await Promise.allSettled([this.closeWriter()]);
     await copy?.abandon();
   }
@@ -121,20 +121,21 @@ export class Pull implements PipelineClient {
   /** If the two datanodes have recorded different digests, it is unknown whose replica is the wrong one. */
   private async checkOwnDigest(digest: Uint8Array): Promise<void> {
     const own = await this.service.main.call('digestOf', this.block);
-    if (own !== null && Buffer.compare(own, digest) !== 0) throw new Error('the holder has recorded another digest');
+    if (own !== null && Buffer.compare(own, digest) !== 0)
+      throw new Error('the source datanode has recorded a different digest');
   }
 
   private async compare(old: OldReplica | null, format: ChecksumFormat): Promise<Iterable<Piece>> {
     const { lengthBytes } = this.block;
     const chunks = chunkCount(lengthBytes, format.bytesPerChecksum);
-    const theirs = async (level: number, parent: number) => (await this.askNodes(level, parent)).nodes;
+    const theirs = async (level: number, parent: number) => (await this.requestNodes(level, parent)).nodes;
     const missing = old ? await differingChunks(old.tree(format), theirs, chunks) : [{ first: 0, end: chunks }];
     return piecesOf(missing, format, lengthBytes);
   }
 
-  private askNodes(level: number, parent: number): Promise<RfsMerkleNodesProto> {
+  private requestNodes(level: number, parent: number): Promise<RfsMerkleNodesProto> {
     const request = { header: this.header, level, parent };
-    return this.trees.ask((holder, signal) => askMerkleNodes(this.service, holder, request, signal));
+    return this.trees.request((holder, signal) => requestMerkleNodes(this.service, holder, request, signal));
   }
 
   private async *readInOrder(pieces: Iterable<Piece>, old: OldReplica | null): AsyncGenerator<Uint8Array> {
@@ -156,13 +157,13 @@ export class Pull implements PipelineClient {
   private async read({ startBytes, endBytes, isHere }: Piece, old: OldReplica | null): Promise<Uint8Array[]> {
     if (!isHere) {
       try {
-        const packets = await this.ranges.ask((holder, signal) =>
-          this.service.units.readRange(holder, this.header, startBytes, endBytes - startBytes, signal),
+        const packets = await this.ranges.request((holder, signal) =>
+          this.service.internalBlocks.readRange(holder, this.header, startBytes, endBytes - startBytes, signal),
         );
         this.progress.fetchedBytes += endBytes - startBytes;
         return packets;
       } catch (error) {
-        // The range may differ only because the holder's checksums are damaged. The digest will tell.
+        // The range may differ only because the source's checksums are damaged. The digest is checked at the end.
         if (old === null || old.lengthBytes < endBytes) throw error;
       }
     }
@@ -171,7 +172,7 @@ export class Pull implements PipelineClient {
   }
 }
 
-/** Cuts the whole block into pieces that are either missing or not. */
+/** Splits the block into ranges that are each either entirely missing or entirely present locally. */
 function* piecesOf(missing: readonly ChunkRange[], format: ChecksumFormat, lengthBytes: number): Generator<Piece> {
   const pieceBytes = wholeChunks(PIECE_BYTES, format);
   const borders = missing.flatMap(({ first, end }) => [first, end]).map((chunk) => chunk * format.bytesPerChecksum);

@@ -9,18 +9,18 @@ import type { Share } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
-import type { Mirror, MirrorListener } from './mirror.js';
+import type { Downstream, DownstreamListener } from './downstream.js';
 import { PacketResponder, type PacketResponderListener } from './packet-responder.js';
 import { ReadCoalescer } from './read-coalescer.js';
 import type { PipelineClient, ReplicaInPipeline } from './replica-in-pipeline.js';
 
-/** Reading stops when the limit for waiting data is reached. It continues when only this part of it is left. */
-const RESUME_PART = 1 / 2;
-/** After a failure, the sender has this long to take its last acks. A recovery or a deletion may be waiting. */
+/** Reading pauses when buffered data reaches its limit, and resumes when it falls to this fraction of the limit. */
+const RESUME_FRACTION = 1 / 2;
+/** After a failure, the sender has this long to read its last acks. A recovery or a deletion may be waiting. */
 const LAST_ACKS_MS = 1000;
 
 interface ReceiverOptions {
-  /** What becomes of the replica after the last packet. */
+  /** How to complete the replica after the last packet. */
   readonly plan: Pick<Completion, 'ending' | 'deleteHint' | 'pinned'>;
   /** The BLAKE3 digest that the whole replica must have. */
   readonly expectedDigest: Uint8Array | undefined;
@@ -35,9 +35,9 @@ interface ReceiverOptions {
   readonly maxBytes?: number;
   /** True when the data comes from a client, and goes to no other datanode. */
   readonly isOnlyReplica: boolean;
-  /** Has a meaning only for a client's pipeline, because the store syncs every copy. */
+  /** Applies only to a client's pipeline, because the store syncs every copy. */
   readonly syncOnClose: boolean;
-  /** Whose turn the data needs. Reading stops from a `take` that returns false until its `resume`. */
+  /** The client's bandwidth share. When `take` returns false, reading pauses until its `resume` callback is called. */
   readonly share: Pick<Share, 'client' | 'take'>;
   readonly wait: (delayMs: number, action: () => void) => void;
   /** Called when data does not match its checksums. */
@@ -49,7 +49,7 @@ interface ReceiverOptions {
  * client's pipeline is finalized before its last ack is sent. A copy is finalized when its last packet is on disk.
  * Backpressure: it stops reading while the disk or the next datanode is behind.
  */
-export class BlockReceiver implements PipelineClient, PacketResponderListener, MirrorListener {
+export class BlockReceiver implements PipelineClient, PacketResponderListener, DownstreamListener {
   readonly user: string | undefined;
   readonly client: string;
   private readonly options: ReceiverOptions;
@@ -58,12 +58,12 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
   private inPipeline: ReplicaInPipeline | null = null;
   private coalescer: ReadCoalescer | null = null;
   private ackedBytes = 0;
-  private mirror: Mirror | null = null;
-  private mirrorWorks = false;
+  private downstream: Downstream | null = null;
+  private downstreamWorks = false;
   private inPacketLoop = false;
   private paused = false;
   private throttled = false;
-  /** The data that has arrived while it was throttled. */
+  /** The bytes that arrived while the receiver was throttled. */
   private uncountedBytes = 0;
   private lastSeen = false;
   private finished = false;
@@ -73,11 +73,11 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
   private reject!: (error: Error) => void;
   private readonly done: Promise<void>;
 
-  constructor(options: ReceiverOptions, hasMirror: boolean) {
+  constructor(options: ReceiverOptions, hasDownstream: boolean) {
     this.options = options;
     this.user = options.user;
     this.client = options.share.client;
-    this.responder = new PacketResponder(this, options.acks && hasMirror);
+    this.responder = new PacketResponder(this, options.acks && hasDownstream);
     this.done = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
@@ -86,30 +86,30 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     this.done.catch(() => undefined);
   }
 
-  /** Gets the replica to write. */
+  /** Called with the opened replica. */
   opened(replica: ReplicaInPipeline): void {
     this.inPipeline = replica;
     if (this.finished) this.closing = this.closing!.then(() => this.abort(null));
   }
 
   /** Receives all data. Resolves when the replica has its final state, and rejects when the transfer has failed. */
-  async receive(mirror: Mirror | null): Promise<void> {
-    this.start(mirror);
+  async receive(downstream: Downstream | null): Promise<void> {
+    this.start(downstream);
     await this.done;
   }
 
-  private start(mirror: Mirror | null): void {
-    this.mirror = mirror;
-    this.mirrorWorks = mirror !== null;
+  private start(downstream: Downstream | null): void {
+    this.downstream = downstream;
+    this.downstreamWorks = downstream !== null;
     if (this.finished) {
-      this.dropMirror();
+      this.dropDownstream();
       return;
     }
     const { source, isOnlyReplica } = this.options;
     const { writer } = this.taken;
     this.coalescer = new ReadCoalescer(source, source.context.network, writer, isOnlyReplica);
     this.ackedBytes = writer.lengthBytes;
-    mirror?.listen(this, this.options.acks);
+    downstream?.listen(this, this.options.acks);
     source.pull(() => this.receivePackets());
     source.whenLost((error) => {
       // After all data has arrived, the sender of a copy or a client that died may close the connection.
@@ -129,33 +129,33 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     this.resumeIfRoom();
   }
 
-  mirrorAcks(acks: readonly PipelineAckProto[]): void {
-    this.responder.onMirrorAck(acks);
+  downstreamAcks(acks: readonly PipelineAckProto[]): void {
+    this.responder.onDownstreamAck(acks);
     this.flushAcks();
   }
 
-  onMirrorDrained(): void {
+  onDownstreamDrained(): void {
     this.resumeIfRoom();
   }
 
   /**
-   * The next datanode has disconnected. A copy continues without it. A client is told, unless the cause is the client
-   * itself or this datanode.
+   * Handles the disconnection of the next datanode. A copy continues without it. In a client's pipeline the next
+   * datanode is reported as failed, unless the client or this datanode caused the disconnection.
    */
-  mirrorLost(error: ConnectionLost): void {
-    if (!this.mirrorWorks || this.finished) return;
-    this.mirrorWorks = false;
+  downstreamLost(error: ConnectionLost): void {
+    if (!this.downstreamWorks || this.finished) return;
+    this.downstreamWorks = false;
     if (this.options.acks) {
-      if (error.hungUp && this.mirror!.isAckOverdue) {
+      if (error.hungUp && this.downstream!.isAckOverdue) {
         this.fail(new Error('the next datanode received nothing for too long and closed the connection'));
         return;
       }
-      this.responder.mirrorLost();
+      this.responder.downstreamLost();
       this.flushAcks();
       if (this.responder.isBroken && this.options.source.isLost)
         this.fail(new Error('both neighbours have disconnected'));
     }
-    // If we do not read from a connection, we do not notice that it was closed.
+    // Resume reading, because a paused connection would not notice that it was closed.
     this.resumeIfRoom();
   }
 
@@ -187,7 +187,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     this.finished = true;
     this.flushAcks();
     this.options.source.pull(null);
-    this.mirror?.end();
+    this.downstream?.end();
     this.responder.drop();
     this.resolve();
   }
@@ -208,7 +208,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
   private receivePackets(): void {
     const { source } = this.options;
     this.inPacketLoop = true;
-    this.mirror?.hold();
+    this.downstream?.hold();
     try {
       // This also runs when paused: all received data is handled, so that no segment is left half read.
       while (!this.finished && !this.lastSeen) {
@@ -218,13 +218,13 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
       }
     } finally {
       this.inPacketLoop = false;
-      this.mirror?.flush();
+      this.downstream?.flush();
     }
-    // Nobody will read what follows the last packet or a damaged one.
+    // Discard any data after the last packet or a damaged one.
     if (this.lastSeen && source.inbound.buffered > 0) source.inbound.discard();
     if (this.finished || this.lastSeen) this.coalescer!.stop();
     else this.coalescer!.endOfRead();
-    if (source.waitingBytes > source.allowanceBytes) this.fail(new Error('the sender does not read its answers'));
+    if (source.waitingBytes > source.allowanceBytes) this.fail(new Error('the sender does not read its responses'));
   }
 
   private receivePacket(packet: Packet): void {
@@ -256,18 +256,18 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     if (!isNew) this.written(writer.progress.onDiskBytes);
     if (this.lastSeen) return;
     this.uncountedBytes += packet.dataLength;
-    if (!this.throttled) this.takeTurn();
+    if (!this.throttled) this.awaitSlice();
     if (this.throttled || !this.hasRoom(1)) this.pause();
   }
 
-  private takeTurn(): void {
-    this.throttled = !this.options.share.take(this.uncountedBytes, this.gotTurn);
+  private awaitSlice(): void {
+    this.throttled = !this.options.share.take(this.uncountedBytes, this.onSliceGranted);
     this.uncountedBytes = 0;
   }
 
-  private readonly gotTurn = (): void => {
+  private readonly onSliceGranted = (): void => {
     this.throttled = false;
-    if (this.uncountedBytes > 0 && !this.finished) this.takeTurn();
+    if (this.uncountedBytes > 0 && !this.finished) this.awaitSlice();
     this.resumeIfRoom();
   };
 
@@ -319,7 +319,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
   }
 
   private forward(packet: Packet): void {
-    if (this.mirrorWorks) this.mirror?.forward(packet);
+    if (this.downstreamWorks) this.downstream?.forward(packet);
   }
 
   private get taken(): ReplicaInPipeline {
@@ -333,15 +333,17 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     this.options.source.pause();
   }
 
-  /** True while the data that waits for the disk or for the next datanode is at most `part` of the limit. */
-  private hasRoom(part: number): boolean {
-    const { mirror, mirrorWorks, responder, options } = this;
-    if (responder.waitingBytes > options.source.allowanceBytes * part) return false;
-    return mirror === null || !mirrorWorks || mirror.hasRoom(part);
+  /**
+   * True while the data that waits for the disk or for the next datanode is at most the fraction `fraction` of the limit.
+   */
+  private hasRoom(fraction: number): boolean {
+    const { downstream, downstreamWorks, responder, options } = this;
+    if (responder.waitingBytes > options.source.allowanceBytes * fraction) return false;
+    return downstream === null || !downstreamWorks || downstream.hasRoom(fraction);
   }
 
   private resumeIfRoom(): void {
-    if (this.paused && !this.throttled && this.hasRoom(RESUME_PART)) this.resume();
+    if (this.paused && !this.throttled && this.hasRoom(RESUME_FRACTION)) this.resume();
   }
 
   private resume(): void {
@@ -368,7 +370,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     this.flushAcks();
     source.finish();
     if (source.waitingBytes > 0) wait(LAST_ACKS_MS, () => source.destroy());
-    this.dropMirror();
+    this.dropDownstream();
     this.closing = this.abort(this.closing).then(() => this.reject(error));
   }
 
@@ -381,8 +383,8 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     await replica?.abandon();
   }
 
-  private dropMirror(): void {
-    this.mirrorWorks = false;
-    void this.mirror?.destroy();
+  private dropDownstream(): void {
+    this.downstreamWorks = false;
+    void this.downstream?.destroy();
   }
 }

@@ -6,7 +6,7 @@ import type { SocketHandler, TransferNetwork, TransferSocket } from '../wire/soc
  * for it. But the datanode does not read or write, and does not notice when others disconnect.
  */
 export class HangingNetwork implements TransferNetwork {
-  readonly endOfTurn = nodeNetwork.endOfTurn;
+  readonly endOfIteration = nodeNetwork.endOfIteration;
   readonly deadline = nodeNetwork.deadline;
   /** How often data was sent or has arrived. */
   events = 0;

@@ -6,17 +6,17 @@ import type { Packet } from '../wire/packet.js';
 /** Hadoop's client sends 80 packets ahead of their acks. A sender that never waits must not fill the memory. */
 const MAX_UNACKNOWLEDGED = 20_000;
 
-/** The methods that the ack line needs from its receiver. */
+/** The methods that the packet responder needs from its block receiver. */
 export interface PacketResponderListener {
   /** Sends an ack to the previous datanode or client. */
   sendAck(ack: PipelineAckProto): void;
-  /** All datanodes of the pipeline have everything below `endBytes`. */
+  /** Called when all datanodes of the pipeline have acknowledged the data below `endBytes`. */
   acknowledged(endBytes: number): void;
-  /** Everything is written here and on all later datanodes: finalize the replica, then call `lastIsFinalized`. */
+  /** Called when all data is written here and downstream. Must finalize the replica, then call `lastIsFinalized`. */
   finalizeLast(): void;
-  /** The last ack was sent. */
+  /** Called after the last ack was sent. */
   complete(): void;
-  /** This datanode must leave the pipeline. */
+  /** Called when this datanode must leave the pipeline. */
   abandon(reason: string): void;
 }
 
@@ -39,9 +39,9 @@ interface Entry {
  */
 export class PacketResponder {
   private readonly user: PacketResponderListener;
-  private readonly hasMirror: boolean;
+  private readonly hasDownstream: boolean;
   private readonly entries = new RingBuffer<Entry>();
-  private readonly mirrorAcks = new RingBuffer<PipelineAckProto>();
+  private readonly downstreamAcks = new RingBuffer<PipelineAckProto>();
   /** How many entries, from the oldest, are on disk. */
   private onDisk = 0;
   private heldBytes = 0;
@@ -49,9 +49,9 @@ export class PacketResponder {
   private settling = false;
   private settled = false;
 
-  constructor(user: PacketResponderListener, hasMirror: boolean) {
+  constructor(user: PacketResponderListener, hasDownstream: boolean) {
     this.user = user;
-    this.hasMirror = hasMirror;
+    this.hasDownstream = hasDownstream;
   }
 
   /** The number of bytes in memory that wait for the disk. */
@@ -59,14 +59,14 @@ export class PacketResponder {
     return this.heldBytes;
   }
 
-  /** Adds a packet. The line releases it when it is on disk. */
+  /** Adds a packet. The responder releases the packet once it is on disk. */
   add(packet: Packet, status: Status, syncNumber: number): void {
     const endBytes = packet.dataLength === 0 ? 0 : packet.offset + packet.dataLength;
     this.entries.push({ seqno: packet.seqno, endBytes, last: packet.last, status, syncNumber, packet });
     this.heldBytes += packet.lengthBytes;
   }
 
-  /** The disk has everything below `lengthBytes`, and this many syncs are complete. */
+  /** Records that all data below `lengthBytes` is on disk and that `syncsDone` syncs have completed. */
   written(lengthBytes: number, syncsDone: number): void {
     for (;;) {
       const entry = this.entries.at(this.onDisk);
@@ -81,30 +81,32 @@ export class PacketResponder {
     if (this.onDisk > MAX_UNACKNOWLEDGED) this.user.abandon('the sender does not wait for its acks');
   }
 
-  /** Acks of the next datanode have arrived. */
-  onMirrorAck(acks: readonly PipelineAckProto[]): void {
+  /** Processes acks from the next datanode. */
+  onDownstreamAck(acks: readonly PipelineAckProto[]): void {
     for (const ack of acks) {
       if (this.broken) return;
       if (ack.seqno === UNKNOWN_SEQNO) this.breakWith(flagsOf(ack));
-      else this.mirrorAcks.push(ack);
+      else this.downstreamAcks.push(ack);
     }
     this.advance();
-    if (this.mirrorAcks.length > this.entries.length)
+    if (this.downstreamAcks.length > this.entries.length)
       this.user.abandon('the next datanode sent more acks than it got packets');
   }
 
   /**
-   * The next datanode has disconnected. The client is told at once with an ack that is not for a packet, and will set
-   * up the pipeline again. This does not apply when the next datanode has already acknowledged the last packet: then it
-   * may disconnect.
+   * Handles the disconnection of the next datanode. The client is notified immediately by an ack without a sequence
+   * number, and rebuilds the pipeline. A disconnection after the last packet was acknowledged is not an error.
    */
-  mirrorLost(): void {
+  downstreamLost(): void {
     const newest = this.entries.at(this.entries.length - 1);
-    const complete = newest?.last === true && this.mirrorAcks.length >= this.entries.length;
+    const complete = newest?.last === true && this.downstreamAcks.length >= this.entries.length;
     if (!this.broken && !this.settling && !complete) this.breakWith([ackFlag(Status.ERROR)]);
   }
 
-  /** A later datanode has failed. No more packets are acknowledged, and the client will set up the pipeline again. */
+  /**
+   * True after a downstream datanode has failed. No more packets are acknowledged, and the client rebuilds the
+   * pipeline.
+   */
   get isBroken(): boolean {
     return this.broken;
   }
@@ -117,14 +119,14 @@ export class PacketResponder {
   /** Releases all memory. No more packets are acknowledged. */
   drop(): void {
     for (let entry = this.entries.shift(); entry !== undefined; entry = this.entries.shift()) entry.packet?.release();
-    this.mirrorAcks.clear();
+    this.downstreamAcks.clear();
     this.onDisk = 0;
     this.heldBytes = 0;
   }
 
   /**
-   * Sends an ack that is not for a packet. It tells which datanode has failed or is restarting. Each datanode before
-   * that one adds its own status.
+   * Sends an ack without a sequence number, which identifies the datanode that has failed or is restarting. Each
+   * upstream datanode adds its own status.
    */
   private breakWith(below: readonly number[]): void {
     this.broken = true;
@@ -135,8 +137,8 @@ export class PacketResponder {
     while (this.onDisk > 0 && !this.broken) {
       const entry = this.entries.peek()!;
       let flags = [ackFlag(entry.status)];
-      if (this.hasMirror && entry.status === Status.SUCCESS) {
-        const ack = this.mirrorAcks.peek();
+      if (this.hasDownstream && entry.status === Status.SUCCESS) {
+        const ack = this.downstreamAcks.peek();
         if (ack === undefined) return;
         if (ack.seqno !== entry.seqno) {
           this.user.abandon(`seqno: expected=${entry.seqno}, received=${ack.seqno}`);
@@ -158,7 +160,7 @@ export class PacketResponder {
         return;
       }
       this.entries.shift();
-      this.mirrorAcks.shift();
+      this.downstreamAcks.shift();
       this.onDisk--;
       if (flags.every((flag) => statusOfFlag(flag) === Status.SUCCESS)) this.user.acknowledged(entry.endBytes);
       this.user.sendAck(makeAck(entry.seqno, flags));

@@ -1,16 +1,16 @@
-import type { DatanodeInfoProto, SlowPeerReportProto } from '@rfs/protocol/messages';
+import type { DatanodeIDProto, SlowPeerReportProto } from '@rfs/protocol/messages';
 
-/** When a peer counts as slow. */
+/** The thresholds for slow peer detection. */
 export interface SlowPeerLimits {
   /** Peers are compared only when at least this many are known. */
   readonly minPeers: number;
   /** A peer is known when it was sent this many packets. */
   readonly minPackets: number;
-  /** A peer that takes a packet in less time than this is never slow. */
+  /** A peer whose average latency per packet is below this is never slow. */
   readonly minMs: number;
 }
 
-/** How long a datanode had to wait until the next one took its packets. */
+/** How long a datanode waited for the next datanode to accept its packets. */
 export interface ForwardLatency {
   packets: number;
   waitedMs: number;
@@ -18,10 +18,15 @@ export interface ForwardLatency {
 
 /** A peer that was sent nothing for this long is forgotten. */
 const RECENT_MS = 30 * 60_000;
-/** Turns a median of deviations into a standard deviation (OutlierDetector.MAD_MULTIPLIER). */
+/** Scales the median absolute deviation to a standard deviation (OutlierDetector.MAD_MULTIPLIER). */
 const MAD_MULTIPLIER = 1.4826;
-/** A slow peer takes more than this many medians, and is this many deviations above the median. */
+/** A slow peer's latency exceeds this multiple of the median, and is this many deviations above the median. */
 const MULTIPLIER = 3;
+
+/** The name of a datanode in a report of slow peers: the address of its HTTP port. */
+export function peerName({ ipAddr, infoSecurePort, infoPort }: DatanodeIDProto): string {
+  return `${ipAddr}:${infoSecurePort || infoPort}`;
+}
 
 /** Measures the other datanodes, to find those that are slower than the rest (DataNodePeerMetrics, OutlierDetector). */
 export class PeerLatencies {
@@ -32,14 +37,16 @@ export class PeerLatencies {
     this.limits = limits;
   }
 
-  /** Adds what was measured while one block was sent to `peer`. Older blocks count less and less. */
-  record({ id }: DatanodeInfoProto, { packets, waitedMs }: ForwardLatency, nowMs: number): void {
-    const name = `${id.ipAddr}:${id.infoSecurePort || id.infoPort}`;
+  /**
+   * Adds what was measured while one block was sent to the peer with this {@link peerName}. The weight of older blocks
+   * decays.
+   */
+  record(name: string, { packets, waitedMs }: ForwardLatency, nowMs: number): void {
     const before = this.peers.get(name) ?? { packets: 0, waitedMs: 0 };
-    const part = before.packets > 2 * this.limits.minPackets ? 1 / 2 : 1;
+    const fraction = before.packets > 2 * this.limits.minPackets ? 1 / 2 : 1;
     this.peers.set(name, {
-      packets: before.packets * part + packets,
-      waitedMs: before.waitedMs * part + waitedMs,
+      packets: before.packets * fraction + packets,
+      waitedMs: before.waitedMs * fraction + waitedMs,
       atMs: nowMs,
     });
   }
@@ -62,8 +69,8 @@ export class PeerLatencies {
 }
 
 /**
- * The lower one of two middle values. HDFS takes their mean, and so cannot find the slow one of two peers. A cluster of
- * three datanodes has no more.
+ * The median, using the lower of two middle values. HDFS uses their mean, and so cannot detect the slow one of two
+ * peers, which is all that a datanode has in a cluster of three.
  */
 function medianOf(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? 0;

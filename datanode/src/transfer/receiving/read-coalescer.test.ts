@@ -51,7 +51,7 @@ test('half of a narrow window is gathered, but not in a pipeline', () => {
   assert.deepEqual(observed(false).arrive(20, 6), NOTHING);
 });
 
-test('a stream that goes on after a pause gets more time, but the next stream does not', () => {
+test('a stream that continues after a pause gets more time, but the next stream does not', () => {
   const { now, arrive } = observed(false);
   arrive(20, 10);
   for (const timeoutMs of [4, 8, 16, 16]) {

@@ -11,7 +11,7 @@ import type { Completion, WriteCalls, WriteRequest } from '../main-calls.js';
 
 /** The writer of a replica on a worker. It must settle or abandon the replica that it gets, also when it is stopped. */
 export interface PipelineClient extends ReplicaOwner, WriteListener {
-  /** `stop` may come before this. */
+  /** Called with the opened replica. `stop` may be called earlier. */
   opened(replica: ReplicaInPipeline): void;
 }
 
@@ -27,7 +27,7 @@ export class ReplicaWrites {
     this.files = files;
   }
 
-  /** Lets the main thread open a replica. Throws the refusal of the store, or the disk's error. */
+  /** Requests the main thread to open a replica. Throws the store's refusal or the disk's error. */
   async open(request: WriteRequest, client: PipelineClient): Promise<ReplicaInPipeline> {
     const { main, files, clients } = this;
     const write = ++this.lastWrite;
@@ -51,7 +51,7 @@ export class ReplicaWrites {
     return replica;
   }
 
-  /** Another operation needs the replica. */
+  /** Stops a write because another operation needs the replica. */
   stop(write: number): void {
     void this.clients.get(write)?.stop();
   }
@@ -91,10 +91,10 @@ export class ReplicaInPipeline {
     await this.ending;
   }
 
-  /** Gives the replica back, unless it is settled. The writer must be closed. Never rejects. */
+  /** Returns the replica to the main thread, unless it is settled. The writer must be closed. Never rejects. */
   async abandon(): Promise<void> {
     this.ending ??= this.owner.end(null);
-    // The main thread has dealt with an error of the disk.
+    // The main thread has already handled any disk error.
     await Promise.allSettled([this.ending]);
   }
 

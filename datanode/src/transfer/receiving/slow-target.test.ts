@@ -33,6 +33,7 @@ class HandSocket implements TransferSocket {
   onPause = (): void => undefined;
   private waiting: (() => void)[] = [];
   private paused = false;
+  private isClosed = false;
   private resumed = (): void => undefined;
 
   constructor(use: (socket: TransferSocket) => SocketHandler) {
@@ -86,6 +87,8 @@ class HandSocket implements TransferSocket {
   }
 
   destroy(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
     this.user.closed(null);
   }
 
@@ -147,9 +150,9 @@ for (const ending of ['goes on', 'goes away'] as const) {
     const sent = (async () => {
       await source.give(copyRequest([node.info]));
       for (let at = 0; at <= data.length; at += PACKET_BYTES) {
-        const part = data.subarray(at, at + PACKET_BYTES);
-        const last = part.length === 0;
-        for (const piece of packetPieces(at / PACKET_BYTES, at, checksumsOf(FORMAT, part), part, last)) {
+        const fraction = data.subarray(at, at + PACKET_BYTES);
+        const last = fraction.length === 0;
+        for (const piece of packetPieces(at / PACKET_BYTES, at, checksumsOf(FORMAT, fraction), fraction, last)) {
           await source.give(piece);
         }
       }

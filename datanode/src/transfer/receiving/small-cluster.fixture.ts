@@ -34,7 +34,7 @@ interface Member {
  * hangs.
  */
 export class SmallCluster {
-  /** Called with the name of each call to the namenode, before the answer is sent. */
+  /** Called with the name of each call to the namenode, before the response is sent. */
   onCall: (method: string) => Promise<void> | void = () => undefined;
   /** The datanodes that the writer removed from its pipeline, in order. */
   readonly leftOut: string[] = [];
@@ -63,7 +63,7 @@ export class SmallCluster {
       properties: { 'dfs.client-write-packet-size': '16384', ...properties },
     });
     const settings = clientSettings(config);
-    const namenodes = { call: this.answer, attempt: this.answer } as unknown as NamenodeCalls;
+    const namenodes = { call: this.respond, attempt: this.respond } as unknown as NamenodeCalls;
     return new DfsOutputStream({
       path: '/file',
       fileId: 1,
@@ -93,7 +93,7 @@ export class SmallCluster {
     await this.members[index]!.node.die();
   }
 
-  /** Ends the running requests, and then closes every new one without an answer. */
+  /** Ends the running requests, and then closes every new one without a response. */
   async refuses(index: number): Promise<void> {
     const { node } = this.members[index]!;
     node.refuse();
@@ -141,7 +141,7 @@ export class SmallCluster {
   }
 
   /** The datanodes that have all of `data` in a finalized replica with the block's newest generation stamp. */
-  holders(data: Buffer): string[] {
+  sources(data: Buffer): string[] {
     return this.nodes.map(({ id }) => {
       const { store } = this.members[Number(id.datanodeUuid.slice(2))]!.node;
       const view = store.view(this.block.blockId as never)!;
@@ -183,7 +183,7 @@ export class SmallCluster {
     }
   }
 
-  private readonly answer = async (method: string, request: never): Promise<unknown> => {
+  private readonly respond = async (method: string, request: never): Promise<unknown> => {
     await this.onCall(method);
     switch (method) {
       case 'addBlock': {

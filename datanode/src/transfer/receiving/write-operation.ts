@@ -13,7 +13,8 @@ import type { TransferService } from '../service.js';
 import { clientOf } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import { BlockReceiver } from './block-receiver.js';
-import { Mirror } from './mirror.js';
+import { Downstream } from './downstream.js';
+import { peerName } from './peer-latencies.js';
 
 /** The expected length of a new replica if the request does not have it. */
 const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
@@ -33,17 +34,18 @@ export async function writeBlock(
   const format = formatFromProto(request.requestedChecksum);
   if (format === null) throw new Error(`unknown checksum type ${request.requestedChecksum.type}`);
   if (transfer && request.targets.length > 0) throw new Error(`stage ${stage} does not support multiple targets`);
-  const asked = blockFromProto(request.header.baseHeader.block);
+  const requested = blockFromProto(request.header.baseHeader.block);
   const { user, maxBytes } = grantOf(request.header.baseHeader.token);
-  const block = asked.lengthBytes > 0 ? asked : { ...asked, lengthBytes: Math.min(ESTIMATED_BLOCK_BYTES, maxBytes) };
+  const block =
+    requested.lengthBytes > 0 ? requested : { ...requested, lengthBytes: Math.min(ESTIMATED_BLOCK_BYTES, maxBytes) };
   if (block.poolId !== service.poolId) throw new Error(`unknown block pool ${block.poolId}`);
   checkStorable(block, stampOf(request));
   const acks = fromClient && !transfer;
 
   if (fromClient && stage === Stage.PIPELINE_CLOSE_RECOVERY) {
     await service.main.call('recoverClose', block, stampOf(request), request.minBytesRcvd);
-    const { mirror, failed } = await connectMirror(service, source, request, acks);
-    mirror?.end();
+    const { downstream, failed } = await connectDownstream(service, source, request, acks);
+    downstream?.end();
     if (!failed) source.end();
     return;
   }
@@ -64,7 +66,7 @@ export async function writeBlock(
       syncOnClose: acks && service.settings.syncOnClose,
       share,
       wait: (delayMs, action) => service.clock.setTimer(delayMs, action),
-      onCorruption: () => blameSource(service, asked, request),
+      onCorruption: () => blameSource(service, requested, request),
     },
     request.targets.length > 0,
   );
@@ -73,14 +75,14 @@ export async function writeBlock(
     const pipeline = { newStamp: stampOf(request), minBytes: request.minBytesRcvd, maxBytes: request.maxBytesRcvd };
     const storageType = storageTypeFromProto(request.storageType);
     await service.writes.open({ kind: openingOf(request, block), block, storageType, format, pipeline }, receiver);
-    const { mirror, failed } = await connectMirror(service, source, request, acks);
+    const { downstream, failed } = await connectDownstream(service, source, request, acks);
     if (failed) {
       await receiver.stop();
       return;
     }
-    await receiver.receive(mirror).finally(() => notePeer(service, request, mirror));
+    await receiver.receive(downstream).finally(() => notePeer(service, request, downstream));
     if (transfer) source.sendMessage(BlockOpResponseProto, { status: Status.SUCCESS });
-    source.end();
+    source.finish();
   } catch (error) {
     await receiver.stop();
     throw error;
@@ -90,17 +92,17 @@ export async function writeBlock(
   }
 }
 
-/** Only the last datanode of a pipeline is measured: those before it also wait for the ones behind them. */
-function notePeer({ main }: TransferService, { targets }: OpWriteBlockProto, mirror: Mirror | null): void {
+/** Records the latency of the next datanode only if it is the last one, because the others also wait for downstream. */
+function notePeer({ main }: TransferService, { targets }: OpWriteBlockProto, downstream: Downstream | null): void {
   const [target] = targets;
-  if (mirror !== null && target !== undefined && targets.length === 1) {
-    main.notify('forwarded', target, mirror.times);
+  if (downstream !== null && target !== undefined && targets.length === 1) {
+    main.notifyLater('forwarded', peerName(target.id), downstream.times.packets, downstream.times.waitedMs);
   }
 }
 
 /**
  * Reports the sender of a damaged copy to the namenodes. Apache's datanodes send their replicas without checking them,
- * and name themselves as the source. Ours check first, and do not name themselves.
+ * and name themselves as the source. rfs datanodes verify first, and do not name themselves.
  */
 function blameSource(service: TransferService, block: Block, { header, source }: OpWriteBlockProto): void {
   if (header.clientName === '' && source !== undefined) service.main.notify('reportRemoteBad', block, source);
@@ -129,24 +131,24 @@ function openingOf({ header, stage }: OpWriteBlockProto, block: Block): WriteReq
  * Connects to the next datanode if there is one, and tells the client whether the whole pipeline was set up. A copy
  * continues even if the next datanode cannot be reached.
  */
-async function connectMirror(
+async function connectDownstream(
   service: TransferService,
   source: Connection,
   request: OpWriteBlockProto,
   acks: boolean,
-): Promise<{ mirror: Mirror | null; failed: boolean }> {
-  let mirror: Mirror | null = null;
+): Promise<{ downstream: Downstream | null; failed: boolean }> {
+  let downstream: Downstream | null = null;
   let status: Status = Status.SUCCESS;
   let firstBadLink = '';
   const [target] = request.targets;
   if (target !== undefined) {
     const fromClient = request.header.clientName !== '';
     try {
-      const opened = await Mirror.open(service, request, fromClient);
-      mirror = opened.mirror;
+      const opened = await Downstream.open(service, request, fromClient);
+      downstream = opened.downstream;
       status = opened.reply?.status ?? Status.SUCCESS;
       if (status !== Status.SUCCESS) {
-        // A datanode that has restarted at another address names that one. Hadoop's DataStreamer fails with an
+        // A datanode that has restarted at another address reports its new address. Hadoop's DataStreamer fails with an
         // ArrayIndexOutOfBoundsException if the address is not in its pipeline.
         const named = request.targets.find((each) => transferAddress(each) === opened.reply?.firstBadLink);
         firstBadLink = transferAddress(named ?? target);
@@ -158,12 +160,12 @@ async function connectMirror(
         firstBadLink = transferAddress(target);
         source.sendMessage(BlockOpResponseProto, { status: Status.ERROR, firstBadLink });
         source.end();
-        return { mirror: null, failed: true };
+        return { downstream: null, failed: true };
       }
     }
   }
   if (acks) source.sendMessage(BlockOpResponseProto, { status, firstBadLink });
-  return { mirror, failed: false };
+  return { downstream, failed: false };
 }
 
 function stampOf(request: OpWriteBlockProto): GenerationStamp {

@@ -28,7 +28,7 @@ for (const [bytesPerChecksum, lengths] of LENGTHS) {
     await writer.ack();
     await writer.finish(data.length);
     for (const length of lengths) {
-      const ask = async (blockChecksumType: BlockChecksumTypeProto) => {
+      const request = async (blockChecksumType: BlockChecksumTypeProto) => {
         const connection = await Connection.connect(client, '127.0.0.1', node.port, 60_000);
         connection.sendOp(Op.BLOCK_CHECKSUM, OpBlockChecksumProto, {
           header: { block: blockToProto(testBlock(1, 1001, length)) },
@@ -38,8 +38,8 @@ for (const [bytesPerChecksum, lengths] of LENGTHS) {
         return Buffer.from(reply.checksumResponse!.blockChecksum);
       };
       const part = data.subarray(0, length);
-      assert.deepEqual(await ask(BlockChecksumTypeProto.MD5CRC), await md5OfStream([checksumsOf(format, part)]));
-      assert.equal((await ask(BlockChecksumTypeProto.COMPOSITE_CRC)).readUInt32BE(), crc32c(part));
+      assert.deepEqual(await request(BlockChecksumTypeProto.MD5CRC), await md5OfStream([checksumsOf(format, part)]));
+      assert.equal((await request(BlockChecksumTypeProto.COMPOSITE_CRC)).readUInt32BE(), crc32c(part));
     }
   });
 }

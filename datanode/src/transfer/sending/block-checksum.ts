@@ -19,7 +19,7 @@ import {
 } from '../../store/index.js';
 import type { TransferService } from '../service.js';
 
-/** A usual block has this many chunks. With small chunks, the checksums of a block may take gigabytes. */
+/** A typical block has this many chunks. With small chunks, the checksums of a block may take gigabytes. */
 const CHUNKS_AT_ONCE = 256 * 1024;
 /** An internal block of 1 GiB with the smallest cells has this many. */
 const MAX_CELLS = 1024 * 1024;
@@ -27,7 +27,7 @@ const MAX_CELLS = 1024 * 1024;
 /**
  * The checksum of a replica, computed from the CRCs of its chunks
  * (BlockChecksumHelper.ReplicatedBlockChecksumComputer). It is either the MD5 of these CRCs, or the CRC of the whole
- * data. Only the first part of the replica counts, up to the block's length.
+ * data. Only the data up to the block's length is included.
  */
 export async function blockChecksum(
   service: TransferService,
@@ -61,7 +61,7 @@ async function* sumsUpTo(
   if (meta === null) return;
   const { bytesPerChecksum } = format;
   for (let chunk = 0; chunk * bytesPerChecksum < lengthBytes; chunk += CHUNKS_AT_ONCE) {
-    if (chunk > 0) await new Promise<void>((resolve) => files.endOfTurn(resolve));
+    if (chunk > 0) await new Promise<void>((resolve) => files.endOfIteration(resolve));
     const pieceBytes = Math.min(CHUNKS_AT_ONCE * bytesPerChecksum, lengthBytes - chunk * bytesPerChecksum);
     const checksums = await readExactly(
       meta,
@@ -77,7 +77,7 @@ async function* sumsUpTo(
   }
 }
 
-/** The checksum of `lengthBytes` bytes that `options` asks for. `pieces` are the CRCs of their chunks. */
+/** The checksum of `lengthBytes` bytes that `options` specifies. `pieces` are the CRCs of their chunks. */
 export function summarize(
   pieces: AsyncIterable<Buffer> | Iterable<Buffer>,
   lengthBytes: number,

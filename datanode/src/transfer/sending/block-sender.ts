@@ -4,9 +4,9 @@ import type { Share } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import { PacketBuffer } from './packet-buffer.js';
 
-/** The data size of the first packet. It is small, so that short reads are answered quickly. */
+/** The data size of the first packet. It is small, so that short reads complete quickly. */
 const FIRST_PACKET_BYTES = 64 * 1024;
-/** The size of later packets doubles up to this. The processor's cache still holds the data when it is verified. */
+/** The size of later packets doubles up to this. The CPU cache still holds the data when it is verified. */
 const LARGEST_PACKET_BYTES = 512 * 1024;
 /** How many packets are read or sent at the same time. */
 const SLOTS = 3;
@@ -16,11 +16,11 @@ const LARGEST_AMONG_MANY_BYTES = 128 * 1024;
 const SLOTS_AMONG_MANY = 2;
 const NOTHING = new Uint8Array(0);
 
-/** The part of a replica to send, in whole chunks. */
+/** The range of a replica to send, in whole chunks. */
 export interface SendRange {
   readonly startBytes: number;
   readonly endBytes: number;
-  /** True when no recovery can cut off a part of it. */
+  /** True if no recovery can truncate the range. */
   readonly isSteady: boolean;
 }
 
@@ -43,8 +43,8 @@ export function sentFormat(format: ChecksumFormat, withChecksums: boolean): Chec
 }
 
 /**
- * Sends a part of a replica as packets (BlockSender). All data is verified against its checksums first. As long as
- * the data is in memory, one packet after another is read, verified and sent. When it must come from the disk, the next
+ * Sends a range of a replica as packets (BlockSender). All data is verified against its checksums first. As long as the
+ * data is in memory, one packet after another is read, verified and sent. When it must come from the disk, the next
  * packets are read while one is sent.
  */
 export class BlockSender {
@@ -54,8 +54,8 @@ export class BlockSender {
   private readonly withChecksums: boolean;
   private readonly throttle: ((bytes: number) => Promise<void>) | null;
   /**
-   * Where data is verified that then goes from the file to the socket; null when that must not happen. All transfers
-   * use the same memory for this, so it stays in the processor's cache.
+   * The scratch buffer for verifying data that is then sent with sendfile; null if sendfile must not be used. All
+   * transfers share its memory, so that it stays in the CPU cache.
    */
   private readonly passing: PacketBuffer | null;
   private readonly slotCount: number;
@@ -76,7 +76,7 @@ export class BlockSender {
 
   /**
    * @param withChecksums false when the receiver wants no checksums. The data is verified here anyway
-   * @param share is left at the end of `send`
+   * @param share is released at the end of `send`
    * @param transfers the number of transfers that are running
    */
   constructor(
@@ -96,14 +96,14 @@ export class BlockSender {
     const many = transfers > MANY_TRANSFERS;
     this.slotCount = many ? SLOTS_AMONG_MANY : SLOTS;
     const largest = many ? LARGEST_AMONG_MANY_BYTES : LARGEST_PACKET_BYTES;
-    // With few different sizes, the memory fits other transfers too.
+    // Using few distinct sizes lets other transfers reuse the buffers.
     let bytes = FIRST_PACKET_BYTES;
     while (bytes < largest && bytes < range.endBytes - range.startBytes) bytes *= 2;
     this.slotBytes = wholeChunks(bytes, replica.format);
     this.packetBytes = wholeChunks(FIRST_PACKET_BYTES, replica.format);
     this.share = share;
     this.position = range.startBytes;
-    // docs/explanation/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
+    // docs/explanation/decisions/datanodes/data-path.md has the reason for each condition.
     const mayUseFile = range.isSteady && withChecksums && replica.meta !== null && throttle === null;
     const { packets } = connection.context.pool;
     this.passing = mayUseFile
@@ -122,10 +122,10 @@ export class BlockSender {
     let before: Uint8Array = opening;
     try {
       do {
-        const turn = this.share.wait(Math.min(this.packetBytes, endBytes - startBytes - this.sentBytes));
-        if (turn !== undefined) await turn;
+        const slice = this.share.wait(Math.min(this.packetBytes, endBytes - startBytes - this.sentBytes));
+        if (slice !== undefined) await slice;
         if (ahead.length === 0 && this.sendFromFile(before)) {
-          // The kernel has enough to do. More packets would only wait here, and would have to be copied.
+          // The socket buffer is full. More packets would only queue here and would have to be copied.
           if (this.isSending) await this.until(this.writes);
         } else {
           const slot = ahead.shift() ?? this.begin(this.freeSlot() ?? (await this.nextFreeSlot()));
@@ -196,8 +196,8 @@ export class BlockSender {
   }
 
   /**
-   * Verifies the next packet and lets the kernel take its data from the file. What the kernel does not accept at once is
-   * copied. Returns false, and sends nothing, if it is the last packet, compressed or not in memory.
+   * Verifies the next packet and sends its data with sendfile. Whatever the kernel does not accept immediately is
+   * copied. Returns false without sending if the packet is the last one, is compressed or is not in the page cache.
    */
   private sendFromFile(opening: Uint8Array): boolean {
     const { passing, position, packetBytes, replica } = this;
@@ -221,7 +221,7 @@ export class BlockSender {
     return slot.packet(this.seqno++, this.withChecksums, opening, slot.endBytes === this.range.endBytes);
   }
 
-  /** @param bytes a part of the slot's memory */
+  /** @param bytes a slice of the slot's memory */
   private write(slot: PacketBuffer, bytes: Uint8Array): void {
     this.writes++;
     slot.usedUntil = this.connection.send(bytes, this.written) ? 0 : this.writes;

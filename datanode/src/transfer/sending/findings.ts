@@ -1,24 +1,24 @@
-/** What readers tell the main thread about replicas. */
+/** The notifications about replicas that readers send to the main thread. */
 import type { Block, ReadableReplica } from '../../store/index.js';
 import type { TransferService } from '../service.js';
 import { isConnectionError } from '../wire/connection-lost.js';
 
-/** Opens a replica for a client. If that fails, the main thread knows it before the client does. */
+/** Opens a replica for a client. A failure is reported to the main thread before the client sees it. */
 export async function openForClient(
   { readers, main }: TransferService,
   block: Block,
   untilBytes: number,
-  afresh = false,
+  reopen = false,
 ): Promise<ReadableReplica> {
   try {
-    return await readers.open(block, untilBytes, afresh);
+    return await readers.open(block, untilBytes, reopen);
   } catch (error) {
     await main.call('openFailed', block, error as Error);
     throw error;
   }
 }
 
-/** Tells why a read has failed, unless the cause was the connection. */
+/** Reports a failed read to the main thread, unless the connection was the cause. */
 export async function noteFailure(
   { main }: TransferService,
   block: Block,
@@ -28,11 +28,11 @@ export async function noteFailure(
   if (!isConnectionError(error)) await main.call('readFailed', block, view, error as Error);
 }
 
-/** The open data files that the block scanner has heard of. */
+/** The open data files that were already reported to the block scanner. */
 const noted = new WeakSet<ReadableReplica['data']>();
 
-/** Tells the block scanner that the replica is in use, once for as long as its files stay open. */
+/** Notifies the block scanner that the replica is in use, once each time its files are opened. */
 export function noteRead({ main }: TransferService, { view, data }: ReadableReplica): void {
-  if (!noted.has(data)) main.notify('read', view.blockId, view.volume);
+  if (!noted.has(data)) main.notifyLater('read', view.blockId, view.volume);
   noted.add(data);
 }

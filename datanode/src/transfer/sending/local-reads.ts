@@ -9,13 +9,13 @@ import { rangeOf, type SendRange, wholeChunks } from './block-sender.js';
 import { noteFailure, noteRead, openForClient } from './findings.js';
 import { checksumsToRead, readVerified, readVerifiedNow } from './verified-read.js';
 
-/** The first piece is small, so that short reads are answered quickly. */
+/** The first piece is small, so that short reads complete quickly. */
 const SMALL_PIECE_BYTES = 64 * 1024;
 /** While one piece is used, the next one is read. So a slow reader holds two pieces. */
 const LARGE_PIECE_BYTES = 256 * 1024;
 /**
- * This many readers may hold large pieces. Each further reader holds one small piece, so that a thousand slow readers
- * use little memory. Workers divide this number, and the next.
+ * This many readers may hold large pieces. Each additional reader holds one small piece, so that a thousand slow
+ * readers use little memory. This limit and KEPT_PIECES are divided among the workers.
  */
 const MAX_LARGE_READERS = 32;
 /** How many pieces of memory are kept for later reads. */
@@ -34,7 +34,7 @@ class PieceMemory {
     this.workers = workers;
   }
 
-  get isCrowded(): boolean {
+  get isOverloaded(): boolean {
     return this.readers > Math.ceil(MAX_LARGE_READERS / this.workers);
   }
 
@@ -71,9 +71,9 @@ export class LocalReads {
   }
 
   /**
-   * The verified pieces of a range of a block; undefined when there is no replica here, or the token does not
-   * allow reading it. Each piece is valid until the
-   * next one is requested. If the replica cannot be read, they end with an error. Damage is reported to the namenodes.
+   * The verified pieces of a range of a block; undefined when there is no replica here, or the token does not allow
+   * reading it. Each piece is valid until the next one is requested. If the replica cannot be read, the iterator
+   * throws. Damage is reported to the namenodes.
    */
   async open(
     { b, blockToken }: Pick<LocatedBlockProto, 'b' | 'blockToken'>,
@@ -83,7 +83,7 @@ export class LocalReads {
     const service = this.service();
     const block = blockFromProto(b);
     const isHere =
-      service !== null && (service.readers.isKept(block) || (await service.main.call('view', block)) !== null);
+      service !== null && (service.readers.isKnown(block) || (await service.main.call('view', block)) !== null);
     const isAllowed =
       isHere && service.access.check(blockToken, toRead({ block: b }, offset + lengthBytes), 'WebHDFS') === undefined;
     const client = grantOf(blockToken).user ?? 'WebHDFS';
@@ -154,7 +154,7 @@ async function* verified(
   let position = range.startBytes;
   const start = (): Promise<VerifiedPiece> | undefined => {
     if (position >= range.endBytes) return undefined;
-    const most = position === range.startBytes || memory.isCrowded ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
+    const most = position === range.startBytes || memory.isOverloaded ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
     const length = Math.min(wholeChunks(most, replica.format), range.endBytes - position);
     const piece = readPiece(replica, position, length, memory.take(length), checksums, client);
     // This promise is awaited later. Until then, a failure must not count as an unhandled rejection.
@@ -168,7 +168,7 @@ async function* verified(
   try {
     while (next !== undefined) {
       taken = await next;
-      next = memory.isCrowded ? undefined : start();
+      next = memory.isOverloaded ? undefined : start();
       yield taken;
       memory.give(taken.memory);
       taken = undefined;
@@ -177,7 +177,7 @@ async function* verified(
   } finally {
     memory.readers--;
     if (taken !== undefined) memory.give(taken.memory);
-    // After this, the files are closed and the memory is reused. So the running read must end first.
+    // The files are closed and the memory is reused afterwards, so the running read must finish first.
     const [rest] = await Promise.allSettled([next]);
     if (rest.status === 'fulfilled' && rest.value !== undefined) memory.give(rest.value.memory);
   }

@@ -4,9 +4,9 @@ import { checksumsToRead, readVerified, readVerifiedNow } from './verified-read.
 
 /** The length of a packet's head. Our packets never request a sync, so it is always the same. */
 const HEAD_BYTES = 31;
-/** The space before the first packet for the answer to the request. */
+/** The space reserved before the first packet for the response to the request. */
 const OPENING_BYTES = 64;
-/** The processor copies faster to the beginning of a cache line. */
+/** Copies to a destination aligned to a cache line are faster. */
 const LINE_BYTES = 64;
 
 /**
@@ -17,7 +17,7 @@ export class PacketBuffer {
   readonly memory: Buffer;
   /** The number of the write that uses the memory. It is infinite until there is one. */
   usedUntil = 0;
-  /** Null when the data is there already. */
+  /** The pending disk read; null if the data is already in the buffer. */
   reading: Promise<void> | null = null;
   position = 0;
   dataLength = 0;
@@ -41,7 +41,7 @@ export class PacketBuffer {
     return this.position + this.dataLength;
   }
 
-  /** Reads the data at `position` into the slot and verifies it. Returns false when that is not possible at once. */
+  /** Reads the data at `position` into the slot and verifies it. Returns false if that would block. */
   readNow(replica: ReadableReplica, position: number, length: number): boolean {
     this.position = position;
     this.dataLength = length;
@@ -49,7 +49,7 @@ export class PacketBuffer {
     return length === 0 || readVerifiedNow(replica, position, this.data, this.checksums);
   }
 
-  /** Does the same, but waits for the disk if necessary. `reading` tells when it is done. */
+  /** Like {@link readNow}, but waits for the disk if necessary. `reading` resolves when the read is done. */
   read(replica: ReadableReplica, position: number, length: number, client: string): void {
     this.usedUntil = Number.POSITIVE_INFINITY;
     const isThere = this.readNow(replica, position, length);
@@ -60,8 +60,8 @@ export class PacketBuffer {
 
   /**
    * The packet, ready to send.
-   * @param opening comes before it
-   * @param isEnd true when the empty packet that ends a transfer comes after it
+   * @param opening the bytes to send before the packet
+   * @param isEnd true when the empty packet that ends a transfer follows
    */
   packet(seqno: number, withChecksums: boolean, opening: Uint8Array, isEnd: boolean): Uint8Array {
     const { memory, dataAt, position, dataLength, endBytes } = this;

@@ -33,14 +33,14 @@ export async function readBlock(
   try {
     const withChecksums = request.sendChecksums ?? true;
     connection.idleLimitMs = service.settings.writeTimeoutMs;
-    const answer = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));
+    const response = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));
     const share = service.shares.join('read', clientOf(request.header));
     await counted(
       service,
       block,
       replica,
       range,
-      new BlockSender(replica, connection, range, withChecksums, share, null, service.counters.active).send(answer),
+      new BlockSender(replica, connection, range, withChecksums, share, null, service.counters.active).send(response),
     );
     connection.idleLimitMs = service.settings.readTimeoutMs;
     service.counters.add('blocksRead', 1);
@@ -84,12 +84,12 @@ export async function copyBlock(
     try {
       const share = service.shares.join('transfer', BACKGROUND);
       const sender = new BlockSender(replica, connection, range, true, share, (bytes) => balancing.wait(bytes));
-      const answer = connection.encoded(BlockOpResponseProto, success(replica, range, true));
-      await counted(service, block, replica, range, sender.send(answer));
+      const response = connection.encoded(BlockOpResponseProto, success(replica, range, true));
+      await counted(service, block, replica, range, sender.send(response));
     } finally {
       await replica.close();
     }
-    // The receiver waits for one character, which tells that this side does not use the replica any more.
+    // The receiver waits for one character, which signals that the source no longer uses the replica.
     connection.send(Buffer.from([0, 0x64]));
     connection.end();
   } finally {

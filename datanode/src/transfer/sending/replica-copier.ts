@@ -14,8 +14,8 @@ import type { TransferService } from '../service.js';
 import { BlockSender, rangeOf } from './block-sender.js';
 import { noteFailure } from './findings.js';
 
-/** An order to copy one of our replicas to other datanodes. */
-export interface CopyOrder {
+/** A command to copy a local replica to other datanodes. */
+export interface CopyCommand {
   /** The block with the replica's own generation stamp. Its length says how much to copy. */
   readonly block: Block;
   readonly targets: readonly DatanodeInfoProto[];
@@ -27,9 +27,9 @@ export interface CopyOrder {
 }
 
 /** Sends a replica to the first target, which forwards it to the others (DataNode.DataTransfer). */
-export async function copyReplica(service: TransferService, order: CopyOrder): Promise<void> {
+export async function copyReplica(service: TransferService, command: CopyCommand): Promise<void> {
   const { access, readers, main, settings } = service;
-  const { block, targets, clientName } = order;
+  const { block, targets, clientName } = command;
   const target = targets[0]!;
   const timeoutMs = settings.readTimeoutMs + 5000 * targets.length;
   const replica = await readers.open(block, block.lengthBytes);
@@ -45,17 +45,17 @@ export async function copyReplica(service: TransferService, order: CopyOrder): P
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, {
         header: { baseHeader: { block: blockToProto(block), token }, clientName },
         targets: targets.slice(1),
-        stage: order.stage,
+        stage: command.stage,
         pipelineSize: 0,
         minBytesRcvd: 0,
         maxBytesRcvd: 0,
         latestGenerationStamp: 0,
         requestedChecksum: formatToProto(replica.format),
-        storageType: order.targetStorageTypes[0] ?? storageTypeToProto('DISK'),
-        targetStorageTypes: order.targetStorageTypes.slice(1),
+        storageType: command.targetStorageTypes[0] ?? storageTypeToProto('DISK'),
+        targetStorageTypes: command.targetStorageTypes.slice(1),
         targetPinnings: [],
-        storageId: order.targetStorageIds[0],
-        targetStorageIds: order.targetStorageIds.slice(1),
+        storageId: command.targetStorageIds[0],
+        targetStorageIds: command.targetStorageIds.slice(1),
         rfsDigest: digest ?? undefined,
       });
       try {

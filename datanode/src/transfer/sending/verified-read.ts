@@ -14,8 +14,8 @@ export function checksumsToRead(replica: ReadableReplica, format: ChecksumFormat
 }
 
 /**
- * Does the same as {@link readVerified}, but at once. Returns false when this is impossible, because something is not in
- * memory or does not match. Then the content of `data` and `checksums` is undefined.
+ * Like {@link readVerified}, but synchronous. Returns false when this is impossible, because something is not in the
+ * page cache or does not match. Then the content of `data` and `checksums` is undefined.
  */
 export function readVerifiedNow(replica: ReadableReplica, position: number, data: Buffer, checksums: Buffer): boolean {
   const { format, meta } = replica;

@@ -25,7 +25,8 @@ const MAX_REQUEST_BYTES = 16 * 1024;
 /**
  * Serves clients on this machine through dfs.domain.socket.path: short-circuit reads, and READ_BLOCK. As in HDFS, there
  * is no SASL handshake, because nothing crosses a network, but block tokens are checked. Its connections are limited
- * apart from those of the data port. Each shared memory segment needs one, so that limits the segments too.
+ * separately from those of the data port. Each shared memory segment needs a connection, so the limit applies to the
+ * segments too.
  */
 export class DomainServer {
   private readonly context: TransferContext;
@@ -49,7 +50,7 @@ export class DomainServer {
   /** Serves a client. One that is over the limit is disconnected, and then uses the data port. */
   accept(peer: DomainPeer): SocketHandler {
     const connection = new Connection(this.context, this.settings.readTimeoutMs).attach(peer.socket);
-    // The socket knows its user only after this has returned.
+    // The peer's user id is available only after `accept` has returned.
     queueMicrotask(() => void this.serve(connection, peer));
     return connection;
   }
@@ -62,8 +63,8 @@ export class DomainServer {
       for (let op = await connection.nextOp(); op !== null; op = await connection.nextOp()) {
         connection.idleLimitMs = this.settings.readTimeoutMs;
         if (!(await this.request(client, op))) break;
-        // Answers would pile up in memory.
-        if (connection.waitingBytes > 0) throw new Error('the client does not read its answers');
+        // Unread responses would accumulate in memory.
+        if (connection.waitingBytes > 0) throw new Error('the client does not read its responses');
         connection.idleLimitMs = this.settings.keepaliveMs;
       }
       connection.finish();
@@ -113,7 +114,7 @@ export class DomainServer {
   }
 }
 
-/** Checks the block token. If it does not allow the read, tells the client. */
+/** Checks the block token, and sends an error response if it does not allow the read. */
 function mayRead({ access }: TransferService, { connection, peer }: LocalClient, header: BaseHeaderProto): boolean {
   const refusal = access.check(header.token, toRead(header, 0), `uid ${peer.userId}`);
   if (refusal === undefined) return true;

@@ -21,7 +21,7 @@ const BLOCK_FORMAT_VERSION = 1;
 export interface LocalClient {
   readonly connection: Connection;
   readonly peer: DomainPeer;
-  /** By this the main thread knows the connection. */
+  /** The id of the connection in calls to the main thread. */
   readonly id: number;
 }
 
@@ -38,7 +38,7 @@ export async function requestDescriptors(
   const { connection, peer } = client;
   const { slotId } = request;
   const block = blockFromProto(request.header.block);
-  // The slot comes first. So no change of the replica can fall between opening its files and watching it.
+  // Register the slot before opening the files, so that no change of the replica can be missed in between.
   const message = slotId && (await main.call('registerSlot', peer.userId, slotId, block.blockId));
   if (message !== undefined) {
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
@@ -48,9 +48,9 @@ export async function requestDescriptors(
   try {
     const refusal = await passFiles(service, client, block, request);
     isPassed = refusal === undefined;
-    // With a version in this answer, the client uses READ_BLOCK for this one read. After any other refusal it would give
-    // up short-circuit reads from this datanode for ten minutes (BlockReaderFactory.requestFileDescriptors).
-    if (!isPassed) answer(connection, Status.ERROR_UNSUPPORTED, `${blockText(block)}: ${refusal}`);
+    // With a version in this response, the client uses READ_BLOCK for this one read. After any other refusal it would
+    // give up short-circuit reads from this datanode for ten minutes (BlockReaderFactory.requestFileDescriptors).
+    if (!isPassed) respond(connection, Status.ERROR_UNSUPPORTED, `${blockText(block)}: ${refusal}`);
   } finally {
     if (!isPassed && slotId !== undefined) main.notify('unregisterSlot', peer.userId, slotId);
   }
@@ -67,7 +67,8 @@ async function passFiles(
   if (maxVersion < BLOCK_FORMAT_VERSION) return `the client reads only format version ${maxVersion}`;
   let replica: ReadableReplica;
   try {
-    // Not the files of other readers, because the client can change the position and the flags of an open file.
+    // Open the files anew instead of sharing cached ones, because the client can change an open file's offset and
+    // flags.
     replica = await openForClient(service, block, 0, true);
   } catch (error) {
     return String(error);
@@ -75,7 +76,7 @@ async function passFiles(
   try {
     const descriptors = plainFiles(replica, block);
     if (typeof descriptors === 'string') return descriptors;
-    answer(connection, Status.SUCCESS);
+    respond(connection, Status.SUCCESS);
     peer.sendDescriptors(wantsReceipt ? 1 : 0, descriptors);
   } finally {
     await replica.close();
@@ -88,14 +89,14 @@ async function passFiles(
 /** The descriptors of data and checksums if a client can read the block from them by itself; otherwise why it cannot. */
 function plainFiles({ view, data, meta }: ReadableReplica, block: Block): readonly number[] | string {
   if (view.state !== 'FINALIZED') return 'the replica is not finalized';
-  // A client shares open files among its streams by block id, also with a stream from before a conversion.
+  // A client caches open files by block id across its streams, including streams opened before a conversion.
   if (isStripedId(block.blockId)) return 'it belongs to an erasure-coded file';
   if (view.lengthBytes < block.lengthBytes) return `the replica has only ${view.lengthBytes} bytes`;
   if (data.descriptor === null) return 'the replica is compressed';
   return meta === null ? 'the replica has no checksums' : [data.descriptor, meta.descriptor];
 }
 
-function answer(connection: Connection, status: Status, message?: string): void {
+function respond(connection: Connection, status: Status, message?: string): void {
   connection.sendMessage(BlockOpResponseProto, { status, message, shortCircuitAccessVersion: BLOCK_FORMAT_VERSION });
 }
 
@@ -114,8 +115,8 @@ export async function releaseDescriptors(
 }
 
 /**
- * REQUEST_SHORT_CIRCUIT_SHM: shares a segment of slots (DataXceiver.requestShortCircuitShm). The segment lasts as long as
- * the connection, which has no other use from now on. So each side learns when the other one has ended.
+ * REQUEST_SHORT_CIRCUIT_SHM: shares a segment of slots (DataXceiver.requestShortCircuitShm). The segment lasts as long
+ * as the connection, which has no other use from now on. So each side learns when the other has exited.
  */
 export async function shareSegment({ main }: TransferService, { connection, peer, id }: LocalClient): Promise<void> {
   const segment = await main.call('createSegment', id, peer.userId);

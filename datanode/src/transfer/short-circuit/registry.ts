@@ -9,11 +9,11 @@ const SLOTS_PER_SEGMENT = 128;
 /** A slot begins with a 64-bit word in the machine's byte order. Its highest bit says that it is valid (ShortCircuitShm). */
 const FLAGS_OFFSET = endianness() === 'LE' ? 7 : 0;
 const VALID = 0x80;
-/** The next bit says that the replica is verified and locked in memory. */
+/** The second-highest bit says that the replica is verified and locked in memory (anchorable). */
 const ANCHORABLE = 0x40;
-/** The lowest 31 bits count the client's reads that rely on that. */
+/** The lowest 31 bits count the client's reads that rely on the replica being locked (anchors). */
 const ANCHORS_OFFSET = endianness() === 'LE' ? 0 : 4;
-/** The random bytes in each half of a segment's id. A number holds them exactly. */
+/** The random bytes in each half of a segment's id. A JavaScript number represents six bytes exactly. */
 const ID_BYTES = 6;
 
 /** Memory that is shared with one client. */
@@ -33,9 +33,9 @@ interface Slot {
 }
 
 /**
- * Tells local clients when the files that they hold are no longer those of a good replica (ShortCircuitRegistry). A client
- * takes a slot in shared memory for each replica, and looks at it whenever it opens a reader. The client can write anything
- * to that memory, so its content can only delay the uncaching of a replica.
+ * Notifies short-circuit clients when their open files no longer belong to a valid replica (ShortCircuitRegistry). A
+ * client allocates a slot in shared memory for each replica and checks it whenever it opens a reader. Clients can write
+ * anything to that memory, so its content is trusted only to delay the uncaching of a replica.
  */
 export class ShortCircuitRegistry {
   private readonly random: Random;

@@ -87,11 +87,11 @@ async function start(t: TestContext, security: TestSecurity = {}) {
 async function request(connection: Connection, more: Request = {}): Promise<messages.BlockOpResponseProto> {
   const usual = { header: { block: blockToProto(BLOCK) }, maxVersion: 1, supportsReceiptVerification: true };
   connection.sendOp(Op.REQUEST_SHORT_CIRCUIT_FDS, messages.OpRequestShortCircuitAccessProto, { ...usual, ...more });
-  const answer = await connection.nextMessage(messages.BlockOpResponseProto);
-  if (answer.status !== Status.SUCCESS) return answer;
+  const response = await connection.nextMessage(messages.BlockOpResponseProto);
+  if (response.status !== Status.SUCCESS) return response;
   assert.equal(await connection.nextByte(), 1);
   connection.send(Buffer.of(0));
-  return answer;
+  return response;
 }
 
 async function release(connection: Connection, slotId: messages.ShortCircuitShmSlotProto): Promise<Status> {

@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { Connection } from './connection.js';
+import { isConnectionError } from './connection-lost.js';
 import { nodeNetwork } from './node-sockets.js';
 import { SegmentPool } from './segments.js';
 import type { TransferSocket } from './sockets.js';
 
-test('connecting to a datanode ends much earlier than the wait for its answers', async () => {
+test('connecting to a datanode ends much earlier than the wait for its responses', async () => {
   const limits: number[] = [];
   const network = {
     ...nodeNetwork,
@@ -45,4 +48,21 @@ test('nothing more is read while many requests wait that have already arrived', 
   assert.deepEqual([await connection.nextOp(), reads], [81, false]);
   for (let i = 1; i < count; i++) await connection.nextOp();
   assert.equal(reads, true);
+});
+
+test('every write to a connection that the peer has reset fails with a connection error', async (t) => {
+  const server = createServer().listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const pool = new SegmentPool();
+  const context = { clock: new VirtualClock(), network: nodeNetwork, pool, connections: new Set<Connection>() };
+  const [connection, [peer]] = await Promise.all([
+    Connection.connect(context, '127.0.0.1', (server.address() as AddressInfo).port, 60_000),
+    once(server, 'connection'),
+  ]);
+  peer.resetAndDestroy();
+  // These writes precede the event that reports the reset.
+  const send = () => new Promise<Error | null>((resolve) => connection.send(Buffer.alloc(1), resolve));
+  const errors = await Promise.all([send(), send(), send()]);
+  assert.deepEqual(errors.map(isConnectionError), [true, true, true]);
 });

@@ -1,5 +1,6 @@
 import { ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
+import { freeMemory } from '@rfs/base/system';
 import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
 import { CONNECT_TIMEOUT_MS, type Op, writeMessage, writeOp } from '@rfs/protocol/transfer';
 import { ConnectionLost } from './connection-lost.js';
@@ -9,12 +10,13 @@ import type { SegmentPool } from './segments.js';
 import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
 
 /**
- * Reading stops when more than this has arrived that was not asked for yet, such as data for a replica that is still
- * being opened.
+ * Reading pauses when more than this has arrived with no handler, for example while a replica is still being opened.
  */
-const MAX_UNASKED_BYTES = 64 * 1024;
-/** With a slow cipher, the socket reads this much at a time. After 32 reads, libuv turns to other sockets. */
+const MAX_UNHANDLED_BYTES = 64 * 1024;
+/** With a slow cipher, the socket reads this much at a time. After 32 reads, libuv moves on to other sockets. */
 const SLOW_READ_BYTES = 8 * 1024;
+/** Smaller buffers are not worth freeing explicitly. */
+const MIN_FREED_BYTES = 16 * 1024;
 
 /** Objects that all connections of a worker share. */
 export interface TransferContext {
@@ -39,13 +41,13 @@ export class Connection implements SocketHandler {
   private readonly sent: IdleTracker;
   private socket: TransferSocket | null = null;
   private protection: StreamProtection | null = null;
-  /** The memory that the socket got last. */
+  /** The buffer most recently handed to the socket. */
   private lastRoom: Uint8Array | null = null;
   private handler: (() => void) | null = null;
   /** Rejects the promise for the next message. */
   private rejectNext: ((error: ConnectionLost) => void) | null = null;
-  /** Reading has stopped because nobody uses the received data. */
-  private unasked = false;
+  /** True while reading is paused because no handler consumes the received data. */
+  private isPausedWithoutHandler = false;
   /** True while the user of the connection waits for data. */
   private awaited = true;
   private lost: ConnectionLost | null = null;
@@ -118,8 +120,8 @@ export class Connection implements SocketHandler {
   }
 
   /**
-   * True when the other side has been silent for longer than it may be. This does not apply while a request is being
-   * served, while the user has no room for more data, or when no more data is expected.
+   * True when the other side has exceeded the idle limit. This does not apply while a request is being served, while
+   * the user has no room for more data, or when no more data is expected.
    */
   isIdle(nowMs: number): boolean {
     const [heardMs, sentMs] = [this.heard.quietMs(nowMs), this.sent.quietMs(nowMs)];
@@ -137,7 +139,11 @@ export class Connection implements SocketHandler {
   filled(count: number): void {
     try {
       if (this.protection === null) this.inbound.filled(count);
-      else this.inbound.append(this.protection.open(this.lastRoom!.subarray(0, count)));
+      else {
+        const plain = this.protection.open(this.lastRoom!.subarray(0, count));
+        this.inbound.append(plain);
+        freeIfLarge(plain);
+      }
     } catch (error) {
       if (!(error instanceof SaslError)) throw error;
       this.abort(error);
@@ -146,9 +152,9 @@ export class Connection implements SocketHandler {
     this.arrived();
   }
 
-  /** Ends the handshake: all further bytes pass through `protection`, if there is one. Throws SaslError. */
+  /** Ends the handshake: all later bytes pass through `protection`, if there is one. Throws SaslError. */
   protect(protection: StreamProtection | null): void {
-    // Anybody on the way could have added these.
+    // Plaintext after the handshake could have been injected by a man in the middle.
     if (protection !== null && this.inbound.buffered > 0) throw new SaslError('plain bytes follow the handshake');
     this.protection = protection;
   }
@@ -178,8 +184,8 @@ export class Connection implements SocketHandler {
     if (this.handler === null) this.expect();
     this.handler = handler;
     if (handler === null || !this.open) return;
-    if (this.unasked) {
-      this.unasked = false;
+    if (this.isPausedWithoutHandler) {
+      this.isPausedWithoutHandler = false;
       this.socket?.resume();
     }
     this.arrived();
@@ -242,10 +248,15 @@ export class Connection implements SocketHandler {
     this.sent.happened = true;
     const { protection, socket } = this;
     if (protection === null) return socket.write(bytes, done);
-    if (!protection.isSlow || done === undefined) return socket.write(protection.seal(bytes), done);
-    // The sender waits as for a full socket, so that other connections get a turn.
-    socket.write(protection.seal(bytes), (error) => void this.context.network.endOfTurn().then(() => done(error)));
-    return false;
+    const sealed = protection.seal(bytes);
+    if (done === undefined) return socket.write(sealed);
+    const isAccepted = socket.write(sealed, (error) => {
+      if (error === null) freeIfLarge(sealed);
+      // With a slow cipher, the sender waits as if the socket were full, so that other connections are served.
+      if (protection.isSlow) void this.context.network.endOfIteration().then(() => done(error));
+      else done(error);
+    });
+    return isAccepted && !protection.isSlow;
   }
 
   /** Sends like {@link TransferSocket.sendFile}. Returns 0 when the socket cannot do this, or is protected. */
@@ -255,7 +266,7 @@ export class Connection implements SocketHandler {
     return this.socket?.sendFile?.(head, descriptor, position, length) ?? 0;
   }
 
-  /** The other side has accepted some of the sent data. */
+  /** Records that the other side has accepted some of the sent data. */
   took(): void {
     this.sent.happened = true;
   }
@@ -266,10 +277,10 @@ export class Connection implements SocketHandler {
   }
 
   /**
-   * From now on, everything that is sent gets an answer. So only received data shows that the other side is alive: the
-   * kernel also accepts bytes for a process that hangs.
+   * Declares that all data sent from now on is acknowledged. Only received data then counts as activity, because the
+   * kernel also accepts bytes on behalf of a hung process.
    */
-  expectAnswers(): void {
+  expectResponses(): void {
     this.answered = true;
     this.heard.happened = true;
   }
@@ -298,12 +309,12 @@ export class Connection implements SocketHandler {
     if (this.open) this.socket?.resume();
   }
 
-  /** No more data is expected from the other side. A disconnect is still noticed. */
+  /** Declares that no more data is expected from the other side. A disconnect is still detected. */
   expectNothing(): void {
     this.awaited = false;
   }
 
-  /** Sends the written data, then tells the other side that no more follows. */
+  /** Sends the written data, then half-closes the connection. */
   end(): void {
     this.finished = true;
     this.socket?.end();
@@ -328,8 +339,8 @@ export class Connection implements SocketHandler {
   private arrived(): void {
     this.heard.happened = true;
     this.deliver();
-    if (this.handler !== null || this.inbound.buffered < MAX_UNASKED_BYTES) return;
-    this.unasked = true;
+    if (this.handler !== null || this.inbound.buffered < MAX_UNHANDLED_BYTES) return;
+    this.isPausedWithoutHandler = true;
     this.socket?.pause();
   }
 
@@ -375,6 +386,15 @@ export class Connection implements SocketHandler {
     this.rejectWaiting(error);
     for (const listener of this.lostListeners.splice(0)) listener(error);
   }
+}
+
+/**
+ * Frees the output of a cipher. PERF: Node.js allocates new memory for each call of a cipher. If that is left to the garbage
+ * collector, the full collections that it causes cost more than the cipher.
+ */
+function freeIfLarge(bytes: Uint8Array): void {
+  const { buffer, length } = bytes;
+  if (length >= MIN_FREED_BYTES && buffer instanceof ArrayBuffer && buffer.byteLength === length) freeMemory(buffer);
 }
 
 /** The other end in Java's format for addresses (Peer.getRemoteAddressString). */

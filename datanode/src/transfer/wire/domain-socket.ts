@@ -31,7 +31,8 @@ export async function listenOnDomainSocket(
     if (problem !== undefined) throw new Error(problem);
     await removeStale(path);
     await new Promise<void>((resolve, reject) => {
-      // This also takes later errors of accepting. Waiting connections are accepted when descriptors are free again.
+      // This handler also absorbs later accept errors. Pending connections are accepted when descriptors are free
+      // again.
       server.on('error', reject);
       server.listen({ path, backlog: 1024, readableAll: true, writableAll: true }, resolve);
     });
@@ -41,7 +42,7 @@ export async function listenOnDomainSocket(
   return { close: () => server.close() };
 }
 
-/** Takes over a connection to that socket in a worker. The peer's user is known when this has returned. */
+/** Takes over a UNIX domain socket connection in a worker. The peer's user id is known once this function returns. */
 export function openDomainPeer(
   handed: Pick<HandedConnection, 'open'>,
   accept: (peer: DomainPeer) => SocketHandler,
@@ -59,7 +60,7 @@ function peerAt(socket: NodeTransferSocket, userId: () => number): DomainPeer {
     },
     sendDescriptors(byte, descriptors) {
       const own = socket.idleDescriptor;
-      if (own === null) throw new ConnectionLost(`user ${userId()} does not read its answers`);
+      if (own === null) throw new ConnectionLost(`user ${userId()} does not read its responses`);
       sendDescriptors(own, byte, descriptors);
     },
   };

@@ -7,7 +7,7 @@ import type { SocketHandler, TransferSocket } from './sockets.js';
 
 /** An accepted connection as a worker gets it. */
 export function handed(socket: net.Socket): Pick<HandedConnection, 'open'> {
-  const fd = SocketDescriptor.duplicate(socket)!.number;
+  const fd = SocketDescriptor.duplicate((socket as unknown as { _handle: { fd: number } })._handle.fd)!.number;
   socket.destroy();
   return { open: (options) => new net.Socket({ fd, allowHalfOpen: true, ...options }) };
 }

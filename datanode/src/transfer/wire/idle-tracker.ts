@@ -1,6 +1,6 @@
-/** When something has last happened, with a precision of about a second. PERF: no packet needs to read the clock. */
+/** Tracks the time of the last activity with a precision of about a second. PERF: no packet needs to read the clock. */
 export class IdleTracker {
-  /** Set this when it happens. */
+  /** Set this on each activity. */
   happened = false;
   private lastMs: number;
 
@@ -8,7 +8,7 @@ export class IdleTracker {
     this.lastMs = nowMs;
   }
 
-  /** How long ago it has happened. This must be called about once a second. */
+  /** The time since the last activity. Must be called about once a second. */
   quietMs(nowMs: number): number {
     if (this.happened) this.lastMs = nowMs;
     this.happened = false;

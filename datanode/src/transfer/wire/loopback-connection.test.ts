@@ -51,13 +51,13 @@ const later = (): Promise<void> => new Promise((resolve) => setImmediate(resolve
 test('what one end sends arrives at the other, in order and after the call', async () => {
   const ends = new Ends();
   assert.equal(ends.link.send([Uint8Array.of(1, 2, 3, 4, 5), Uint8Array.of(6)]), true);
-  const answer = Uint8Array.of(7, 8);
+  const response = Uint8Array.of(7, 8);
   let done = 0;
-  ends.socket.write(answer, (error) => {
+  ends.socket.write(response, (error) => {
     assert.equal(error, null);
     done++;
   });
-  answer.fill(0);
+  response.fill(0);
   assert.deepEqual([ends.heard, ends.told, done], [[], [], 0]);
   await later();
   assert.deepEqual([ends.heard, ends.told, done], [[1, 2, 3, 4, 5, 6], [7, 8], 1]);
@@ -122,5 +122,5 @@ test('the link is closed when the server is silent for too long', async () => {
   assert.deepEqual(ends.closed, []);
   ends.clock.advance(1000);
   await later();
-  assert.deepEqual(ends.closed, ['server nothing arrived for 1000 ms', 'client nothing arrived for 1000 ms']);
+  assert.deepEqual(ends.closed, ['server no data received for 1000 ms', 'client no data received for 1000 ms']);
 });

@@ -26,11 +26,11 @@ export class LoopbackConnection implements DataLink, TransferSocket {
   /** How many bytes of the first piece the server already has. */
   private given = 0;
   private toServerBytes = 0;
-  private toClient: Answer[] = [];
+  private toClient: Reply[] = [];
   private waiters: (() => void)[] = [];
   private scheduled = false;
   private paused = false;
-  /** The server sends no more data. */
+  /** True once the server has half-closed the connection. */
   private ended = false;
   private closing = false;
   private closed = false;
@@ -112,7 +112,7 @@ export class LoopbackConnection implements DataLink, TransferSocket {
   private readonly pump = (): void => {
     this.scheduled = false;
     if (!this.closing) this.serve();
-    if (!this.closing) this.answer();
+    if (!this.closing) this.respond();
     if (this.ended && this.toClient.length === 0) this.closing = true;
     if (this.closing) this.close();
   };
@@ -144,12 +144,12 @@ export class LoopbackConnection implements DataLink, TransferSocket {
     if (this.toServerBytes < MAX_WAITING_BYTES) this.release();
   }
 
-  private answer(): void {
-    const answers = this.toClient;
-    if (answers.length === 0) return;
+  private respond(): void {
+    const responses = this.toClient;
+    if (responses.length === 0) return;
     this.toClient = [];
     this.idleTimeout.heard();
-    for (const { bytes, done } of answers) {
+    for (const { bytes, done } of responses) {
       if (!this.closing) this.client.bytes(bytes, false);
       done?.(null);
     }
@@ -175,7 +175,7 @@ export class LoopbackConnection implements DataLink, TransferSocket {
   }
 }
 
-interface Answer {
+interface Reply {
   readonly bytes: Buffer;
   readonly done: ((error: Error | null) => void) | undefined;
 }

@@ -3,6 +3,7 @@ import { plainAddress } from '@rfs/base/address';
 import { connectTcp } from '@rfs/base/network';
 import { send, sendFile, wakeAfter } from '@rfs/base/system';
 import type { HandedConnection } from '@rfs/base/threads';
+import { ConnectionLost } from './connection-lost.js';
 import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
 
 /** The libuv handle of a socket, which Node does not declare in its types. */
@@ -10,8 +11,8 @@ interface WithHandle {
   readonly _handle: { readonly fd: number };
 }
 
-/** After this much data from one connection, the others get their turn. */
-const TURN_BYTES = 1024 * 1024;
+/** After this much data, a connection yields to the other connections. */
+const SLICE_BYTES = 1024 * 1024;
 
 /** A socket of Node.js that receives into the memory of its user. */
 export class NodeTransferSocket implements TransferSocket {
@@ -19,8 +20,8 @@ export class NodeTransferSocket implements TransferSocket {
   private readonly user: SocketHandler;
   private socket: net.Socket | null = null;
   private remote = { address: '', port: 0 };
-  /** How much was read without a turn for the other connections. */
-  private turnBytes = 0;
+  /** The bytes read since the connection last yielded. */
+  private sliceBytes = 0;
   private dropped = false;
   private failure: Error | null = null;
 
@@ -47,9 +48,9 @@ export class NodeTransferSocket implements TransferSocket {
       callback: (count: number, room: Uint8Array) => {
         this.user.filled(count);
         // Node.js reads again at once when the memory was filled.
-        this.turnBytes = count < room.length ? 0 : this.turnBytes + count;
-        if (this.turnBytes < TURN_BYTES) return this.socket?.isPaused() !== true;
-        this.turnBytes = 0;
+        this.sliceBytes = count < room.length ? 0 : this.sliceBytes + count;
+        if (this.sliceBytes < SLICE_BYTES) return this.socket?.isPaused() !== true;
+        this.sliceBytes = 0;
         setImmediate(this.nextIteration);
         return false;
       },
@@ -65,7 +66,6 @@ export class NodeTransferSocket implements TransferSocket {
     this.socket = socket;
     // The address is stored, because a closed socket no longer has it, and the log needs it.
     this.remote = { address: plainAddress(socket.remoteAddress), port: socket.remotePort ?? 0 };
-    socket.setNoDelay(true);
     socket.on('end', () => user.ended());
     socket.on('error', (error) => {
       this.failure = error;
@@ -93,9 +93,10 @@ export class NodeTransferSocket implements TransferSocket {
   write(bytes: Uint8Array, done?: (error: Error | null) => void): boolean {
     const { socket } = this;
     if (socket === null) return false;
-    if (done !== undefined) socket.write(bytes, (error) => done(error ?? null));
+    // After a failed write, Node.js reports later ones with codes of its streams, such as ERR_STREAM_DESTROYED.
+    if (done !== undefined) socket.write(bytes, (error) => done(error ? new ConnectionLost(error.message) : null));
     else {
-      // PERF: for a few acks, the way through Node's stream costs as much as the system call.
+      // PERF: for a few acks, going through Node's stream costs as much as the system call.
       const own = socket.writableCorked > 0 || socket.connecting ? null : this.idleDescriptor;
       const sent = own === null ? 0 : send(own, bytes);
       if (sent < bytes.length) socket.write(sent === 0 ? bytes : bytes.subarray(sent));
@@ -134,7 +135,9 @@ export class NodeTransferSocket implements TransferSocket {
   }
 
   finish(): void {
-    this.socket?.destroySoon();
+    // PERF: closing at once saves a shutdown and its event-loop iteration.
+    if (this.socket?.writableLength === 0) this.socket.destroy();
+    else this.socket?.destroySoon();
   }
 
   destroy(): void {
@@ -152,7 +155,7 @@ export class NodeTransferSocket implements TransferSocket {
 
 /** The TCP network of this machine. */
 export const nodeNetwork: TransferNetwork = {
-  endOfTurn: () => new Promise((resolve) => setImmediate(resolve)),
+  endOfIteration: () => new Promise((resolve) => setImmediate(resolve)),
   deadline(delayMs, action) {
     const timer = setTimeout(action, delayMs);
     return { renew: () => timer.refresh(), cancel: () => clearTimeout(timer) };

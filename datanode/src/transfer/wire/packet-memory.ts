@@ -17,13 +17,13 @@ export class PacketMemory {
     return memory;
   }
 
-  /** Memory that all callers get. Its content is valid only until the caller returns or awaits. */
+  /** Returns a scratch buffer that all callers share. Its content is valid only until the caller returns or awaits. */
   passing(bytes: number): Buffer {
     if (this.shared.length < bytes) this.shared = Buffer.allocUnsafeSlow(bytes);
     return this.shared;
   }
 
-  /** Takes memory back that nobody uses any more. */
+  /** Returns a buffer that is no longer in use to the pool. */
   give(memory: Buffer): void {
     const { length } = memory;
     if (this.keptBytes + length > MAX_KEPT_BYTES) return;

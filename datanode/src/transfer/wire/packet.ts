@@ -59,7 +59,7 @@ export class Packet {
     return view(this.segment.memory, this.dataAt, this.dataAt + this.dataLength);
   }
 
-  /** Another user will release the packet too. */
+  /** Adds a reference to the packet, which must be released separately. */
   retain(): void {
     this.segment.retain();
   }

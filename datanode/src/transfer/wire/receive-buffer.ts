@@ -6,10 +6,10 @@ import { SEGMENT_BYTES, Segment, type SegmentPool } from './segments.js';
 
 /** Longer requests and replies are refused. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;
-/** The first memory of a connection. It is enough for requests and acks, and Node.js has a pool for this size. */
+/** The size of a connection's initial buffer. It suffices for requests and acks, and comes from the pool of Node.js. */
 const MESSAGES_BYTES = 4000;
 /** A socket that receives packets always gets at least this much memory. */
-const MIN_ROOM_BYTES = 64 * 1024;
+const MIN_FREE_BYTES = 64 * 1024;
 /** The lengths of payload and header, which come before a packet. */
 const PACKET_LENGTHS_BYTES = 6;
 
@@ -24,7 +24,7 @@ export class ReceiveBuffer {
   private segment: Segment;
   /** True when the segment is the sender's memory, so nothing may be received into it. */
   private adopted = false;
-  /** True from the first time that the first memory was not enough. */
+  /** True once the initial buffer has been replaced by a pooled segment. */
   private usesPool = false;
   private start = 0;
   private end = 0;
@@ -44,8 +44,8 @@ export class ReceiveBuffer {
   /** The memory for the next received bytes. */
   room(): Uint8Array {
     const { memory } = this.segment;
-    const expectedBytes = Math.max(0, Math.min(this.expectedBytes, SEGMENT_BYTES - MIN_ROOM_BYTES - this.buffered));
-    const roomBytes = this.usesPool ? expectedBytes + MIN_ROOM_BYTES : MESSAGES_BYTES / 2;
+    const expectedBytes = Math.max(0, Math.min(this.expectedBytes, SEGMENT_BYTES - MIN_FREE_BYTES - this.buffered));
+    const roomBytes = this.usesPool ? expectedBytes + MIN_FREE_BYTES : MESSAGES_BYTES / 2;
     const needed = Math.max(this.wanted, this.buffered + roomBytes);
     if (this.start === this.end && this.segment.idle && !this.adopted) {
       this.start = 0;
@@ -81,13 +81,13 @@ export class ReceiveBuffer {
     return true;
   }
 
-  /** Returns the memory. Nothing can be read after this. */
+  /** Releases the buffer. Nothing can be read afterwards. */
   close(): void {
     if (this.usesPool) this.pool.leave();
     this.segment.release();
   }
 
-  /** Forgets the bytes that nobody has read yet. */
+  /** Discards the unread bytes. */
   discard(): void {
     this.start = this.end;
     this.wanted = 0;

@@ -1,44 +1,46 @@
 import { assert } from '@rfs/base/assert';
 import { PacketMemory } from './packet-memory.js';
 
-/** Large enough for several packets of Hadoop's usual 64 KiB, and small enough for the processor's cache. */
+/** Large enough for several packets of Hadoop's usual 64 KiB, and small enough for the CPU cache. */
 export const SEGMENT_BYTES = 512 * 1024;
-/** The most free segments that are kept while nobody receives data. */
+/** The maximum number of free segments kept while no connection receives data. */
 const KEPT_SEGMENTS = 256;
 /**
- * How much data one connection may hold for a slow disk. PERF: with more, the data has left the processor's cache before it
- * is written.
+ * How much data one connection may hold for a slow disk. PERF: with more, the data has left the CPU cache before it is
+ * written.
  */
 const ALLOWANCE_BYTES = 3 * 1024 * 1024;
 /**
- * When all connections hold more than this together, without the segments that they receive into, each may hold only
- * little.
+ * If all connections together hold more than this, excluding the segments that they receive into, each connection's
+ * allowance drops to REDUCED_ALLOWANCE_BYTES.
  */
-const PLENTY_BYTES = 256 * 1024 * 1024;
-const LITTLE_BYTES = 256 * 1024;
+const HIGH_WATER_BYTES = 256 * 1024 * 1024;
+const REDUCED_ALLOWANCE_BYTES = 256 * 1024;
 
-/** The memory that sockets receive into. It is reused when nobody uses data in it. */
+/** The pool of buffers that sockets receive into. A segment is reused once all its references are released. */
 export class SegmentPool {
   /** The memory for data to send. */
   readonly packets = new PacketMemory();
   private readonly free: Segment[] = [];
   private lentBytes = 0;
   private receivers = 0;
-  private readonly plentyBytes: number;
+  private readonly highWaterBytes: number;
   private readonly keptSegments: number;
 
   /** @param workers how many pools the datanode has. They divide its limits */
   constructor(workers = 1) {
-    this.plentyBytes = PLENTY_BYTES / workers;
+    this.highWaterBytes = HIGH_WATER_BYTES / workers;
     this.keptSegments = Math.ceil(KEPT_SEGMENTS / workers);
   }
 
-  /** How much received data one connection may hold at the moment while others are slow to use it. */
+  /** How much received data one connection may currently buffer for a slow disk or next datanode. */
   get allowanceBytes(): number {
-    return this.lentBytes - this.receivers * SEGMENT_BYTES > this.plentyBytes ? LITTLE_BYTES : ALLOWANCE_BYTES;
+    return this.lentBytes - this.receivers * SEGMENT_BYTES > this.highWaterBytes
+      ? REDUCED_ALLOWANCE_BYTES
+      : ALLOWANCE_BYTES;
   }
 
-  /** Counts a connection that receives data. The one segment that it always has does not mean that it is slow. */
+  /** Counts a receiving connection. Its current segment does not count as buffered data. */
   join(): void {
     this.receivers++;
   }
@@ -64,7 +66,7 @@ export class SegmentPool {
 
   /** PERF: many writers need their segments again soon. New ones cost page faults and full garbage collections. */
   private get maxFree(): number {
-    const neededBytes = Math.min(this.receivers * ALLOWANCE_BYTES, this.plentyBytes - this.lentBytes);
+    const neededBytes = Math.min(this.receivers * ALLOWANCE_BYTES, this.highWaterBytes - this.lentBytes);
     return this.keptSegments + Math.max(0, Math.floor(neededBytes / SEGMENT_BYTES));
   }
 }
@@ -72,27 +74,27 @@ export class SegmentPool {
 export class Segment {
   readonly memory: Buffer;
   private readonly pool: SegmentPool | null;
-  private holders: number;
+  private references: number;
 
-  /** @param pool null for memory that belongs to somebody else; its creator retains it */
+  /** @param pool null for memory that is not pooled; the creator then holds one reference */
   constructor(memory: Buffer, pool: SegmentPool | null) {
     this.memory = memory;
     this.pool = pool;
-    this.holders = pool === null ? 1 : 0;
+    this.references = pool === null ? 1 : 0;
   }
 
   retain(): void {
-    this.holders++;
+    this.references++;
   }
 
   release(): void {
-    this.holders--;
-    assert(this.holders >= 0, 'a segment was released more often than retained');
-    if (this.holders === 0) this.pool?.release(this);
+    this.references--;
+    assert(this.references >= 0, 'a segment was released more often than retained');
+    if (this.references === 0) this.pool?.release(this);
   }
 
   /** True when only the caller uses the segment, so data that was already read may be overwritten. */
   get idle(): boolean {
-    return this.holders === 1;
+    return this.references === 1;
   }
 }

@@ -4,19 +4,19 @@ import type { Timer } from '@rfs/base/env';
 export interface SocketHandler {
   /** The memory for the next received bytes. It is requested again after each arrival, and must not be empty. */
   room(): Uint8Array;
-  /** This many bytes have arrived in that memory. */
+  /** Called when `count` bytes have arrived in the memory from `room`. */
   filled(count: number): void;
   /**
    * Bytes have arrived that do not change until they are acknowledged. Return false if they must be copied into the
    * memory from `room`.
    */
   adopt(bytes: Uint8Array): boolean;
-  /** The other side sends no more data. */
+  /** Called when the other side has half-closed the connection. */
   ended(): void;
   closed(error: Error | null): void;
 }
 
-/** A timer that can begin again cheaply. */
+/** A timer that can be restarted cheaply. */
 export interface Deadline extends Timer {
   renew(): void;
 }
@@ -57,9 +57,9 @@ export interface TransferSocket {
 
 /** The network for the data transfer protocol. */
 export interface TransferNetwork {
-  /** Resolves when all data that has arrived by now was handled. */
-  endOfTurn(): Promise<void>;
-  /** Calls `action` after a few milliseconds. They are real time, also where the clock is a virtual one. */
+  /** Resolves at the end of the event-loop iteration, after all data received so far was handled. */
+  endOfIteration(): Promise<void>;
+  /** Calls `action` after a few milliseconds of real time, even if the clock is virtual. */
   deadline(delayMs: number, action: () => void): Deadline;
 
   /** Opens a connection. Rejects when this takes longer than `timeoutMs`. */

@@ -14,32 +14,29 @@ import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
 import type { ForwardLatency } from './peer-latencies.js';
 
-/** Each further datanode may take this much longer to answer (HdfsConstants.READ_TIMEOUT_EXTENSION). */
+/** The additional timeout for each downstream datanode (HdfsConstants.READ_TIMEOUT_EXTENSION). */
 const TIMEOUT_EXTENSION_MS = 5000;
+/** The fraction of a connection's buffer allowance that may wait for the next datanode, whose kernel buffers more. */
+const UNSENT_FRACTION = 2 / 3;
 /**
- * A connection may hold a certain amount of data for a slow disk. For the next datanode the limit is this part of it,
- * because its kernel holds more.
+ * If nothing was sent for this fraction of the timeout, the next datanode may have closed the connection for that
+ * reason (BlockReceiver).
  */
-const UNSENT_PART = 2 / 3;
-/**
- * If nothing was sent for this part of the timeout, that may be why the next datanode has closed the connection
- * (BlockReceiver).
- */
-const SILENT_PART = 0.9;
+const IDLE_FRACTION = 0.9;
 
 /** Gets the messages and events of the next datanode in a pipeline. */
-export interface MirrorListener {
-  mirrorAcks(acks: readonly PipelineAckProto[]): void;
+export interface DownstreamListener {
+  downstreamAcks(acks: readonly PipelineAckProto[]): void;
   /** The next datanode has accepted some of the data. */
-  onMirrorDrained(): void;
-  mirrorLost(error: ConnectionLost): void;
+  onDownstreamDrained(): void;
+  downstreamLost(error: ConnectionLost): void;
 }
 
 /** The next datanode of a pipeline. */
-export class Mirror {
+export class Downstream {
   readonly connection: Connection;
   readonly readTimeoutMs: number;
-  private listener: MirrorListener | null = null;
+  private listener: DownstreamListener | null = null;
   /** Packets that the kernel has not accepted yet, in order. */
   private readonly unsent = new RingBuffer<Packet>();
   private unsentBytes = 0;
@@ -51,7 +48,7 @@ export class Mirror {
   /** The packet whose ack is being timed. */
   private timed: { readonly seqno: number; readonly sentMs: number } | null = null;
 
-  /** @param connection to the next datanode, which has answered the request for a write. Others use {@link open} */
+  /** @param connection a connection to the next datanode that has completed the write request. See also {@link open} */
   constructor(connection: Connection, readTimeoutMs: number, ackSeconds: HistogramSeries) {
     this.ackSeconds = ackSeconds;
     this.connection = connection;
@@ -60,15 +57,15 @@ export class Mirror {
 
   /**
    * Forwards a write request to its first target.
-   * @param awaitReply whether the target sends an answer, which it does only for clients' requests
-   * @returns the mirror and its answer, which is undefined if `awaitReply` is false. Rejects when the target cannot be
-   * reached
+   * @param awaitReply whether the target sends a response, which it does only for clients' requests
+   * @returns the downstream connection and its response, which is undefined if `awaitReply` is false. Rejects when the
+   * target cannot be reached
    */
   static async open(
     service: TransferService,
     request: OpWriteBlockProto,
     awaitReply: boolean,
-  ): Promise<{ mirror: Mirror; reply: BlockOpResponseProto | undefined }> {
+  ): Promise<{ downstream: Downstream; reply: BlockOpResponseProto | undefined }> {
     const target = request.targets[0] as DatanodeInfoProto;
     const { readTimeoutMs } = service.settings;
     const timeoutMs = readTimeoutMs + TIMEOUT_EXTENSION_MS * request.targets.length;
@@ -76,23 +73,26 @@ export class Mirror {
     try {
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, withoutFirstTarget(request));
       const reply = awaitReply ? await connection.nextMessage(BlockOpResponseProto) : undefined;
-      return { mirror: new Mirror(connection, readTimeoutMs, service.latencies.packetAck), reply };
+      return { downstream: new Downstream(connection, readTimeoutMs, service.latencies.packetAck), reply };
     } catch (error) {
       connection.destroy();
       throw error;
     }
   }
 
-  /** @param answers whether the next datanode acknowledges packets */
-  listen(listener: MirrorListener, answers: boolean): void {
+  /** @param sendsAcks true if the next datanode acknowledges packets */
+  listen(listener: DownstreamListener, sendsAcks: boolean): void {
     this.listener = listener;
-    if (answers) this.expectAcks(listener);
-    this.connection.whenLost((error) => listener.mirrorLost(error));
+    if (sendsAcks) this.expectAcks(listener);
+    this.connection.whenLost((error) => listener.downstreamLost(error));
   }
 
-  /** True when the data that waits for the next datanode is at most `part` of the limit, so that more can be sent. */
-  hasRoom(part: number): boolean {
-    return this.unsentBytes <= this.connection.allowanceBytes * UNSENT_PART * part;
+  /**
+   * True when the data that waits for the next datanode is at most the fraction `fraction` of the limit, so that more can
+   * be sent.
+   */
+  hasRoom(fraction: number): boolean {
+    return this.unsentBytes <= this.connection.allowanceBytes * UNSENT_FRACTION * fraction;
   }
 
   /**
@@ -100,11 +100,11 @@ export class Mirror {
    * failed.
    */
   get isAckOverdue(): boolean {
-    return this.unsentBytes === 0 && !this.connection.hasSentWithin(this.readTimeoutMs * SILENT_PART);
+    return this.unsentBytes === 0 && !this.connection.hasSentWithin(this.readTimeoutMs * IDLE_FRACTION);
   }
 
-  private expectAcks(listener: MirrorListener): void {
-    this.connection.expectAnswers();
+  private expectAcks(listener: DownstreamListener): void {
+    this.connection.expectResponses();
     this.connection.pull(() => {
       const acks: PipelineAckProto[] = [];
       for (;;) {
@@ -115,7 +115,7 @@ export class Mirror {
         this.ackSeconds.observe((this.connection.context.clock.monotonicMs() - this.timed.sentMs) / 1000);
         this.timed = null;
       }
-      if (acks.length > 0) listener.mirrorAcks(acks);
+      if (acks.length > 0) listener.downstreamAcks(acks);
     });
   }
 
@@ -129,10 +129,7 @@ export class Mirror {
     this.connection.send(packet.bytes, this.sent);
   }
 
-  /**
-   * Packets are sent in order, and so these calls come in the same order. After the connection is lost, the order does
-   * not matter.
-   */
+  /** Called for each packet in the order of sending. After the connection is lost, the order does not matter. */
   private readonly sent = (): void => {
     const packet = this.unsent.shift()!;
     this.unsentBytes -= packet.lengthBytes;
@@ -142,7 +139,7 @@ export class Mirror {
       this.waitingSinceMs = -1;
     }
     this.connection.took();
-    this.listener?.onMirrorDrained();
+    this.listener?.onDownstreamDrained();
   };
 
   hold(): void {
@@ -157,18 +154,21 @@ export class Mirror {
     }
   }
 
+  /** Closes the connection when all packets have been sent. No acknowledgement may be outstanding. */
   end(): void {
-    this.connection.end();
+    this.connection.finish();
   }
 
-  /** Resolves when the memory of all data to send is no longer in use. */
+  /** Closes the connection. Resolves when the buffers of all unsent packets are no longer in use. */
   async destroy(): Promise<void> {
     this.connection.destroy();
     await this.connection.gone();
   }
 }
 
-/** The request for the next datanode. Its own values come from the lists for the targets (Sender.writeBlock). */
+/**
+ * Builds the request for the next datanode, whose values are the first entries of the target lists (Sender.writeBlock).
+ */
 function withoutFirstTarget(request: OpWriteBlockProto): OpWriteBlockProto {
   return {
     ...request,

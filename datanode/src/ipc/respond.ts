@@ -4,8 +4,8 @@ import type { RpcCall } from '@rfs/protocol/rpc';
 import type { ReplicaStore } from '../store/index.js';
 import type { IpcNode } from './ipc-node.js';
 
-/** Answers a call with the result of `work`, or with its error. */
-export async function answer<Response>(call: RpcCall<Response>, work: () => Promise<Response>): Promise<void> {
+/** Responds to a call with the result of `work`, or with its error. */
+export async function respond<Response>(call: RpcCall<Response>, work: () => Promise<Response>): Promise<void> {
   let response: Response;
   try {
     response = await work();
@@ -20,13 +20,13 @@ function refusalOf(error: Error): Failure {
   return error instanceof FailureError ? error.failure : failure('IOException', error.message);
 }
 
-/** The replicas. Throws while they are not known yet; the client then retries (DataNode.checkReadAccess). */
+/** Returns the replica store. Throws RetriableException until it is open (DataNode.checkReadAccess). */
 export function readyStore(node: IpcNode): ReplicaStore {
   return ready(node.store());
 }
 
-/** The same for a part that exists only together with the replicas. */
-export function ready<Part>(part: Part | null): Part {
-  if (part !== null) return part;
+/** Returns a component that is opened with the replica store. Throws RetriableException until it is open. */
+export function ready<Component>(component: Component | null): Component {
+  if (component !== null) return component;
   throw new FailureError(failure('RetriableException', 'Datanode not registered. Try again later.'));
 }

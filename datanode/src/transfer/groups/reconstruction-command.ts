@@ -2,7 +2,7 @@ import {
   type ErasureCodingPolicy,
   internalBlockBytes,
   internalBlockId,
-  MAX_UNITS,
+  MAX_INTERNAL_BLOCKS,
   policyFromMessage,
   widthOf,
 } from '@rfs/protocol/erasure-coding';
@@ -13,8 +13,8 @@ import { blockFromProto } from '../peers.js';
 import type { InternalBlockTarget } from './internal-block-sender.js';
 import { locatedGroup } from './remote-internal-blocks.js';
 
-/** What a BlockECReconstructionInfoProto asks for. */
-export interface ReconstructionOrder {
+/** A parsed BlockECReconstructionInfoProto. */
+export interface ReconstructionCommand {
   readonly group: Block;
   readonly policy: ErasureCodingPolicy;
   /** The internal blocks that can be read, with tokens of this datanode. */
@@ -23,32 +23,35 @@ export interface ReconstructionOrder {
 }
 
 /**
- * The order does not say which internal blocks the targets get. They get the first ones that are neither empty, nor
- * sources, nor excluded (StripedWriter.initTargetIndices).
+ * Parses a reconstruction command. It does not specify which internal blocks the targets receive, so they get the first
+ * ones that are neither empty, nor sources, nor excluded (StripedWriter.initTargetIndices).
  */
-export function readOrder(info: BlockECReconstructionInfoProto, access: AccessControl): ReconstructionOrder {
+export function parseReconstructionCommand(
+  info: BlockECReconstructionInfoProto,
+  access: AccessControl,
+): ReconstructionCommand {
   const { block: b, liveBlockIndices, excludeReconstructedIndices, sourceDnInfos, targetDnInfos } = info;
   const group = blockFromProto(b);
   const policy = policyFromMessage(info.ecPolicy);
   if (liveBlockIndices.length !== sourceDnInfos.datanodes.length) {
-    throw new Error('the order does not say which internal block each source has');
+    throw new Error('the command does not specify which internal block each source has');
   }
-  const unitAt = (index: number): Block => ({
+  const blockIndexAt = (index: number): Block => ({
     ...group,
     blockId: internalBlockId(group.blockId, index),
     lengthBytes: internalBlockBytes(policy, group.lengthBytes, index),
   });
-  const targets = Array.from({ length: Math.min(widthOf(policy), MAX_UNITS) }, (_, index) => index)
+  const targets = Array.from({ length: Math.min(widthOf(policy), MAX_INTERNAL_BLOCKS) }, (_, index) => index)
     .filter((index) => !liveBlockIndices.includes(index) && !excludeReconstructedIndices?.includes(index))
-    .filter((index) => unitAt(index).lengthBytes > 0)
+    .filter((index) => blockIndexAt(index).lengthBytes > 0)
     .slice(0, targetDnInfos.datanodes.length)
     .map((index, at) => ({
       index,
-      unit: unitAt(index),
+      internalBlock: blockIndexAt(index),
       node: targetDnInfos.datanodes[at]!,
       storageType: info.targetStorageTypes.storageTypes[at],
       storageId: info.targetStorageUuids.storageUuids[at],
     }));
-  const blockTokens = Array.from(liveBlockIndices, (index) => access.readToken(unitAt(index)));
+  const blockTokens = Array.from(liveBlockIndices, (index) => access.readToken(blockIndexAt(index)));
   return { group, policy, sources: locatedGroup(b, sourceDnInfos.datanodes, liveBlockIndices, blockTokens), targets };
 }

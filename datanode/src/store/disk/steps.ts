@@ -1,0 +1,58 @@
+import { unreachable } from '@rfs/base/assert';
+import type { BlockFile, FileSystem, OpenMode, Step } from './files.js';
+
+/**
+ * Runs the steps in order, and returns the files that they have opened. If a step fails, its error is thrown after the
+ * earlier renames have been undone and all files of the steps have been closed.
+ *
+ * PERF: each disk call wakes two threads, which costs more than opening, closing or renaming a file.
+ */
+export async function inOrder(files: FileSystem, steps: readonly Step[]): Promise<BlockFile[]> {
+  if (files.inOrder !== undefined) return files.inOrder(steps);
+  const opened: BlockFile[] = [];
+  for (const [at, step] of steps.entries()) {
+    try {
+      if (step.kind === 'open') opened.push(await files.open(step.path, step.mode));
+      else if (step.kind === 'close') await step.file.close();
+      else if (step.kind === 'rename') await files.rename(step.from, step.to);
+      else unreachable(step);
+    } catch (error) {
+      await rollBack(files, steps, at, opened);
+      throw error;
+    }
+  }
+  return opened;
+}
+
+/** Cleans up after the step at `failedAt` has failed. A descriptor is released even if closing it fails (close(2)). */
+export async function rollBack(
+  files: FileSystem,
+  steps: readonly Step[],
+  failedAt: number,
+  opened: readonly BlockFile[],
+): Promise<void> {
+  const unclosed = steps.slice(failedAt + 1).flatMap((step) => (step.kind === 'close' ? [step.file] : []));
+  // The caller reports the error of the step.
+  await Promise.allSettled([...opened, ...unclosed].map((file) => file.close()));
+  for (const step of steps.slice(0, failedAt).reverse()) {
+    if (step.kind === 'rename') await files.rename(step.to, step.from);
+  }
+}
+
+/** Opens two files on the same disk in this order. If one of them cannot be opened, neither stays open. */
+export function openBoth(
+  files: FileSystem,
+  first: string,
+  second: string,
+  mode: OpenMode,
+): Promise<[BlockFile, BlockFile]> {
+  return inOrder(files, [
+    { kind: 'open', path: first, mode },
+    { kind: 'open', path: second, mode },
+  ]) as Promise<[BlockFile, BlockFile]>;
+}
+
+/** The steps that close these files. */
+export function closing(opened: readonly BlockFile[]): Step[] {
+  return opened.map((file) => ({ kind: 'close', file }));
+}
