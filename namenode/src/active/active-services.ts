@@ -17,7 +17,7 @@ export interface ActiveServicesDeps {
   readonly proposer: Proposer;
   readonly leaseMonitor: LeaseMonitor;
   readonly purger: Purger;
-  /** Both are undefined without a key provider. */
+  /** `edeks` and `reencrypter` are undefined without a key provider. */
   readonly edeks?: EdekCache | undefined;
   readonly reencrypter?: Reencrypter | undefined;
   readonly clock: Clock;
@@ -26,14 +26,14 @@ export interface ActiveServicesDeps {
   wakeBlocks(): void;
 }
 
-/** After the limits were refused (a full queue), the next attempt waits this long. */
+/** The retry delay after a proposal of the limits was refused, for example because the queue is full. */
 const RETRY_MS = 1000;
 
 /**
- * What a node starts when it becomes the leader, and stops when it no longer leads (FSNamesystem.startActiveServices).
- * All leases count as just renewed (LeaseManager.renewAllLeases). A storage's last report no longer counts as complete.
- * The log gets the limits from this node's configuration, and the newest version of its rules when all members know it.
- * Purges and re-encryptions that the last leader has not finished are continued.
+ * The services that a node starts when it becomes the leader and stops when it steps down
+ * (FSNamesystem.startActiveServices). All leases are renewed (LeaseManager.renewAllLeases), and all storages are marked
+ * stale. The leader proposes the limits from its configuration, and the newest log version once all members support it.
+ * It resumes the purges and re-encryptions that the previous leader did not finish.
  */
 export class ActiveServices {
   private readonly deps: ActiveServicesDeps;
@@ -57,7 +57,7 @@ export class ActiveServices {
     this.deps = deps;
     this.limits = limits;
     this.onReady = onReady;
-    // Older rules ignore some of the limits.
+    // Older log versions ignore some of the limits, so they are proposed again after an upgrade.
     this.version = new VersionUpgrade(deps, () => this.proposeLimits());
   }
 
@@ -68,8 +68,9 @@ export class ActiveServices {
   }
 
   /**
-   * More of the log was applied. Every replica follows the safe mode that is in the log.
-   * @param isCaughtUp false while the log is replayed. An exit from before the start does not end the startup safe mode
+   * Called after log entries were applied. Every member follows the safe mode state in the log.
+   * @param isCaughtUp false during log replay. A safe mode exit logged before startup does not end the startup safe
+   * mode
    */
   applied(isCaughtUp: boolean): void {
     const { machine, blocks } = this.deps;
@@ -89,9 +90,9 @@ export class ActiveServices {
   }
 
   private notifyWaiting(): void {
-    const told = this.waiting;
+    const waiters = this.waiting;
     this.waiting = [];
-    for (const done of told) done();
+    for (const done of waiters) done();
   }
 
   close(): void {
@@ -142,11 +143,14 @@ export class ActiveServices {
     });
   }
 
-  /** Ages count only from a leader's first command (`ageAtLeader`), and clients may send none. Any command will do. */
+  /**
+   * Proposes a command so that the log has this leader's time. Ages count only from a leader's first command
+   * (`ageAtLeader`), and clients may send none.
+   */
   private logTime(): void {
     const { machine, proposer, clock } = this.deps;
     if (!lacksLeaderTime(machine.state, clock.nowMs())) return;
-    // After a refusal, the next change of a client does the same.
+    // After a refusal, the next change by a client has the same effect.
     const ignore = (): void => undefined;
     proposer.proposeInternal(CommandKind.CONFIGURE, this.limits, { applied: ignore, refused: ignore });
   }

@@ -46,7 +46,7 @@ export class LeaseMonitor {
     this.timer = null;
   }
 
-  /** This node has become the leader, so every lease counts as just renewed (LeaseManager.renewAllLeases). */
+  /** Renews all leases when this node becomes the leader (LeaseManager.renewAllLeases). */
   renewAllLeases(): void {
     this.deps.leases.clear();
     this.deps.leaseManager.softExpired = new Set();
@@ -68,7 +68,7 @@ export class LeaseMonitor {
     expired.push(NAMENODE_HOLDER);
     const abandoned = this.abandoned.next(expired.flatMap((holder) => [...machine.leases.filesOf(holder)]));
     const failed = this.failed.next(blocks.recoveriesToRepeat(nowMs));
-    // A file that a remote store cannot give now is left to a later check.
+    // A file whose rows a remote store cannot supply now is left for a later check.
     for (const inode of new Set([...abandoned, ...failed])) machine.misses.orMiss(() => leaseManager.release(inode));
     leaseManager.softExpired = soft;
     leases.forgetIdle(holders, nowMs);

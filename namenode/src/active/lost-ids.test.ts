@@ -22,7 +22,7 @@ function reporting(number: number) {
   };
   const received = (ahead: number): void => {
     const block = replica(ahead) as never;
-    const entry = { block, status: 'RECEIVED', deleteHint: '', print: undefined, verified: false } as const;
+    const entry = { block, status: 'RECEIVED', deleteHint: '', fingerprint: undefined, verified: false } as const;
     blocks.datanodeHandler.incrementalReport('dn', datanode.storage, [entry], group.clock.monotonicMs());
     group.clock.advance(5000);
   };

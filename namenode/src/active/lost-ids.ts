@@ -5,14 +5,14 @@ import type { BlockManager } from '../blocks/index.js';
 import { CommandKind, type StateMachine } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
 
-/** More numbers are skipped than were seen, because some datanodes report later. */
+/** Skip more ids and generation stamps than were seen, because some datanodes report later. */
 const MARGIN = 2 ** 20;
 
 /**
- * Datanodes may have replicas that this log has not created. It would give their ids and generation stamps to new blocks.
- * Then datanodes refuse to write these, or readers get the old data. So the leader skips all such numbers, after which
- * the replicas are orphans and are deleted. If the namespace may be older than the data, as after a restore, the leader
- * is in safe mode, and only `-safemode forceExit` skips them.
+ * Skips block ids and generation stamps that datanodes report but this log did not allocate. Reusing them for new
+ * blocks would make datanodes refuse the writes, or give readers the old data. Once they are skipped, the replicas are
+ * orphans and are deleted. If the namespace may be older than the data, as after a restore, the leader is in safe mode,
+ * and only `-safemode forceExit` skips them.
  */
 export class LostIds {
   private readonly machine: StateMachine;
@@ -34,13 +34,13 @@ export class LostIds {
     this.logger = logger;
   }
 
-  /** Skips the numbers of replicas that have appeared after their storage's first report. Called again and again. */
+  /** Skips the ids and stamps of replicas that appeared after their storage's first report. Called periodically. */
   check(nowMs: number): void {
     const { safeMode, datanodes, highestPending } = this.blocks;
     if (safeMode.needsForceExit && !this.hasLogged) this.logger.error(this.blocks.safeModeTip(nowMs));
     this.hasLogged = safeMode.needsForceExit;
     if (this.inFlight || highestPending.stamp <= this.machine.state.lastStamp || !this.proposer.leading) return;
-    // A first report that is still to come may show that the namespace is old.
+    // An outstanding first block report may still show that the namespace is outdated.
     if (safeMode.startup || !datanodes.haveReported()) return;
     this.inFlight = true;
     this.skip(false, () => {
@@ -49,8 +49,8 @@ export class LostIds {
   }
 
   /**
-   * Makes the log skip all numbers that were reported so far. `done` gets the refusal, if there is one.
-   * @param releasesSkippedStamps also gives up the replicas that are newer than a restored state
+   * Proposes to skip all ids and generation stamps reported so far. `done` gets the refusal, if any.
+   * @param releasesSkippedStamps also discards the replicas that are newer than a restored state
    */
   skip(releasesSkippedStamps: boolean, done: (refusal: Failure | undefined) => void): void {
     const { id, stamp } = this.blocks.highestPending;

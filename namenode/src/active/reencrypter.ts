@@ -24,9 +24,9 @@ export interface ReencrypterDeps {
   readonly logger: Pick<Logger, 'warn'>;
 }
 
-/** After a slice was refused, or the KMS did not answer, the next attempt waits this long. */
+/** After a slice was refused, or the KMS did not respond, the next attempt waits this long. */
 const RETRY_MS = 1000;
-/** What is left of a zone that was deleted. */
+/** The empty slice, for a zone that was deleted. */
 const NO_SLICE: ZoneSlice = { files: [], upTo: undefined };
 
 /**
@@ -46,7 +46,9 @@ export class Reencrypter {
     this.sliceEntries = sliceEntries;
   }
 
-  /** Starts the next slice if needed: a re-encryption may have been ordered, or this node may have become the leader. */
+  /**
+   * Starts the next slice if needed: a re-encryption may have been requested, or this node may have become the leader.
+   */
   wake(): void {
     if (this.isBusy || this.isClosed || !this.deps.proposer.leading) return;
     if (firstReencryption(this.deps.machine.tree) !== undefined) this.continueIn(0);
@@ -57,7 +59,7 @@ export class Reencrypter {
     this.timer?.cancel();
   }
 
-  /** Slices start from a timer, so that other calls get their turn in between. */
+  /** Slices start from a timer, so that other calls can run in between. */
   private continueIn(delayMs: number): void {
     this.isBusy = true;
     if (this.isClosed) return;

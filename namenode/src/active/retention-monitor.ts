@@ -14,7 +14,7 @@ import {
 import type { ClientScans, Proposer } from '../runtime/index.js';
 import { EarlyPurge } from './retention-shares.js';
 
-/** When retained entries are purged before their time. */
+/** The limits at which retained entries are purged before they expire. */
 export interface RetentionLimits {
   /** rfs.delete.retention.min-free */
   readonly minFreeRatio: number;
@@ -47,13 +47,15 @@ const HEADROOM = 0.1;
 
 /** Purges retained entries while this node leads: when they expire, and when a limit is reached. */
 export class RetentionMonitor {
-  /** The entries that this node has purged before their time. */
+  /** The number of entries that this node has purged before they expired. */
   purgedEarlyCount = 0;
   private readonly deps: RetentionMonitorDeps;
   private readonly limits: RetentionLimits;
   /** Follows the deletions, and adds them to `metadataBytes`. */
   private newest = new RetainedWalk();
-  /** An estimate: it does not fall when entries expire or are undeleted. An early purge measures again. */
+  /**
+   * An estimate of the retained metadata. It does not decrease on expiry or undelete; an early purge measures it again.
+   */
   private metadataBytes = 0;
   private nextSpaceCheckMs = 0;
   private isExpiring = false;
@@ -189,7 +191,7 @@ export class RetentionMonitor {
     this.deps.proposer.proposeInternal(CommandKind.PURGE_DELETED, { entries }, sink);
   }
 
-  /** The bytes of replicas that must be freed; 0 while the space of an earlier purge may still be on its way. */
+  /** The bytes of replicas that must be freed; 0 while an earlier purge may still be freeing space. */
   private lackingBytes(): number {
     const { machine, blocks, clock, blockSizeBytes } = this.deps;
     const nowMs = clock.monotonicMs();

@@ -6,10 +6,10 @@ const RESOURCES = ['inodes', 'spaceBytes', 'metadataBytes'] as const;
 export type RetainedUsage = Record<(typeof RESOURCES)[number], number>;
 
 /**
- * Chooses the retained entries that are purged early. The accounts that have the most of a resource pay for it, with their oldest
- * entries (max-min fairness), so one user cannot shorten the retention of those who have less. An account is a pair of owner and
- * deleting user: the trash emptier deletes for all owners, and a user can delete what others own. It first sums up the usage of each
- * account, and then selects entries. Both passes run in steps.
+ * Selects the retained entries to purge early. The oldest entries of the accounts that use the most of a resource are
+ * purged first (max-min fairness), so one user cannot shorten the retention of users who use less. An account is a pair
+ * of owner and deleting user, because the trash emptier deletes for all owners and a user can delete what others own. A
+ * first pass sums the usage of each account, and a second selects entries. Both run incrementally.
  */
 export class EarlyPurge {
   /** The sum of all accounts, less what was selected so far. Complete once the first pass has ended. */
@@ -67,7 +67,7 @@ export class EarlyPurge {
   }
 }
 
-/** The level such that the parts of `amounts` above it add up to `excess`; infinite without an excess. */
+/** The level at which the portions of `amounts` above it add up to `excess`; infinite if there is no excess. */
 function fairShare(amounts: number[], excess: number): number {
   if (excess <= 0) return Number.POSITIVE_INFINITY;
   amounts.sort((a, b) => b - a);

@@ -13,8 +13,9 @@ export interface TrialMonitorDeps {
 const CHECK_MS = 1000;
 
 /**
- * Counts the space that a trial holds, while this node leads. Apache's datanodes do not report the size of their trash,
- * so the deletions that the leader orders are added up in the log. It misses those of replicas that it has not heard of.
+ * Accounts for the space that a trial retains, while this node is the leader. Apache's datanodes do not report the size
+ * of their trash, so the deletions that the leader commands are summed in the log. Deletions of replicas that the
+ * leader does not know are not counted.
  */
 export class TrialMonitor {
   private readonly deps: TrialMonitorDeps;

@@ -12,20 +12,19 @@ interface VersionUpgradeDeps {
   readonly logger: Pick<Logger, 'info' | 'warn'>;
 }
 
-/** A leader whose program knows a newer version than the log has looks this often whether all members know it too. */
+/** How often a leader that supports a newer version than the log has checks whether all members support it too. */
 const CHECK_MS = 1000;
 
 /**
- * Gives the log the newest version of its rules, once the programs of all members know it. A member with an older
- * program could not apply the log any more after that, so each member that is old or does not answer blocks this
- * rolling upgrade.
+ * Upgrades the log to the newest version once all members run a release that supports it. An older release could not
+ * apply the log afterwards, so any outdated or unresponsive member blocks this step of a rolling upgrade.
  */
 export class VersionUpgrade {
   private readonly deps: VersionUpgradeDeps;
   private readonly raised: () => void;
   private timer: Timer | null = null;
   private leads = false;
-  /** The members have had time to answer this leader. */
+  /** True once the members have had time to respond to this leader. */
   private hasWaited = false;
   private logged = '';
 
@@ -35,13 +34,13 @@ export class VersionUpgrade {
     this.raised = raised;
   }
 
-  /** This node leads now. */
+  /** Called when this node becomes the leader. */
   start(): void {
     this.leads = true;
     this.check();
   }
 
-  /** This node no longer leads. */
+  /** Called when this node steps down. */
   stop(): void {
     this.leads = false;
     this.hasWaited = false;
@@ -70,7 +69,7 @@ export class VersionUpgrade {
             this.again();
             return;
           }
-          logger.info('all members know the newest version of the rules of the log; it is valid now', { version });
+          logger.info('all members support the newest log version; it is now active', { version });
           this.raised();
         },
         refused: () => this.again(),
@@ -80,7 +79,7 @@ export class VersionUpgrade {
 
   private again(): void {
     if (!this.leads) return;
-    // A proposal from an earlier time as leader may be answered only now.
+    // A proposal from an earlier term as leader may complete only now.
     this.timer?.cancel();
     this.timer = this.deps.clock.setTimer(CHECK_MS, () => this.check());
   }
@@ -90,7 +89,7 @@ export class VersionUpgrade {
     const text = missing.join(', ');
     if (text === this.logged) return;
     this.logged = text;
-    this.deps.logger.warn('the log keeps its version until all members have the new release', {
+    this.deps.logger.warn('the log version is not upgraded until all members run the new release', {
       version: this.deps.machine.state.version,
       next: version,
       waitsFor: text,

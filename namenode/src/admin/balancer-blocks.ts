@@ -25,8 +25,8 @@ const DEFAULT_MIN_BLOCK_BYTES = 10 * 1024 * 1024;
 type Sink = ReplySink<GetBlocksResponseProto>;
 
 /**
- * Answers balancers that ask for the blocks of a datanode (NameNodeRpcServer.getBlocks). Every namenode answers from
- * its own block map.
+ * Serves a balancer's requests for the blocks of a datanode (NameNodeRpcServer.getBlocks). Every namenode uses its own
+ * block map.
  */
 export class BalancerBlocks {
   private readonly deps: BalancerBlocksDeps;
@@ -35,7 +35,7 @@ export class BalancerBlocks {
     this.deps = deps;
   }
 
-  /** Answers in slices of the event loop, because a datanode may have millions of blocks. */
+  /** Runs in time slices, because a datanode may have millions of blocks. */
   getBlocks(request: GetBlocksRequestProto, sink: Sink): void {
     const { blocks, machine, scheduler, clock } = this.deps;
     const { size, minBlockSize = DEFAULT_MIN_BLOCK_BYTES, timeInterval = 0, storageType, datanode: id } = request;
@@ -49,7 +49,8 @@ export class BalancerBlocks {
       sink.fail(failure('HadoopIllegalArgumentException', `Datanode ${id.ipAddr}:${id.xferPort} not found.`));
       return;
     }
-    // An empty listing would say that nothing is misplaced.
+    // Refuse until the datanode has reported its blocks: the balancer would take an empty listing to mean that no
+    // replica is misplaced.
     if (request.rfsMisplaced && datanode.storages.some((each) => each.contentsStale && each.replicaCount > 0)) {
       const text = `Datanode ${datanode.name} has not reported its blocks since the leader changed. Try again later`;
       sink.fail(failure('IOException', text));
@@ -106,7 +107,7 @@ function listedMessage({ id, stamp, lengthBytes, policy, replicas, target }: Lis
     datanodeUuids: storages.map(({ datanode }) => datanode.uuid),
     storageUuids: storages.map((storage) => storage.id),
     storageTypes: storages.map(({ type }) => type),
-    indices: policy && Uint8Array.from(replicas, ({ unit }) => unit),
+    indices: policy && Uint8Array.from(replicas, ({ blockIndex }) => blockIndex),
     dataBlockNum: policy?.dataUnits,
     cellSize: policy?.cellSizeBytes,
     rfsTarget: target?.uuid,

@@ -22,7 +22,7 @@ export interface Rights {
   readonly ownersSetQuota: boolean;
 }
 
-/** Unlike `checkAccess`, this is no attempt that could be denied, so it is not in the audit log. */
+/** The caller's rights on a path. Unlike `checkAccess`, the query is not an access attempt, so it is not audited. */
 export function readRights(
   deps: UsageDeps,
   caller: Caller,
@@ -44,13 +44,13 @@ export function readRights(
 export interface OpenFiles {
   /** As in HDFS, only superusers learn which client writes a file. */
   readonly files: readonly { readonly path: string; readonly client: string | null; readonly machine: string | null }[];
-  /** False if the cluster has more open files than were looked at. */
+  /** False if the cluster has more open files than were examined. */
   readonly complete: boolean;
 }
 
 const MAX_OPEN_FILES = 1000;
 
-/** The files at or below a path that are being written, as far as the caller may know them. */
+/** The files at or below a path that are open for writing and visible to the caller. */
 export function findOpenFiles(
   deps: UsageDeps,
   caller: Caller,
@@ -88,10 +88,10 @@ export interface UserAccess {
   readonly actions: ExplainedAccess[];
 }
 
-/** What a user may do at a path, and why. Only superusers may ask about others. */
+/** What a user may do at a path, and why. Only superusers may query the access of other users. */
 export function readAccess(
   deps: UsageDeps & { readonly callers: Callers },
-  asker: Caller,
+  requester: Caller,
   { user, path, address }: AccessQuery,
   done: (found: UserAccess | Failure) => void,
 ): void {
@@ -101,8 +101,11 @@ export function readAccess(
   };
   const found = (caller: Caller | Failure): void =>
     isFailure(caller) ? done(caller) : withRows(deps.machine.misses, () => explain(caller), { fail: done });
-  if (user === asker.user && (asker.superuser || address === asker.call.address || asker.call.address === ''))
-    found(asker);
-  else if (!asker.superuserByRight) done(superuserRefusal(asker.user));
+  if (
+    user === requester.user &&
+    (requester.superuser || address === requester.call.address || requester.call.address === '')
+  )
+    found(requester);
+  else if (!requester.superuserByRight) done(superuserRefusal(requester.user));
   else deps.callers.resolveIdentity({ user, clientAddress: address }, 'access', found);
 }

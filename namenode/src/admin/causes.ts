@@ -2,7 +2,7 @@ import type { InodeId } from '@rfs/base/ids';
 import { isStriped } from '@rfs/protocol/erasure-coding';
 import type { BlockInspection, BlockManager, MetaSaveBlock } from '../blocks/index.js';
 
-/** Why blocks have a problem. The names are those of the sentences in the console's overview. */
+/** Why blocks have a problem. The names match the kinds of status messages in the console's overview. */
 export type BlockCause =
   | 'datanode-dead'
   | 'volumes-failed'
@@ -14,7 +14,7 @@ export type BlockCause =
   | 'waiting'
   | 'open';
 
-/** What one cause affects. */
+/** The totals of the problems that have one cause. */
 export interface CauseTally {
   readonly cause: BlockCause;
   readonly blocks: number;
@@ -24,8 +24,8 @@ export interface CauseTally {
 }
 
 /**
- * Sorts blocks by their likely cause. The block map does not remember where a lost replica was. So while a datanode is
- * dead or a disk has failed, that counts as the cause of every lack of replicas that has no other explanation.
+ * Groups block problems by their likely cause. The block map does not record where a lost replica was. So while a
+ * datanode is dead or a disk has failed, every otherwise unexplained lack of replicas is attributed to that failure.
  */
 export class Causes {
   private readonly tallies = new Map<BlockCause, { blocks: number; files: Set<InodeId>; unreadable: Set<InodeId> }>();
@@ -48,7 +48,7 @@ export class Causes {
   ): BlockCause {
     if (corrupt) return 'blocks-corrupt';
     if (disputed) return 'blocks-differ';
-    // The loss of the last replica is remembered.
+    // The loss of a block's last replica is recorded as an incident, so its cause is known.
     if (missing && incidents.some(({ kind }) => kind === 'VOLUME_FAILED')) return 'volumes-failed';
     if (missing) return this.failure ?? 'blocks-missing';
     const wanted = isStriped(redundancy) ? redundancy.dataUnits + redundancy.parityUnits : redundancy;

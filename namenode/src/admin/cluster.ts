@@ -52,8 +52,8 @@ function clockOffset(deps: ClusterDeps): ClockOffset {
 }
 
 /**
- * Calls about the cluster, not about files. Most need the leader: only it judges blocks, and other namenodes may not know
- * datanodes that were lost.
+ * Calls about the cluster, not about files. Most need the leader: only the leader evaluates block health, and other
+ * namenodes may not know about dead datanodes.
  */
 export const clusterCalls = {
   getFsStats: {
@@ -164,8 +164,8 @@ export const clusterCalls = {
         proposer.propose(CommandKind.SET_SAFE_MODE, { on, isForced }, caller, context, {
           applied: (result, index) => {
             if (isForced) blocks.safeMode.confirmEpoch();
-            // Uses the present state and not `on`: a repeated call gets its old result, and safe mode may have been changed
-            // since then.
+            // Uses the current state instead of `on`: a retried call gets its cached result, and safe mode may have
+            // changed since.
             blocks.setManualSafeMode(machine.state.safeMode);
             new ReplyingSink(sink, (now: boolean) => ({ result: now || blocks.safeMode.startup })).applied(
               result,
@@ -174,9 +174,9 @@ export const clusterCalls = {
           },
           refused: (refused) => sink.fail(refused),
         });
-      // For an outdated nameservice, the newer blocks may be those of living files elsewhere.
-      const mayGiveUpBlocks = blocks.safeMode.needsForceExit && blocks.safeMode.outdated === undefined;
-      if (!isForced || !mayGiveUpBlocks) change();
+      // If this nameservice is outdated, the newer blocks may belong to existing files of another nameservice.
+      const mayAbandonBlocks = blocks.safeMode.needsForceExit && blocks.safeMode.outdated === undefined;
+      if (!isForced || !mayAbandonBlocks) change();
       else deps.lostIds.skip(true, (refused) => (refused === undefined ? change() : sink.fail(refused)));
     },
   },
@@ -188,10 +188,10 @@ export const clusterCalls = {
       const denied = checkSuperuser(caller, upgradeOperations[request.action]);
       if (denied !== undefined) sink.fail(denied);
       // There is never a rolling upgrade in progress, because nodes of two versions can work together. HDFS's client
-      // needs an answer, or a refusal for START.
+      // needs a response, or a refusal for START.
       else if (request.action !== UpgradeAction.START) sink.reply({ rollingUpgradeInfo: undefined });
       else {
-        const text = 'No preparation is needed: install the newer version on one node after the other.';
+        const text = 'No preparation is needed: install the newer version on one node at a time.';
         sink.fail(failure('RollingUpgradeException', text));
       }
     },

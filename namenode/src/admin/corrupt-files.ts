@@ -15,7 +15,7 @@ export interface CorruptFilesDeps {
 
 /** The number of slots of the block map that one step checks. It takes well under a millisecond. */
 const SLOTS_PER_STEP = 20_000;
-/** The number of missing blocks in one step. Each one needs a look-up in the tree. */
+/** The number of missing blocks handled in one step. Each needs a lookup of its file in the namespace. */
 const OWNERS_AT_ONCE = 100;
 
 /**
@@ -103,8 +103,8 @@ export interface CorruptFiles {
 }
 
 /**
- * The next page among the nameservices with these numbers. It yields whom to ask, and is given the answer. The cookie stays one small number,
- * because `hdfs fsck` reads it as an int.
+ * The next page among the nameservices with these numbers. The generator yields the nameservice to query, and receives
+ * its response. The cookie stays one small number, because `hdfs fsck` reads it as an int.
  */
 export function* corruptFilesOfAll(
   numbers: readonly number[],

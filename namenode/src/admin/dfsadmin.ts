@@ -8,7 +8,7 @@ import type { MetaSaveDeps } from './metasave/metasave.js';
 export interface DfsAdminDeps extends MetaSaveDeps {
   readonly hosts: HostManager;
   readonly wakeBlocks: () => void;
-  /** Makes the store durable with all that was applied, and compacts the log. */
+  /** Makes all applied entries durable in the store, and compacts the log. */
   readonly saveNamespace: (done: (error: Error | null) => void) => void;
 }
 
@@ -17,7 +17,7 @@ const MAX_BANDWIDTH_BYTES = 1024 ** 4;
 
 const NOT_IN_SAFE_MODE = failure('IOException', 'Safe mode should be turned ON in order to create namespace image.');
 
-/** False during a trial, and while the log is written in an older version than this program knows. */
+/** False during a migration trial, and while the log uses an older version than this release supports. */
 export function isUpgradeFinalized({ state, tree }: StateMachine): boolean {
   return state.version >= NEWEST_VERSION && runningTrial(tree.store) === undefined;
 }
@@ -28,15 +28,18 @@ function restoreOperation({ arg }: RequestOf<'restoreFailedStorage'>): string {
   return arg === 'true' ? 'enableRestoreFailedStorage' : 'disableRestoreFailedStorage';
 }
 
-/** Makes the handler of a call for which rfs has no work. Hadoop's tools would print "successful" for any answer. */
+/**
+ * Builds a handler that refuses a call which does not apply to rfs. Hadoop's tools would print "successful" for any
+ * normal response.
+ */
 function refused<M extends ClientMethod>(operation: string, why: string): Handler<M, DfsAdminDeps> {
   return (_deps, _request, _context, caller, sink) =>
     sink.fail(checkSuperuser(caller, operation) ?? failure('IOException', why));
 }
 
 /**
- * The calls of operators (hdfs dfsadmin). In HDFS some of them manage images and edit files. Here the log and the store
- * do that by themselves.
+ * The calls of operators (hdfs dfsadmin). In HDFS some of them manage images and edit files. In rfs, the log and the
+ * store are maintained automatically.
  */
 export const dfsAdminCalls = {
   saveNamespace: {
@@ -65,7 +68,7 @@ export const dfsAdminCalls = {
       'The log cannot be rolled: its segments are of no use without the store. For a backup, use "rfs backup FILE".',
     ),
   },
-  // Each namenode has its own lists of hosts, so operators' tools ask all of them (DFSAdmin.refreshNodes).
+  // Each namenode has its own include and exclude files, so admin tools call all namenodes (DFSAdmin.refreshNodes).
   refreshNodes: {
     route: 'ANYWHERE',
     target: 'ALL',
@@ -100,7 +103,8 @@ export const dfsAdminCalls = {
     audit: { command: 'finalizeUpgrade' },
     handler: refused(
       'finalizeUpgrade',
-      'An upgrade of rfs ends by itself once all namenodes run the newer version. "rfs adopt --finalize" ends a trial.',
+      'An rfs upgrade is finalized automatically once all namenodes run the newer version. To finalize a ' +
+        'migration, run "rfs adopt --finalize".',
     ),
   },
   upgradeStatus: {

@@ -7,7 +7,7 @@ import type { Calls, Handler } from '../clients/index.js';
 import { checkPathLength, checkSuperuser } from '../namespace/index.js';
 import { run, type Task } from '../runtime/index.js';
 
-/** What operators can ask of the coordinator of a federation. */
+/** The administrative operations of a federation's coordinator. */
 export interface FederationAdmin {
   /** @param hasPaths false leaves out everything that names a path */
   status(hasPaths: boolean): ResponseOf<'rfsFederationStatus'>;
@@ -26,7 +26,7 @@ export interface FederationCallDeps {
   readonly federationAdmin: () => FederationAdmin | Failure;
 }
 
-/** The member port is the next one. */
+/** The member port is the RPC port plus 1, so the RPC port cannot be 65535. */
 const MAX_RPC_PORT = 65_534;
 
 const MOVE_COMMANDS = {
@@ -35,8 +35,8 @@ const MOVE_COMMANDS = {
   [RfsMoveKindProto.SPREAD]: 'spreadDirectory',
 };
 
-/** A superuser's request to the coordinator. Repeating it does no harm. */
-function order<M extends ClientMethod>(
+/** Declares an idempotent call from a superuser to the federation's coordinator. */
+function coordinated<M extends ClientMethod>(
   work: (admin: FederationAdmin, request: RequestOf<M>, user: string) => Task<ResponseOf<M>>,
 ): Handler<M, FederationCallDeps> {
   return (deps, request, _context, caller, sink) => {
@@ -65,9 +65,9 @@ export const federationCalls = {
     audit: {
       command: 'addNameservice',
       source: ({ address }) => address,
-      destination: (_request, answer) => answer?.name,
+      destination: (_request, response) => response?.name,
     },
-    handler: order(function* (admin, { address }, user) {
+    handler: coordinated(function* (admin, { address }, user) {
       const { host = '', port = 0 } = parseAuthority(address) ?? {};
       if (port > 0 && port <= MAX_RPC_PORT) return { name: yield* admin.add({ host, port }, user) };
       throw new FailureError(
@@ -83,29 +83,29 @@ export const federationCalls = {
       source: ({ path }) => path,
       destination: ({ nameservice }) => nameservice,
     },
-    handler: order(function* (admin, request, user) {
+    handler: coordinated(function* (admin, request, user) {
       orThrow(checkPathLength(request.path, 'move'));
       return { id: yield* admin.move(request, user) };
     }),
   },
-  // These two must be answered in safe mode, in which a change would only wait.
+  // The next two calls must be served in safe mode, in which a change would only wait.
   rfsRemoveNameservice: {
     route: 'LEADER',
     target: 'ROOT',
     audit: { command: 'removeNameservice', source: ({ name }) => name },
-    handler: order((admin, request, user) => admin.remove(request, user)),
+    handler: coordinated((admin, request, user) => admin.remove(request, user)),
   },
   rfsRecoverFederation: {
     route: 'LEADER',
     target: 'ROOT',
     audit: { command: ({ isConfirmed }) => (isConfirmed ? 'recoverFederation' : 'checkFederation') },
-    handler: order((admin, { isConfirmed, offset }) => admin.recover(isConfirmed, offset)),
+    handler: coordinated((admin, { isConfirmed, offset }) => admin.recover(isConfirmed, offset)),
   },
   rfsFollowAdvice: {
     route: 'CHANGE',
     target: 'ROOT',
     audit: { command: 'followAdvice', source: ({ id }) => id },
-    handler: order(function* (admin, { id }, user) {
+    handler: coordinated(function* (admin, { id }, user) {
       yield* admin.follow(id, user);
       return {};
     }),
@@ -114,7 +114,7 @@ export const federationCalls = {
     route: 'CHANGE',
     target: 'ROOT',
     audit: { command: 'cancelMove', source: ({ id }) => String(id) },
-    handler: order(function* (admin, { id }) {
+    handler: coordinated(function* (admin, { id }) {
       yield* admin.cancel(id);
       return {};
     }),

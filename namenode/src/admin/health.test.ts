@@ -71,7 +71,7 @@ test('problems are counted by cause, and a directory gets those of its entries a
 test('a namenode that may not know all replicas does not say that all is well', () => {
   const bench = new Bench([]);
   bench.cluster.blocks.setLeader(false, bench.cluster.nowMs);
-  const answers: unknown[] = [];
-  findProblems(bench.deps, NOBODY, 30_000, { limit: 10 }, (report) => answers.push(isFailure(report) && report.code));
-  assert.deepEqual(answers, ['RetriableException']);
+  const responses: unknown[] = [];
+  findProblems(bench.deps, NOBODY, 30_000, { limit: 10 }, (report) => responses.push(isFailure(report) && report.code));
+  assert.deepEqual(responses, ['RetriableException']);
 });

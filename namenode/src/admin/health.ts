@@ -40,7 +40,7 @@ export interface Problem {
 }
 
 export interface ProblemQuery {
-  /** The most problems that are listed. */
+  /** The maximum number of problems that are listed. */
   readonly limit: number;
   /** Lists only the worst problem of each entry of this directory, or below that entry. */
   readonly directory?: string | undefined;
@@ -63,7 +63,7 @@ export interface HealthReport {
  */
 const SLOTS_PER_STEP = 5000;
 const BLOCKS_AT_ONCE = 10;
-/** The most blocks of each kind of problem whose causes and files are looked up. */
+/** The maximum number of blocks of each kind of problem whose causes and files are looked up. */
 const MAX_INSPECTED = 50_000;
 
 interface Candidate {
@@ -85,7 +85,7 @@ export function findProblems(
 ): void {
   if (!deps.blocks.isPopulatingQueues) {
     const text =
-      'The namenode still waits for block reports. If this lasts, rfs fsck / names the files with unreported blocks.';
+      'The namenode is still waiting for block reports. If this persists, rfs fsck / lists the files with unreported blocks.';
     done(failure('RetriableException', text));
     return;
   }
@@ -100,9 +100,9 @@ class HealthCheck implements SlicedWork {
   private readonly caller: Caller;
   private readonly explaining: ExplainDeps;
   private readonly limit: number;
-  /** The directory of the query, with a slash at its end. */
+  /** The queried directory, with a trailing slash. */
   private readonly prefix: string | undefined;
-  /** Its entries that have a listed problem. */
+  /** The entries of the queried directory that have a listed problem. */
   private readonly listedEntries = new Set<string>();
   private readonly causes: Causes;
   private readonly done: (report: HealthReport) => void;
@@ -110,7 +110,7 @@ class HealthCheck implements SlicedWork {
   private readonly found = new Map<ProblemKind, Candidate[]>(PROBLEM_KINDS.map((kind) => [kind, []]));
   private readonly problems: Problem[] = [];
   private slot = 0;
-  /** The number of problems that were listed, or that the caller may not see. */
+  /** The number of problems processed: listed, or hidden from the caller. */
   private through = 0;
   private waiting: Candidate[] | undefined;
   /** The open files that are still to be checked. */
@@ -193,7 +193,7 @@ class HealthCheck implements SlicedWork {
     const [happened, remedy] = explanation;
     const next = owner
       ? remedy
-      : `The file is deleted, and kept for undelete. To give it up: rfs dfsadmin -purgeDeleted ${path}`;
+      : `The file is deleted, but retained for undelete. To discard it, run: rfs dfsadmin -purgeDeleted ${path}`;
     this.problems.push({ kind, cause, path, block: `blk_${idToText(id)}`, happened, next });
   }
 

@@ -1,4 +1,4 @@
-// What operators call: dfsadmin, fsck, health, usage, export, backup and metasave.
+// The administrative operations: dfsadmin, fsck, health, usage, export, backup and metasave.
 
 export { Activity } from './activity/activity.js';
 export { type Growth, growthOf } from './activity/forecast.js';

@@ -1,13 +1,16 @@
 import { failure } from '@rfs/protocol/exceptions';
 
-/** The refusal of a nameservice to give its part of an answer about the whole tree. */
+/** The refusal of a nameservice to return its partial result, because the ownership of paths has changed. */
 export const OWNERS_CHANGED = failure(
   'RetriableException',
-  'Entries below this path have changed their nameservice meanwhile. Try again when "rfs federation status" shows no move',
+  'Entries below this path moved to another nameservice during the operation. Try again when "rfs federation status" shows no move',
   'OWNERS_CHANGED',
 );
 
-/** Reads a part that has one value of JSON in each line. Yields the values that have arrived together. */
+/**
+ * Parses a nameservice's partial result, which has one JSON value per line. Yields the values in batches as they
+ * arrive.
+ */
 export async function* jsonLines<Line>(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Line[], void> {
   const decoder = new TextDecoder();
   let rest = '';

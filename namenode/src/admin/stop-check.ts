@@ -12,11 +12,11 @@ export interface StopCheckDeps {
 
 /** Why daemons must not stop now. */
 export interface StopVerdict {
-  /** Sentences. Empty when it is safe. */
+  /** The reasons why stopping is unsafe. Empty when it is safe. */
   readonly reasons: string[];
   /** Up to {@link MAX_LISTED_FILES} of the files that would become unreadable. */
   readonly files: string[];
-  /** The given names that belong to a daemon of that kind. */
+  /** The requested names that match a datanode; likewise for the other kind of daemon below. */
   readonly knownDatanodes: string[];
   readonly knownNamenodes: string[];
 }
@@ -25,9 +25,9 @@ export const MAX_LISTED_FILES = 100;
 const SLOTS_PER_STEP = 5000;
 
 /**
- * Checks that no block becomes unreadable if these datanodes stop now. It must run on the leader.
+ * Checks that no block becomes unreadable if these datanodes stop now. Must run on the leader.
  * @param names see `Datanode.isNamed`
- * @param isPermanent they will not return, so they must be decommissioned
+ * @param isPermanent the datanodes will not return, so they must be decommissioned
  */
 export function checkDatanodeStop(
   { machine, blocks, scheduler }: StopCheckDeps,
@@ -56,17 +56,17 @@ export function checkDatanodeStop(
     }
   }
   const owners = new Set<InodeId>();
-  let endangered = 0;
+  let atRisk = 0;
   let slot = stopping.size > 0 ? 0 : -1;
   const step = (): boolean => {
     if (slot >= 0) {
-      slot = blocks.scanEndangered(stopping, slot, SLOTS_PER_STEP, (owner) => {
-        endangered++;
+      slot = blocks.scanAtRisk(stopping, slot, SLOTS_PER_STEP, (owner) => {
+        atRisk++;
         if (owners.size < MAX_LISTED_FILES) owners.add(owner);
       });
       return false;
     }
-    if (endangered > 0) reasons.push(`${endangered} ${endangered === 1 ? 'block' : 'blocks'} would become unreadable.`);
+    if (atRisk > 0) reasons.push(`${atRisk} ${atRisk === 1 ? 'block' : 'blocks'} would become unreadable.`);
     done({
       reasons,
       files: [...owners].map((owner) => describeFile(machine, owner)).sort(),

@@ -14,7 +14,7 @@ export interface TrialDeps {
   readonly clock: Clock;
 }
 
-/** The calls of `rfs adopt` to a cluster that has moved in from Apache HDFS. */
+/** The calls of `rfs adopt` for a cluster that was migrated from Apache HDFS. */
 export const trialCalls = {
   rfsGetTrial: {
     route: 'COORDINATED',
@@ -38,16 +38,16 @@ export const trialCalls = {
   },
 } satisfies Calls<TrialDeps>;
 
-/** The trash that the end of the trial empties may have the last replicas of missing blocks. */
+/** Finalizing the trial empties the replica trash, which may contain the last replicas of missing blocks. */
 function checkNothingMissing({ machine, blocks, clock }: TrialDeps): Failure | undefined {
   if (runningTrial(machine.tree.store) === undefined) return undefined;
   if (!blocks.isPopulatingQueues) {
-    return failure('IOException', 'The datanodes have not reported all blocks yet. Wait for them, or give --force');
+    return failure('IOException', 'The datanodes have not reported all blocks yet. Wait for them, or use --force');
   }
   const { missingBlocks } = blocks.stats(clock.monotonicMs());
   if (missingBlocks === 0) return undefined;
   return failure(
     'IOException',
-    `Blocks are missing (${missingBlocks}), and the trash of the datanodes may have them. See "rfs fsck /", or give --force`,
+    `Blocks are missing (${missingBlocks}), and the trash of the datanodes may have them. See "rfs fsck /", or use --force`,
   );
 }

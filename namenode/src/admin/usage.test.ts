@@ -30,14 +30,14 @@ function withDirectories(sizes: readonly number[]): Harness {
 function spaceOf({ machine }: Harness, depth: number, caller = NOBODY): Usage {
   const turns: (() => void)[] = [];
   const scans = new ScanScheduler(machine, new VirtualClock(), (action) => turns.push(action), { error: assert.fail });
-  let answer: Usage | undefined;
+  let response: Usage | undefined;
   readUsage({ machine, scans }, caller, { path: '/', order: 'files', top: 50, depth }, (found) => {
     assert.ok(!isFailure(found));
-    answer = found;
+    response = found;
   });
   for (let next = turns.shift(); next !== undefined; next = turns.shift()) next();
-  assert.ok(answer !== undefined);
-  return answer;
+  assert.ok(response !== undefined);
+  return response;
 }
 
 test('directories below are looked into, the largest first, as long as that costs little', () => {

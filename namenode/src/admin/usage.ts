@@ -53,7 +53,7 @@ const STEP_ENTRIES = 200;
  */
 const SMALL_DIRECTORY = 1000;
 const ENTRIES_BELOW = 20_000;
-/** The number of entries that are listed for each of these directories. More would make an answer megabytes long. */
+/** The number of entries that are listed for each of these directories. More would make a response megabytes long. */
 const TOP_BELOW = 20;
 
 /**
@@ -63,14 +63,14 @@ const TOP_BELOW = 20;
 export function readUsage(
   deps: UsageDeps,
   caller: Caller,
-  question: UsageQuery,
+  query: UsageQuery,
   done: (found: Usage | Failure) => void,
 ): void {
   const begin = (): void => {
-    const tree = treeFor(deps, question.path);
-    const found = getReadable(tree, caller, question.path, 'File does not exist: ');
+    const tree = treeFor(deps, query.path);
+    const found = getReadable(tree, caller, query.path, 'File does not exist: ');
     if (isFailure(found)) done(found);
-    else deps.scans.addForClient(new SpaceWork(tree, caller, question, found, done), done, caller.user);
+    else deps.scans.addForClient(new SpaceWork(tree, caller, query, found, done), done, caller.user);
   };
   withRows(deps.machine.misses, begin, { fail: done });
 }
@@ -100,7 +100,10 @@ export function findQuotas(
   withRows(deps.machine.misses, begin, { fail: done });
 }
 
-/** Finds the paths that a caller may know. The check of a deep path can take milliseconds, so each is a step of its own. */
+/**
+ * Filters paths to those that are visible to a caller. Checking a deep path can take milliseconds, so each path is one
+ * step.
+ */
 export function findKnown(
   deps: UsageDeps,
   caller: Caller,
@@ -120,8 +123,8 @@ export function findKnown(
 }
 
 /**
- * Whether a caller may know that a path exists: they must be able to list all directories from the root to it, and to read
- * it. False also if a remote store cannot tell now.
+ * Whether a path is visible to a caller, who must be able to list all its ancestors and to read it. Also false if the
+ * remote store is unavailable.
  */
 function mayKnow({ machine: { tree, misses } }: UsageDeps, caller: Caller, path: string): boolean {
   const isReadable = (): boolean => {
@@ -143,33 +146,33 @@ class SpaceWork implements SlicedWork {
   private readonly tree: Tree;
   private readonly top: Inode;
   private readonly sums: ReadableUsage;
-  private readonly question: UsageQuery;
+  private readonly query: UsageQuery;
   private readonly done: (found: Usage) => void;
-  private answer: Usage | undefined;
-  /** The largest first. */
+  private response: Usage | undefined;
+  /** The directories that are still to be listed, the largest first. */
   private readonly waiting: DirectoryUsage[] = [];
   /** The number of entries that may still be checked below the first directory. */
   private entriesLeft = ENTRIES_BELOW;
 
-  constructor(tree: Tree, caller: Caller, question: UsageQuery, top: Inode, done: (found: Usage) => void) {
+  constructor(tree: Tree, caller: Caller, query: UsageQuery, top: Inode, done: (found: Usage) => void) {
     this.tree = tree;
     this.top = top;
     this.sums = new ReadableUsage(tree, caller, top);
-    this.question = question;
+    this.query = query;
     this.done = done;
   }
 
   step(): boolean {
     if (!this.sums.step(STEP_ENTRIES)) return false;
-    this.answer ??= this.useOf(this.top, this.question.depth, true);
+    this.response ??= this.useOf(this.top, this.query.depth, true);
     const directory = this.waiting[0];
     if (directory === undefined) {
-      this.done(this.answer);
+      this.done(this.response);
       return true;
     }
     if (!directory.scan.step(STEP_ENTRIES)) return false;
     this.waiting.shift();
-    // The size of a shared directory is known only with the answers of the other nameservices.
+    // The size of a directory that spans nameservices is known only after their partial results are merged.
     const { largest } = directory.scan;
     const shared = directory.shared.filter(({ id }) => largest.every((entry) => entry.id !== id));
     for (const inode of [...largest, ...shared]) directory.into.push(this.useOf(inode, directory.depth - 1, false));
@@ -177,14 +180,19 @@ class SpaceWork implements SlicedWork {
   }
 
   private useOf(inode: Inode, depth: number, first: boolean): Usage {
-    const { tree, sums, question } = this;
+    const { tree, sums, query } = this;
     const space = sums.of(inode);
     let largest: Usage[] | undefined;
-    if (inode instanceof Directory && space !== undefined && depth > 0 && (first || this.affords(inode.childCount))) {
-      const top = first ? question.top : Math.min(question.top, TOP_BELOW);
+    if (
+      inode instanceof Directory &&
+      space !== undefined &&
+      depth > 0 &&
+      (first || this.fitsBudget(inode.childCount))
+    ) {
+      const top = first ? query.top : Math.min(query.top, TOP_BELOW);
       largest = [];
       this.waiting.push({
-        scan: new SpaceScan(tree, inode, question.order, top, (entry) => sums.of(entry)),
+        scan: new SpaceScan(tree, inode, query.order, top, (entry) => sums.of(entry)),
         shared: sums.sharedIn(inode),
         depth,
         into: largest,
@@ -200,7 +208,7 @@ class SpaceWork implements SlicedWork {
     };
   }
   /** Whether a directory on a lower level is listed. */
-  private affords(entries: number): boolean {
+  private fitsBudget(entries: number): boolean {
     if (entries > Math.min(SMALL_DIRECTORY, this.entriesLeft)) return false;
     this.entriesLeft -= entries;
     return true;

@@ -88,7 +88,7 @@ test('the replicas of a dead datanode are removed, the block is copied, and its 
   assert.equal(cluster.blocks.stats(cluster.nowMs).excessReplicas, 1);
 });
 
-test('an ordered copy that does not arrive is ordered again', () => {
+test('a scheduled copy that does not arrive is scheduled again', () => {
   const cluster = new TestCluster().start(2).lead();
   cluster.write(B, 2, 0);
   cluster.advance(3000);
@@ -121,7 +121,7 @@ test('surplus replicas are deleted: the hint first, then on the fullest datanode
   assert.deepEqual(cluster.where(B), [2, 3]);
 });
 
-test('a surplus replica stays when another one was lost before the datanode was told', () => {
+test('a surplus replica stays when another one was lost before the datanode got the command', () => {
   const cluster = new TestCluster().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.incremental(3, 'RECEIVED', { id: B, stamp: GS, lengthBytes: 100 }, uuid(1));

@@ -1,6 +1,6 @@
 import { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { owningBlockId, type Redundancy, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { owningBlockId, type Redundancy, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import type { NamespaceEvents, StampRange, StorageRef } from '../namespace/index.js';
 import type { EarlyChanges } from './block-map-updater.js';
 import { BlockMapUpdater } from './block-map-updater.js';
@@ -13,7 +13,7 @@ import type { ReaderLocation, Topology } from './datanodes/topology.js';
 import type { FederationFacts } from './federation/federation-facts.js';
 import { LocationHints } from './federation/location-hints.js';
 import { SharedPool } from './federation/shared-pool.js';
-import { countUnits, InternalBlockCounts } from './groups/internal-block-counts.js';
+import { countIndices, InternalBlockCounts } from './groups/internal-block-counts.js';
 import { NOT_GOOD } from './map/block-map.js';
 import { PeriodicTasks } from './periodic-tasks.js';
 import type { PlacementPolicy, PlacementRequest } from './placement/index.js';
@@ -28,7 +28,7 @@ import type { MetaSaveBlock } from './queries/metasave-scan.js';
 import { scanForMetaSave } from './queries/metasave-scan.js';
 import { hasNewerReplica, type NewerReplicas, newerReplicas } from './queries/newer-replicas.js';
 import { clusterStats } from './queries/stats.js';
-import { scanEndangered } from './queries/stop-scan.js';
+import { scanAtRisk } from './queries/stop-scan.js';
 import { BlockRecovery } from './redundancy/block-recovery.js';
 import { CommandDispatcher } from './redundancy/command-dispatcher.js';
 import { ReplicaCounts } from './redundancy/counts.js';
@@ -47,9 +47,9 @@ import type { BlockRef, ClusterStats, DatanodeReportKind, RandomSource, ReplicaW
 import { BlockState } from './types.js';
 
 /**
- * The blocks, replicas and datanodes of a namenode, separate from the namespace. It has no side effects: the caller
- * passes every time in monotonic ms, and random numbers come from the given Chance. It starts as a follower whose block
- * map is being rebuilt.
+ * Manages a namenode's blocks, replicas and datanodes, separately from the namespace. The block manager has no side
+ * effects: callers pass the time in monotonic ms, and random numbers come from the given RandomSource. It starts as a
+ * follower whose block map is being rebuilt.
  */
 export class BlockManager {
   /** Receives the events of the applied log. */
@@ -73,7 +73,7 @@ export class BlockManager {
   private readonly tasks: PeriodicTasks;
   private readonly updater: BlockMapUpdater;
   private readonly counts = new ReplicaCounts();
-  private readonly units = new InternalBlockCounts();
+  private readonly internalBlocks = new InternalBlockCounts();
 
   /** @param policyOf returns the storage policy of a file; by default all files are HOT */
   constructor(config: BlockManagerConfig, random: RandomSource, policyOf?: PolicyOf, placement?: PlacementPolicy) {
@@ -111,8 +111,8 @@ export class BlockManager {
     const dispatcher = new CommandDispatcher(context, redundancy, recovery);
     const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode };
     this.datanodeHandler = new DatanodeHandler(context, receivers);
-    const parts = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
-    this.tasks = new PeriodicTasks(context, datanodes, parts);
+    const deps = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
+    this.tasks = new PeriodicTasks(context, datanodes, deps);
   }
 
   get placement(): PlacementPolicy {
@@ -124,14 +124,14 @@ export class BlockManager {
     return this.context.deletedBytes;
   }
 
-  /** About `count` blocks will be restored. The result is kept up to date until `endRestoring`. */
+  /** Prepares the map for loading about `count` blocks from the store. The result is updated until `endRestoring`. */
   beginRestoring(count: number): EarlyChanges {
     this.context.map.reserve(count);
     this.updater.early = { blocks: new IdMap(), receivers: new Set() };
     return this.updater.early;
   }
 
-  /** Adds a block from the store to the map. Its values must be those after the last event. */
+  /** Adds a block from the store to the map. The arguments must reflect the last event. */
   restore(
     block: BlockId,
     inode: InodeId,
@@ -148,7 +148,7 @@ export class BlockManager {
     this.updater.early = undefined;
   }
 
-  /** The map contains all blocks. `lastStamp` is the highest generation stamp that the namespace has given out. */
+  /** Marks the block map as complete. `lastStamp` is the highest generation stamp that the namespace has issued. */
   endRebuild(lastStamp: GenerationStamp): void {
     this.updater.observeStamp(lastStamp);
     this.context.rebuilding = false;
@@ -157,8 +157,8 @@ export class BlockManager {
   }
 
   /**
-   * The state was replaced without events. Removes up to `count` blocks, and all datanodes. Returns true when no block
-   * is left.
+   * Clears the map after the state was replaced without events. Each call removes all datanodes and up to `count`
+   * blocks. Returns true when no block is left.
    */
   forget(count: number): boolean {
     this.safeMode.reenter();
@@ -170,7 +170,10 @@ export class BlockManager {
     return this.context.federation !== undefined;
   }
 
-  /** From now on other nameservices share the datanodes. A follower may learn this after it has got reports of their blocks. */
+  /**
+   * Enables federation: other nameservices share the datanodes from now on. A follower may learn this only after it has
+   * received reports of their blocks.
+   */
   federate(federation: FederationFacts): void {
     this.context.federation = federation;
     this.context.future.forget();
@@ -178,27 +181,30 @@ export class BlockManager {
     this.tasks.reprocessAll();
   }
 
-  /** The highest numbers of replicas that were reported before the log had created their blocks. */
+  /**
+   * The highest block id and generation stamp among the replicas that were reported before the log created their
+   * blocks.
+   */
   get highestPending(): { readonly id: number; readonly stamp: number } {
     return this.reportProcessor.messages.highest;
   }
 
   /**
-   * The namespace has given out a stamp. Reports with higher stamps are about blocks that this node does not know yet.
+   * Records an issued generation stamp. Reports with higher stamps refer to blocks that this node does not know yet.
    */
   observeStamp(stamp: GenerationStamp): void {
     this.updater.observeStamp(stamp);
   }
 
-  /** The stamps that restores have skipped. They do not count as issued. */
+  /** Sets the generation stamps that restores have skipped, which do not count as issued. */
   setSkippedStamps(ranges: readonly StampRange[]): void {
     this.context.skippedStamps = ranges;
   }
 
   /**
-   * This node has become the leader and has applied the first entry of its term, or it no longer leads. A new leader
-   * does not assume that storages have only what they last reported. It deletes excess replicas only after a storage
-   * has reported again.
+   * Called when this node starts to serve as the leader (it has applied the first entry of its term) or stops leading.
+   * A new leader marks all storages as stale, and deletes excess replicas only after their storages have reported
+   * again.
    */
   setLeader(leader: boolean, nowMs: number): void {
     this.context.nowMs = nowMs;
@@ -214,40 +220,43 @@ export class BlockManager {
   }
 
   /**
-   * Until now this node could not receive heartbeats: it was not running, was paused, or was cut off. The silence of
-   * datanodes is counted from now on.
+   * Restarts the heartbeat expiry of all datanodes, after a period in which this node could not receive heartbeats
+   * because it was stopped, paused or partitioned.
    */
   resetHeartbeatExpiry(nowMs: number): void {
     this.context.nowMs = nowMs;
     this.context.listeningSinceMs = nowMs;
   }
 
-  /** True when more datanodes will probably send heartbeats soon. Then there will be more to choose from. */
+  /** True if additional datanodes will probably send heartbeats soon and become available for placement. */
   expectsDatanodes(nowMs: number): boolean {
     return this.datanodes.expectsMore(nowMs);
   }
 
-  /** Starts to decommission the datanode, or takes it back into service. Repeating the same order changes nothing. */
+  /** Starts decommissioning the datanode, or returns it to service. Idempotent. */
   setDecommissioning(datanode: Datanode, leave: boolean, nowMs: number): void {
     this.context.nowMs = nowMs;
     if (leave) this.adminManager.startDecommission(datanode);
     else this.adminManager.stop(datanode);
   }
 
-  /** Puts the datanode into maintenance until `untilMs` (monotonic). It is expected back with its replicas. */
+  /**
+   * Puts the datanode into maintenance until `untilMs` (monotonic). The datanode is expected to return with its
+   * replicas.
+   */
   setMaintenance(datanode: Datanode, untilMs: number, nowMs: number): void {
     this.context.nowMs = nowMs;
     this.adminManager.startMaintenance(datanode, untilMs);
   }
 
-  /** The datanode must not belong to the cluster, so it counts as dead at once. */
+  /** Marks a datanode that is not allowed in the cluster as dead immediately. */
   expel(datanode: Datanode): void {
     this.datanodes.expel(datanode);
   }
 
   /**
-   * A client or datanode found wrong data in a replica. `by` is its address. An internal block has its own id. Unknown
-   * replicas are ignored.
+   * Records that a client or datanode, at the address `by`, found a corrupt replica. An internal block is identified by
+   * its own id. Unknown replicas are ignored.
    */
   reportBadBlock(block: BlockRef, uuid: string, storageId: string, by = ''): void {
     const datanode = this.datanodes.get(uuid);
@@ -256,7 +265,9 @@ export class BlockManager {
     else for (const candidate of datanode?.storages ?? []) this.reportProcessor.markCorrupt(candidate, block, by);
   }
 
-  /** Chooses storages for a new block or for more replicas. Returns fewer than requested when there are no more. */
+  /**
+   * Chooses storages for a new block or for additional replicas. Returns fewer than requested if too few are available.
+   */
   chooseTargets(request: PlacementRequest, nowMs: number): Storage[] {
     this.context.nowMs = nowMs;
     return this.placement.chooseTargets(request, nowMs);
@@ -267,7 +278,7 @@ export class BlockManager {
     return this.datanodes.locate(ip, hostName);
   }
 
-  /** Undefined for a block that is not in the map. */
+  /** Returns the locations of a block; undefined if the block is not in the map. */
   locations(block: BlockId, reader: ReaderLocation | undefined, listsShort = false): BlockLocations | undefined {
     return this.located.of(block, reader, listsShort);
   }
@@ -282,27 +293,26 @@ export class BlockManager {
     const slot = map.slotOf(block);
     if (slot < 0) return false;
     const policy = map.codingOf(slot);
-    const minimum = policy === undefined ? config.minReplication : usedDataUnits(policy, lengthBytes);
+    const minimum = policy === undefined ? config.minReplication : usedDataBlocks(policy, lengthBytes);
     const construction = open.get(slot);
     if (construction === undefined) {
       return map.stampOf(slot) === stamp && map.lengthOf(slot) === lengthBytes && this.liveReplicas(block) >= minimum;
     }
     let good = 0;
-    let units = 0;
+    let internalBlocks = 0;
     for (const replica of construction.reported) {
       if (!replica.finalized || replica.stamp !== stamp || !replica.storage.datanode.alive) continue;
-      if (replica.lengthBytes !== map.unitLength(slot, replica.unit, lengthBytes)) continue;
-      const ref = context.refOf(slot, replica.storage, replica.unit);
+      if (replica.lengthBytes !== map.internalLength(slot, replica.blockIndex, lengthBytes)) continue;
+      const ref = context.refOf(slot, replica.storage, replica.blockIndex);
       if (ref < 0 || (map.flagsAt(slot, ref) & NOT_GOOD) !== 0) continue;
       good++;
-      if (replica.lengthBytes > 0) units |= 1 << replica.unit;
+      if (replica.lengthBytes > 0) internalBlocks |= 1 << replica.blockIndex;
     }
-    return (policy === undefined ? good : countUnits(units)) >= minimum;
+    return (policy === undefined ? good : countIndices(internalBlocks)) >= minimum;
   }
 
   /**
-   * True when a block that its client has committed still waits for its minimum of replicas. While the map is being
-   * filled, it is true when there may be such a block.
+   * True if a committed block has not yet reached its minimum replication. Always true while the map is being rebuilt.
    */
   get awaitsReplicas(): boolean {
     const { map, rebuilding } = this.context;
@@ -322,7 +332,7 @@ export class BlockManager {
     return hasNewerReplica(this.context, this.reportProcessor.messages, block);
   }
 
-  /** Finds the replicas of many blocks. `known` has the volumes that the receiver of the answers knows. */
+  /** Finds the replicas of many blocks. `known` has the volumes that the receiver of the results already knows. */
   scanLocations(blocks: Float64Array, known: Map<number, Storage>): LocationScan {
     return new LocationScan(this.context, blocks, known);
   }
@@ -351,18 +361,18 @@ export class BlockManager {
     return this.context.low.missingCount;
   }
 
-  /** True when this node leads and has checked every block. Until then the counts of missing blocks are too low. */
+  /** True when this node leads and has checked every block. Before that, the counts of missing blocks are too low. */
   get hasCheckedAllBlocks(): boolean {
     return this.isPopulatingQueues && this.redundancy.scan >= this.context.map.highSlot;
   }
 
-  /** True when this node leads and the startup safe mode is over (isPopulatingReplQueues). */
+  /** True when this node leads and the startup safe mode has ended (isPopulatingReplQueues). */
   get isPopulatingQueues(): boolean {
     return this.context.populating && !this.safeMode.startup;
   }
 
   /**
-   * Checks `count` slots of the map from `from` on (0 at first). Calls `visit` with each block without any good
+   * Checks `count` slots of the map from `from` on (0 at first). Calls `visit` with each block that has no good
    * replica, and its owner, until `visit` returns false. Returns the slot where the next call continues, or -1 at the
    * end. A slot stays valid for later calls, but blocks that are added in between may be missed.
    */
@@ -376,27 +386,22 @@ export class BlockManager {
     return end < map.highSlot ? end : -1;
   }
 
-  /** Like `scanMissing`, but finds blocks that wait for something. */
+  /** Like `scanMissing`, but finds the blocks that metaSave lists: those with pending work or corrupt replicas. */
   scanForMetaSave(from: number, count: number, visit: (block: MetaSaveBlock) => void): number {
     return scanForMetaSave(this.context, this.redundancy.postponed, from, count, visit);
   }
 
   /** Like `scanMissing`, but finds the blocks that would become unreadable if these datanodes stopped now. */
-  scanEndangered(
-    stopping: ReadonlySet<Datanode>,
-    from: number,
-    count: number,
-    visit: (owner: InodeId) => void,
-  ): number {
-    return scanEndangered(this.context, stopping, from, count, visit);
+  scanAtRisk(stopping: ReadonlySet<Datanode>, from: number, count: number, visit: (owner: InodeId) => void): number {
+    return scanAtRisk(this.context, stopping, from, count, visit);
   }
 
-  /** For a block group, the number of different internal blocks. */
+  /** The number of live replicas; for a block group, the number of distinct live internal blocks. */
   liveReplicas(block: BlockId): number {
     const { map, table } = this.context;
     const slot = map.slotOf(block);
     if (slot < 0) return 0;
-    if (map.isGroup(slot)) return countUnits(this.units.count(this.context, slot).live);
+    if (map.isGroup(slot)) return countIndices(this.internalBlocks.count(this.context, slot).live);
     this.counts.count(map, table, slot);
     return this.counts.live;
   }
@@ -405,7 +410,7 @@ export class BlockManager {
   recoveryLocations(block: BlockId): InternalBlockLocation[] {
     const slot = this.context.map.slotOf(block);
     const construction = slot < 0 ? undefined : this.context.open.get(slot);
-    return construction === undefined ? [] : this.recovery.units(slot, construction);
+    return construction === undefined ? [] : this.recovery.internalBlocks(slot, construction);
   }
 
   /** The datanodes that may have data of an incomplete block, in addition to those that have reported it. */
@@ -413,18 +418,18 @@ export class BlockManager {
     return this.recovery.expectedLocations(block);
   }
 
-  /** True while datanodes may be working on a recovery of the block that this leader has ordered. */
+  /** True while datanodes may be running a recovery of the block that this leader started. */
   isRecovering(block: BlockId, nowMs: number): boolean {
     return this.recovery.isUnderWay(block, nowMs);
   }
 
-  /** Files with a recovery that has failed, or that another leader has ordered. It must be ordered again. */
+  /** The files whose block recovery must be restarted, because it failed or was started by another leader. */
   recoveriesToRepeat(nowMs: number): InodeId[] {
     this.context.nowMs = nowMs;
     return this.recovery.toRepeat(nowMs);
   }
 
-  /** Calls `watcher` for every finalized replica of the block, until it is removed. */
+  /** Calls `watcher` for every finalized replica of the block, until `unwatch` is called. */
   watch(block: BlockId, watcher: ReplicaWatcher): void {
     this.watchers.add(block, watcher);
   }
@@ -434,8 +439,8 @@ export class BlockManager {
   }
 
   /**
-   * Must be called often. Does sliced work (reports, lost storages, scans) for about `budget` entries. Returns true
-   * while more is left.
+   * Runs about `budget` entries of incremental work (reports, lost storages, scans). Must be called frequently. Returns
+   * true if work remains.
    */
   tick(nowMs: number, budget: number): boolean {
     this.context.nowMs = nowMs;
@@ -443,8 +448,8 @@ export class BlockManager {
   }
 
   /**
-   * setSafeMode ENTER or LEAVE was applied. Not for entries that are replayed at a start, because LEAVE also ends the
-   * startup safe mode.
+   * Applies setSafeMode ENTER or LEAVE. Not called for entries that are replayed at startup, because LEAVE also ends
+   * the startup safe mode.
    */
   setManualSafeMode(on: boolean): void {
     this.safeMode.setManual(on);

@@ -10,12 +10,12 @@ import type { LocationHints } from './federation/location-hints.js';
 import { CORRUPT, MISMATCHED, NOT_GOOD, OTHER_DIGEST, RBW, SAME_DIGEST } from './map/block-map.js';
 import { type ReportedReplica, UnderConstruction } from './map/under-construction.js';
 import type { BlockRecovery } from './redundancy/block-recovery.js';
-import { orderRemovedDeletion } from './redundancy/deletion.js';
+import { scheduleRemovedDeletion } from './redundancy/deletion.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
 import type { ReportProcessor } from './reports/report-processor.js';
 import { BlockState } from './types.js';
 
-/** What the log has changed while the blocks are restored. */
+/** The changes that the log makes while the block map is being loaded from the store. */
 export interface EarlyChanges {
   /** Blocks that have changed before they were in the map, and blocks that were removed. A purge can add millions. */
   readonly blocks: IdMap;
@@ -25,7 +25,7 @@ export interface EarlyChanges {
 
 /** Updates the block map with the events of the applied log. */
 export class BlockMapUpdater implements NamespaceEvents {
-  /** Undefined while no blocks are restored. */
+  /** Undefined unless the block map is being loaded from the store. */
   early: EarlyChanges | undefined;
   readonly imports: Imports;
   /** The number of slots in the map that `forget` has checked. */
@@ -53,7 +53,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.imports = new Imports(context, { redundancy, reportProcessor, recovery, hints, remove });
   }
 
-  /** Adds a block from the store. Ignored when an event has already added it, unless that was for an import. */
+  /** Adds a block from the store. Ignored when an event has already added it, unless the event was an import. */
   restore(
     block: BlockId,
     inode: InodeId,
@@ -70,12 +70,12 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.observeStamp(stamp);
     const slot = map.insert(block, inode, stamp, lengthBytes, redundancy, state);
     if (state !== BlockState.COMPLETE) open.set(slot, new UnderConstruction(expected, isStriped(redundancy)));
-    // An empty group has no internal blocks, so no report would ever make it count for the safe mode.
+    // An empty block group has no internal blocks, so no report would ever count it as safe.
     else if (lengthBytes === 0) this.redundancy.refresh(slot);
     this.reportProcessor.reprocess(block);
   }
 
-  /** Removes up to `count` blocks, while no events arrive. Returns true when none is left. */
+  /** Removes up to `count` blocks. No events may arrive meanwhile. Returns true when no block is left. */
   forget(count: number): boolean {
     const { map } = this.context;
     this.context.rebuilding = true;
@@ -112,7 +112,7 @@ export class BlockMapUpdater implements NamespaceEvents {
 
   /**
    * Replicas on the expected datanodes are assumed to have the new stamp too, because datanodes do not report that
-   * change (pipeline recovery). All other replicas keep the old stamp and are recognized by it.
+   * change (pipeline recovery). All other replicas keep the old stamp and are therefore detected as stale.
    */
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void {
     const { map, open, pending, table } = this.context;
@@ -132,7 +132,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     // before the client reported the recovery.
     this.context.digests.reset(slot, (ref) => {
       const storage = table.get(map.storageAt(slot, ref));
-      const reported = storage === undefined ? undefined : construction.of(storage, map.unitAt(slot, ref));
+      const reported = storage === undefined ? undefined : construction.of(storage, map.blockIndexAt(slot, ref));
       return reported?.finalized === true && reported.stamp >= stamp;
     });
     map.setContent(slot, stamp, lengthBytes);
@@ -142,7 +142,10 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.reportProcessor.reprocess(block);
   }
 
-  /** Every node records the recovery. Only the leader tells datanodes about it, and a new leader orders another one. */
+  /**
+   * Records the start of a block recovery, on every node. Only the leader sends the command to a datanode, and a new
+   * leader starts a new recovery.
+   */
   blockRecoveryStarted(
     block: BlockId,
     stamp: GenerationStamp,
@@ -154,7 +157,7 @@ export class BlockMapUpdater implements NamespaceEvents {
   ): void {
     this.blockReopened(block, stamp, lengthBytes, expected);
     this.observeStamp(recoveryStamp);
-    this.recovery.order(block, recoveryStamp, truncateBytes, copy);
+    this.recovery.schedule(block, recoveryStamp, truncateBytes, copy);
   }
 
   blockCommitted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
@@ -209,7 +212,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     if (construction !== undefined) this.unschedule(construction);
     for (let ref = map.first(slot); ref >= 0; ref = map.first(slot)) {
       const storage = table.get(map.storageAt(slot, ref));
-      if (storage !== undefined && deletesReplicas) orderRemovedDeletion(this.context, slot, ref, storage.datanode);
+      if (storage !== undefined && deletesReplicas) scheduleRemovedDeletion(this.context, slot, ref, storage.datanode);
       replicas.drop(slot, ref);
     }
     open.delete(slot);
@@ -238,7 +241,7 @@ export class BlockMapUpdater implements NamespaceEvents {
   private slotToChange(block: BlockId): number {
     const slot = this.context.map.slotOf(block);
     if (slot >= 0 && !this.context.map.isImported(slot)) return slot;
-    // While blocks are restored, an import may have the slot of a block whose own file is still to be read.
+    // During loading, an imported block may occupy the slot of a block whose own file has not been read yet.
     if (this.early !== undefined) this.early.blocks.set(block, 0);
     else if (slot >= 0) this.imports.adopt(slot);
     return slot;
@@ -246,7 +249,7 @@ export class BlockMapUpdater implements NamespaceEvents {
 
   /**
    * Updates the leader's estimate of the blocks that are being written to its datanodes. A follower has no estimate: it
-   * may get the report of a replica before it has applied the block, and would then wait for that report forever.
+   * may receive the report of a replica before it has applied the block, and would then wait for that report forever.
    */
   private schedule(expected: readonly StorageRef[]): void {
     for (const { datanodeUuid, storageId } of expected) {
@@ -256,13 +259,13 @@ export class BlockMapUpdater implements NamespaceEvents {
   }
 
   /**
-   * The block is given up, so replicas that have not been reported will not come
+   * Removes an abandoned block's unreported replicas from the scheduled counts
    * (FSDirWriteFileOp.unprotectedRemoveBlock).
    */
   private unschedule(construction: UnderConstruction): void {
     for (const [at, { datanodeUuid, storageId }] of construction.expected.entries()) {
       const storage = this.datanodes.storage(datanodeUuid, storageId);
-      if (storage !== undefined && construction.of(storage, construction.unitAt(at))?.finalized !== true) {
+      if (storage !== undefined && construction.of(storage, construction.blockIndexAt(at))?.finalized !== true) {
         storage.datanode.dropScheduled(storage.type);
       }
     }
@@ -278,34 +281,34 @@ export class BlockMapUpdater implements NamespaceEvents {
   ): void {
     const { map, replicas } = this.context;
     const flags = map.flagsAt(slot, ref);
-    const unit = map.unitAt(slot, ref);
-    const reported = construction.of(storage, unit) ?? {
+    const blockIndex = map.blockIndexAt(slot, ref);
+    const reported = construction.of(storage, blockIndex) ?? {
       stamp: oldStamp,
-      lengthBytes: map.unitLength(slot, unit),
+      lengthBytes: map.internalLength(slot, blockIndex),
       finalized: true,
     };
     if ((flags & CORRUPT) !== 0) {
-      // A damaged replica that stays behind must be deleted with the stamp that it has.
-      if ((flags & MISMATCHED) !== 0 || reported.stamp >= stamp || construction.expects(storage, unit)) return;
+      // A corrupt replica outside the new pipeline must be deleted with its actual generation stamp.
+      if ((flags & MISMATCHED) !== 0 || reported.stamp >= stamp || construction.expects(storage, blockIndex)) return;
       replicas.setFlags(slot, ref, flags | MISMATCHED);
       replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
       return;
     }
     if (reported.stamp >= stamp) {
-      construction.addReported(storage, unit, reported.stamp, reported.lengthBytes, reported.finalized);
+      construction.addReported(storage, blockIndex, reported.stamp, reported.lengthBytes, reported.finalized);
       return;
     }
-    if (construction.expects(storage, unit)) {
-      construction.addReported(storage, unit, stamp, reported.lengthBytes, false);
+    if (construction.expects(storage, blockIndex)) {
+      construction.addReported(storage, blockIndex, stamp, reported.lengthBytes, false);
       replicas.setFlags(slot, ref, RBW);
       return;
     }
-    construction.addReported(storage, unit, reported.stamp, reported.lengthBytes, reported.finalized);
+    construction.addReported(storage, blockIndex, reported.stamp, reported.lengthBytes, reported.finalized);
     replicas.setFlags(slot, ref, flags | MISMATCHED);
     replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
   }
 
-  /** Checks for each replica whether it is what the client committed (BlockManager.commitBlock). */
+  /** Checks each replica against the stamp and length that the client committed (BlockManager.commitBlock). */
   private commit(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
     const { map, open } = this.context;
     map.setContent(slot, stamp, lengthBytes);
@@ -313,7 +316,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     const construction = open.get(slot);
     if (construction === undefined) return;
     for (const reported of [...construction.reported]) {
-      const ref = this.context.refOf(slot, reported.storage, reported.unit);
+      const ref = this.context.refOf(slot, reported.storage, reported.blockIndex);
       if (ref >= 0) this.commitReplica(slot, ref, construction, reported);
     }
   }
@@ -325,9 +328,9 @@ export class BlockMapUpdater implements NamespaceEvents {
     if ((flags & CORRUPT) !== 0 && (flags & MISMATCHED) === 0) return;
     if (!reported.finalized) {
       if (reported.stamp >= stamp) return;
-      construction.forget(reported.storage, reported.unit);
+      construction.forget(reported.storage, reported.blockIndex);
       replicas.drop(slot, ref);
-    } else if (reported.stamp === stamp && reported.lengthBytes === map.unitLength(slot, reported.unit)) {
+    } else if (reported.stamp === stamp && reported.lengthBytes === map.internalLength(slot, reported.blockIndex)) {
       replicas.setFlags(slot, ref, flags & (SAME_DIGEST | OTHER_DIGEST));
     } else {
       replicas.setFlags(slot, ref, flags | CORRUPT | MISMATCHED);
@@ -336,7 +339,7 @@ export class BlockMapUpdater implements NamespaceEvents {
   }
 
   /**
-   * Replicas that are still being finalized count as ordered, so that they are not copied unnecessarily
+   * Marks replicas that are still being finalized as pending, to avoid needless re-replication
    * (addExpectedReplicasToPending).
    */
   private expectRest(slot: number, construction: UnderConstruction): void {
@@ -345,13 +348,13 @@ export class BlockMapUpdater implements NamespaceEvents {
     for (const [at, expected] of construction.expected.entries()) {
       const storage = this.datanodes.storage(expected.datanodeUuid, expected.storageId);
       if (storage === undefined || !storage.datanode.alive) continue;
-      const unit = construction.unitAt(at);
+      const blockIndex = construction.blockIndexAt(at);
       // Clients do not write the empty internal blocks of a short block group.
-      if (map.isGroup(slot) && map.unitLength(slot, unit) === 0) continue;
+      if (map.isGroup(slot) && map.internalLength(slot, blockIndex) === 0) continue;
       const reported = construction.reported.find(
-        (one) => one.storage.datanode === storage.datanode && one.unit === unit,
+        (one) => one.storage.datanode === storage.datanode && one.blockIndex === blockIndex,
       );
-      const ref = reported === undefined ? -1 : this.context.refOf(slot, reported.storage, unit);
+      const ref = reported === undefined ? -1 : this.context.refOf(slot, reported.storage, blockIndex);
       if (ref < 0 || (map.flagsAt(slot, ref) & NOT_GOOD) === RBW) rest.push(storage);
     }
     if (rest.length > 0) pending.add(slot, rest, this.context.nowMs);

@@ -3,28 +3,32 @@ import type { BlockId } from '@rfs/base/ids';
 import type { Datanode } from './datanodes/datanode.js';
 import type { RandomSource } from './types.js';
 
-/** Memory is locked in whole pages. Where they are larger, a full datanode refuses some orders. */
+/**
+ * Memory is locked in whole pages. On systems with larger pages, a datanode with a full cache rejects some cache
+ * commands.
+ */
 const PAGE_BYTES = 4096;
-/** When a datanode has not cached a block after this time, another one gets the chance. */
-const ORDER_TIMEOUT_SECONDS = 60;
+/** If a datanode has not cached a block within this time, another datanode may be chosen. */
+const COMMAND_TIMEOUT_SECONDS = 60;
 
 /** The memory that a replica of this length takes. */
 export function lockedBytesOf(lengthBytes: number): number {
   return Math.ceil(lengthBytes / PAGE_BYTES) * PAGE_BYTES;
 }
 
-/** What one datanode should have cached. */
+/** The planned cache contents of one datanode. */
 interface Share {
   readonly blocks: IdMap;
-  /** Those that it does not have yet, with the values of `DatanodeCache.ordered`. */
-  readonly ordered: IdMap;
+  /** The planned blocks that the datanode has not cached yet, with the values of `DatanodeCache.ordered`. */
+  readonly scheduled: IdMap;
   readonly toCache: BlockId[];
   freeBytes: number;
 }
 
 /**
- * Decides in one pass over all directives which datanode caches which replica (CacheReplicationMonitor). What is cached
- * and still wanted stays where it is. Blocks that are wanted first get the free memory first. Nothing changes before `order`.
+ * Decides in one pass over all directives which datanode caches which replica (CacheReplicationMonitor). Cached
+ * replicas that are still required stay where they are. Free memory goes to blocks in the order of the `want` calls.
+ * The plan takes effect only when `schedule` is called.
  */
 export class CachePlan {
   private readonly shares = new Map<Datanode, Share>();
@@ -38,12 +42,13 @@ export class CachePlan {
   }
 
   /**
-   * A directive wants the block cached on so many datanodes. If several want it, the highest number counts.
-   * @param holders the datanodes with a good replica
-   * @returns how many of the wanted replicas are cached now
+   * Records that a directive requires the block to be cached on `replication` datanodes. If several directives cover
+   * the block, the highest replication applies.
+   * @param datanodes the datanodes that store a good replica
+   * @returns the number of required replicas that are currently cached
    */
-  want(block: BlockId, lengthBytes: number, holders: readonly Datanode[], replication: number): number {
-    const usable = holders.filter(({ inService, cacheCapacityBytes }) => inService && cacheCapacityBytes > 0);
+  want(block: BlockId, lengthBytes: number, datanodes: readonly Datanode[], replication: number): number {
+    const usable = datanodes.filter(({ inService, cacheCapacityBytes }) => inService && cacheCapacityBytes > 0);
     const others = usable.filter((datanode) => !this.shareOf(datanode).blocks.has(block));
     const lockedBytes = lockedBytesOf(lengthBytes);
     for (let count = usable.length - others.length; count < replication; count++) {
@@ -55,16 +60,17 @@ export class CachePlan {
       others.splice(others.indexOf(chosen), 1);
       this.assign(chosen, block, lockedBytes);
     }
-    return Math.min(replication, holders.filter(({ cache }) => cache.has(block)).length);
+    return Math.min(replication, datanodes.filter(({ cache }) => cache.has(block)).length);
   }
 
-  /** Replaces the orders of a datanode with those that lead to this plan. */
-  order(datanode: Datanode): void {
+  /** Replaces the datanode's pending cache commands with those that implement this plan. */
+  schedule(datanode: Datanode): void {
     const { cache, storages } = datanode;
     const share = this.shares.get(datanode);
-    cache.ordered = share?.ordered;
+    cache.scheduled = share?.scheduled;
     cache.toCache = share?.toCache ?? [];
-    // Before its block reports, the datanode is the holder of nothing, although its cached replicas may be wanted.
+    // Until its block reports arrive, the datanode has no known replicas, although its cached replicas may still be
+    // required.
     const isKnown = storages.length > 0 && storages.every((each) => each.hasReported || each.health === 'FAILED');
     const unwanted = isKnown ? cache.reported.filter((block) => share?.blocks.has(block) !== true) : [];
     cache.toUncache = [...unwanted] as BlockId[];
@@ -74,18 +80,24 @@ export class CachePlan {
     const share = this.shareOf(datanode);
     share.blocks.set(block, 0);
     if (datanode.cache.has(block)) return;
-    share.ordered.set(block, this.awaitedSince(datanode, block) ?? this.nowSeconds);
+    share.scheduled.set(block, this.awaitedSince(datanode, block) ?? this.nowSeconds);
     share.toCache.push(block);
     share.freeBytes -= lockedBytes;
   }
 
-  /** Undefined unless the datanode has got the order a short time ago, and may be working on it. */
+  /**
+   * The time of the cache command for the block, if the command is recent enough to be still in progress; otherwise
+   * undefined.
+   */
   private awaitedSince({ cache }: Datanode, block: BlockId): number | undefined {
-    const since = cache.ordered?.get(block) ?? IdMap.ABSENT;
-    return since !== IdMap.ABSENT && this.nowSeconds - since < ORDER_TIMEOUT_SECONDS ? since : undefined;
+    const since = cache.scheduled?.get(block) ?? IdMap.ABSENT;
+    return since !== IdMap.ABSENT && this.nowSeconds - since < COMMAND_TIMEOUT_SECONDS ? since : undefined;
   }
 
-  /** The one with more free memory of two that are drawn. So the use evens out, and no datanode is chosen for ever. */
+  /**
+   * Picks the datanode with more free cache of two random candidates. This evens out usage without always choosing the
+   * same one.
+   */
   private withRoom(datanodes: readonly Datanode[], lockedBytes: number): Datanode | undefined {
     const fitting = datanodes.filter((datanode) => this.shareOf(datanode).freeBytes >= lockedBytes);
     if (fitting.length === 0) return undefined;
@@ -98,7 +110,7 @@ export class CachePlan {
     let share = this.shares.get(datanode);
     if (share === undefined) {
       const freeBytes = datanode.cacheCapacityBytes - datanode.cacheUsedBytes;
-      share = { blocks: new IdMap(), ordered: new IdMap(), toCache: [], freeBytes };
+      share = { blocks: new IdMap(), scheduled: new IdMap(), toCache: [], freeBytes };
       this.shares.set(datanode, share);
     }
     return share;

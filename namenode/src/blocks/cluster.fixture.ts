@@ -168,12 +168,12 @@ export class TestCluster {
       stamp: replica.stamp as GenerationStamp,
       lengthBytes: replica.lengthBytes,
     };
-    const print = replica.digest === undefined ? undefined : { high: replica.digest, low: 0 };
+    const fingerprint = replica.digest === undefined ? undefined : { high: replica.digest, low: 0 };
     const storage = { id: storageId(i), type: this.types.get(i) ?? StorageType.DISK, health: 'NORMAL' } as const;
     this.blocks.datanodeHandler.incrementalReport(
       uuid(i),
       storage,
-      [{ block, status, deleteHint, print, verified }],
+      [{ block, status, deleteHint, fingerprint, verified }],
       this.nowMs,
     );
   }
@@ -225,7 +225,7 @@ export class TestCluster {
     this.beat(i, 0, 0, false, true);
   }
 
-  /** The whole answer to a heartbeat. */
+  /** The whole response to a heartbeat. */
   beat(i: number, remainingBytes = FREE_BYTES, xceiverCount = 0, requestFullReportLease = false, shuttingDown = false) {
     const reports = [storageId(i), ...(this.moreStorages.get(i) ?? [])].map((id) => ({
       storage: { id, type: this.types.get(i) ?? StorageType.DISK, health: 'NORMAL' as const },

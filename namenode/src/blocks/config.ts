@@ -12,7 +12,10 @@ export interface BlockManagerConfig {
   readonly avoidStaleForRead: boolean;
   /** dfs.namenode.avoid.write.stale.datanode */
   readonly avoidStaleForWrite: boolean;
-  /** dfs.namenode.write.stale.datanode.ratio: if the share of stale datanodes is larger, they are not avoided. */
+  /**
+   * dfs.namenode.write.stale.datanode.ratio: if the fraction of stale datanodes is larger, stale datanodes are not
+   * avoided.
+   */
   readonly staleRatioForWrite: number;
   /** dfs.namenode.replication.min */
   readonly minReplication: number;
@@ -24,7 +27,7 @@ export interface BlockManagerConfig {
   readonly replicationStreamsHardLimit: number;
   /** dfs.namenode.replication.work.multiplier.per.iteration */
   readonly replicationWorkMultiplier: number;
-  /** A shorter block is copied by one holder, because that costs less than asking all of them for ranges. */
+  /** A shorter block is copied from a single datanode, which is cheaper than pulling ranges from all replicas. */
   readonly minPulledCopyBytes: number;
   /** dfs.namenode.redundancy.interval.seconds */
   readonly redundancyIntervalMs: number;
@@ -34,16 +37,21 @@ export interface BlockManagerConfig {
   readonly parityScanBytesPerSecond: number;
   /** rfs.namenode.parity-scan.period */
   readonly parityScanPeriodMs: number;
-  /** dfs.namenode.decommission.interval: the time between two passes that check the progress of decommissioning datanodes. */
+  /**
+   * dfs.namenode.decommission.interval: the time between two passes that check the progress of decommissioning
+   * datanodes.
+   */
   readonly decommissionIntervalMs: number;
   /**
    * dfs.namenode.maintenance.replication.min: the replicas of a block that must be available while others are in
    * maintenance.
    */
   readonly maintenanceMinReplication: number;
-  /** dfs.replication: a block with this many replicas elsewhere does not prevent a datanode from being decommissioned. */
+  /**
+   * dfs.replication: a block with this many replicas elsewhere does not prevent a datanode from being decommissioned.
+   */
   readonly defaultReplication: number;
-  /** dfs.block.invalidate.limit: the most blocks in one invalidate command. */
+  /** dfs.block.invalidate.limit: the maximum number of blocks in one invalidate command. */
   readonly invalidateLimit: number;
   /** No deletions are sent before this time, in monotonic ms (dfs.namenode.startup.delay.block.deletion.sec). */
   readonly deletesFromMs: number;
@@ -66,8 +74,8 @@ export interface BlockManagerConfig {
   /** dfs.namenode.safemode.extension */
   readonly safeModeExtensionMs: number;
   /**
-   * The most reports to keep about blocks that are not in the applied log yet. Further ones are dropped, and their
-   * storage counts as stale.
+   * The maximum number of queued reports about blocks that the applied log does not contain yet. Additional reports are
+   * dropped, and their storage is marked stale.
    */
   readonly pendingMessageLimit: number;
 }

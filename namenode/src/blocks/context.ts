@@ -24,17 +24,15 @@ import { SuspectReplicas } from './redundancy/suspect-replicas.js';
 import { FutureReplicas } from './reports/future-replicas.js';
 import type { RandomSource } from './types.js';
 
-/** After this many heartbeat intervals of silence, a datanode no longer counts as running. */
+/** A datanode that has missed this many heartbeats is no longer considered running. */
 const MISSED_HEARTBEATS = 2;
 
-/**
- * Returns the storage policy of a file. It is called when replicas are added or deleted, so no policy is cached here.
- */
+/** Returns the storage policy of a file. Called when replicas are added or deleted, so no policy is cached here. */
 export type PolicyOf = (owner: InodeId) => StoragePolicy;
 
 /**
- * The data that the parts of the block manager share. The facade creates it, and the parts only change it through their
- * methods.
+ * The state shared by the components of the block manager. BlockManager creates it, and the components change it only
+ * through their methods.
  */
 export class BlockContext {
   readonly config: BlockManagerConfig;
@@ -47,7 +45,7 @@ export class BlockContext {
   readonly open = new Map<number, UnderConstruction>();
   readonly digests = new Digests(this.replicas);
   readonly parity = new ParityMismatches(this.map);
-  /** The complete block groups of which one rack holds more internal blocks than they can lose. */
+  /** The complete block groups that would not survive the loss of one rack. */
   readonly rackDependent = new SlotSet();
   readonly suspects = new SuspectReplicas(this.replicas);
   readonly history = new IncidentHistory();
@@ -61,23 +59,24 @@ export class BlockContext {
   private readonly placements: Readonly<Record<BlockManagerConfig['placementPolicy'], PlacementPolicy>>;
   readonly policyOf: PolicyOf;
   /**
-   * True while this node leads. Only then do reports about unknown blocks mean orphans, and only then do datanodes
-   * follow orders.
+   * True while this node is the leader. Only the leader treats replicas of unknown blocks as orphans and sends
+   * commands.
    */
   leader = false;
-  /** The map is being filled from the store, so a block that is not in it may still be added. */
+  /** True while the map is being loaded from the store, so that an unknown block may still be added. */
   rebuilding = false;
   /**
-   * This node leads and is out of the startup safe mode, so it checks and repairs redundancy (isPopulatingReplQueues).
+   * True if this node leads and has left the startup safe mode, so it checks and repairs redundancy
+   * (isPopulatingReplQueues).
    */
   populating = false;
-  /** The bytes of all replicas whose deletion this node has queued, without those of unknown blocks. */
+  /** The bytes of all replicas whose deletion this node has queued, excluding those of unknown blocks. */
   deletedBytes = 0;
-  /** The latest time that a call has passed, in monotonic ms. */
+  /** The most recent time passed by a caller, in monotonic ms. */
   nowMs = 0;
-  /** The time since when this node can receive heartbeats. Silence before that is not the fault of the datanodes. */
+  /** The time since which this node has been able to receive heartbeats. Earlier missed heartbeats do not count. */
   listeningSinceMs = Number.NEGATIVE_INFINITY;
-  /** The highest generation stamp that the applied log has given out. */
+  /** The highest generation stamp that the applied log has issued. */
   maxStamp = 0;
   /** The stamps up to `maxStamp` that restores have skipped. Only the lost log can have issued them. */
   skippedStamps: readonly StampRange[] = [];
@@ -99,30 +98,35 @@ export class BlockContext {
     this.placements = { default: make('default'), ring: make('ring') };
   }
 
-  /** The policy that the settings name now. */
+  /** The currently configured placement policy. */
   get placement(): PlacementPolicy {
     return this.placements[this.config.placementPolicy];
   }
 
-  /** True for a block that another nameservice looks after: its file is being imported, or was given away. */
+  /** True for a block that another nameservice manages, because its file is being imported or has been exported. */
   isPassive(slot: number): boolean {
     const { map, federation, populating } = this;
     if (map.isImported(slot)) return true;
     return populating && federation?.isEvicting === true && federation.isHidden(map.inodeOf(slot)) !== false;
   }
 
-  /** False for a generation stamp of another nameservice. It says nothing about the log of this one. */
+  /**
+   * False for a generation stamp issued by another nameservice. Such a stamp implies nothing about this nameservice's
+   * log.
+   */
   isOwnStamp(stamp: number): boolean {
     return this.federation === undefined || this.federation.issues(stamp);
   }
 
-  /** True when the datanode is alive, has not announced its stop, and has not missed its last heartbeats. */
+  /** True when the datanode is alive, has not announced a shutdown, and has not missed its last heartbeats. */
   isRunning(datanode: Datanode): boolean {
     const silenceMs = MISSED_HEARTBEATS * this.config.heartbeatIntervalMs;
     return datanode.alive && !datanode.isShuttingDown && !datanode.isStale(this.nowMs, silenceMs);
   }
 
-  /** True if the applied log has not issued this stamp: it has not reached the stamp yet, or a restore has skipped it. */
+  /**
+   * True if the applied log has not issued this stamp: it has not reached the stamp yet, or a restore has skipped it.
+   */
   isUnissued(stamp: number): boolean {
     if (stamp > this.maxStamp) return true;
     for (const { after, last } of this.skippedStamps) if (stamp > after && stamp <= last) return this.isOwnStamp(stamp);
@@ -130,10 +134,10 @@ export class BlockContext {
   }
 
   /**
-   * The ref of a storage's replica of `unit` in the list of the block at `slot`; -1 when it has none. Use this for storages that
-   * were remembered, because they may have been lost since.
+   * The ref of the storage's replica of internal block `blockIndex` of the block at `slot`, or -1. Use this method for stored
+   * references to storages, which may have been lost in the meantime.
    */
-  refOf(slot: number, storage: Storage, unit: number): number {
-    return this.table.has(storage) ? this.map.find(slot, storage.index, unit) : -1;
+  refOf(slot: number, storage: Storage, blockIndex: number): number {
+    return this.table.has(storage) ? this.map.find(slot, storage.index, blockIndex) : -1;
   }
 }

@@ -71,7 +71,7 @@ test('when all replicas match their checksums, not even a surplus one is deleted
   assert.deepEqual(cluster.where(1), [0, 2]);
 });
 
-test('a datanode that does not answer is asked again, and a new leader asks again too', () => {
+test('a datanode that does not respond is queried again, and a new leader asks again too', () => {
   const cluster = written(2, [7, 8]);
   assert.deepEqual([cluster.verifies(0), cluster.verifies(1)], [[1], [1]]);
   report(cluster, 1, 8, true);

@@ -5,13 +5,13 @@ import type { Replicas } from './map/replicas.js';
 import type { Fingerprint } from './types.js';
 import { BlockState } from './types.js';
 
-/** The state of the search for the wrong replica of a block whose good replicas differ. */
+/** The state of the search for the corrupt replica of a block whose good replicas have different digests. */
 export type DigestDispute = 'checking' | 'undecided';
 
 interface Dispute {
-  /** The storages whose datanodes were asked to check their replica, with the time in monotonic ms. */
-  readonly askedMs: Map<Storage, number>;
-  /** The storages whose replicas were checked since then and match their own checksums. */
+  /** The storages that were sent a verification request, with the time of the request in monotonic ms. */
+  readonly requestedMs: Map<Storage, number>;
+  /** The storages whose replicas have since been verified against their own checksums. */
   readonly sound: Set<Storage>;
   decided: DigestDispute;
 }
@@ -21,11 +21,11 @@ const ROUND_LIMIT = 1000;
 
 /**
  * Compares the digests of a block's replicas. A block has one fingerprint, which is eight bytes of a BLAKE3 digest.
- * Each replica has two bits: they say whether it was reported with this fingerprint, with another one, or without one.
- * More data is only kept for blocks whose good replicas differ. A majority does not decide which replica is wrong.
- * Instead, the datanodes are asked to check their replicas. A replica that does not match its checksums is reported and
- * replaced, like any other damage. If all of them match their checksums, nothing is deleted, because it is unknown
- * which one is wrong. Block groups have no digests here, because their internal blocks differ by design.
+ * Each replica has two bits: they record whether the replica was reported with this fingerprint, with another one, or
+ * without one. More data is only kept for blocks whose good replicas differ. A majority does not decide which replica
+ * is wrong. Instead, the datanodes verify their replicas. A replica that does not match its checksums is reported and
+ * replaced, like any other corrupt replica. If all replicas match their checksums, nothing is deleted, because it is
+ * unknown which one is wrong. Block groups have no digests here, because their internal blocks differ by design.
  */
 export class Digests {
   private readonly replicas: Replicas;
@@ -45,28 +45,30 @@ export class Digests {
   /** The fingerprint in hexadecimal; undefined for an unknown block or when no replica was reported with one. */
   textOf(slot: number): string | undefined {
     if (slot < 0) return undefined;
-    const [high, low] = [this.map.printHighOf(slot), this.map.printLowOf(slot)];
+    const [high, low] = [this.map.fingerprintHighOf(slot), this.map.fingerprintLowOf(slot)];
     if (high === 0 && low === 0) return undefined;
     return [high, low].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
   }
 
   /** The fingerprint that a replica was reported with; undefined if there was none. */
-  reportedPrint(slot: number, ref: number): Fingerprint | undefined {
-    return (this.map.flagsAt(slot, ref) & (SAME_DIGEST | OTHER_DIGEST)) === 0 ? undefined : this.printOf(slot, ref);
+  reportedFingerprint(slot: number, ref: number): Fingerprint | undefined {
+    return (this.map.flagsAt(slot, ref) & (SAME_DIGEST | OTHER_DIGEST)) === 0
+      ? undefined
+      : this.fingerprintOf(slot, ref);
   }
 
-  /** Undefined when the known replicas of the block agree. */
+  /** The state of the block's digest dispute; undefined if all known replicas agree. */
   disputeOf(slot: number): DigestDispute | undefined {
     return this.disputes.get(slot)?.decided;
   }
 
-  /** A finalized replica was reported with this digest. `compare` must be called afterwards. */
+  /** Records the digest that was reported for a finalized replica. `compare` must be called afterwards. */
   record(slot: number, ref: number, high: number, low: number): void {
     const { map, replicas } = this;
     if (map.isGroup(slot)) return;
     const flags = map.flagsAt(slot, ref);
-    const known = map.printHighOf(slot) !== 0 || map.printLowOf(slot) !== 0;
-    const equal = map.printHighOf(slot) === high && map.printLowOf(slot) === low;
+    const known = map.fingerprintHighOf(slot) !== 0 || map.fingerprintLowOf(slot) !== 0;
+    const equal = map.fingerprintHighOf(slot) === high && map.fingerprintLowOf(slot) === low;
     if (known && !equal && this.anotherHas(slot, ref, SAME_DIGEST)) {
       replicas.setFlags(slot, ref, (flags & ~SAME_DIGEST) | OTHER_DIGEST);
       replicas.setOther(slot, ref, { high, low });
@@ -74,11 +76,11 @@ export class Digests {
     }
     replicas.setFlags(slot, ref, (flags & ~OTHER_DIGEST) | SAME_DIGEST);
     if (equal) return;
-    map.setPrint(slot, high, low);
+    map.setFingerprint(slot, high, low);
     if (replicas.otherCount > 0) this.compareOthers(slot, high, low);
   }
 
-  /** The replicas may have changed, so this starts or ends the dispute about the block. */
+  /** Starts, updates or ends the block's digest dispute after its replicas may have changed. */
   compare(slot: number): void {
     if (this.replicas.otherCount === 0 && this.disputes.size === 0) return;
     const differ = this.map.stateOf(slot) === BlockState.COMPLETE && this.goodOnesDiffer(slot);
@@ -86,11 +88,11 @@ export class Digests {
     if (!differ) {
       if (dispute !== undefined) this.disputes.delete(slot);
     } else if (dispute === undefined) {
-      this.disputes.set(slot, { askedMs: new Map(), sound: new Set(), decided: 'checking' });
+      this.disputes.set(slot, { requestedMs: new Map(), sound: new Set(), decided: 'checking' });
     } else dispute.decided = this.allSound(slot, dispute) ? 'undecided' : 'checking';
   }
 
-  /** The datanode has checked its replica, and it matches its checksums. */
+  /** Records that the datanode has verified its replica against the checksums. */
   verified(slot: number, storage: Storage): void {
     const dispute = this.disputes.get(slot);
     if (dispute === undefined) return;
@@ -99,55 +101,56 @@ export class Digests {
   }
 
   /**
-   * The block gets new content. Old digests are dropped, except for the replicas that `keeps` selects: their reports
-   * are already about the new content.
+   * Drops the digests of a block whose content changes, except for the replicas that `keeps` selects, whose reports
+   * already describe the new content.
    */
   reset(slot: number, keeps: (ref: number) => boolean): void {
     const { map, replicas } = this;
-    const kept: { readonly ref: number; readonly print: Fingerprint }[] = [];
+    const kept: { readonly ref: number; readonly fingerprint: Fingerprint }[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref);
       if ((flags & (SAME_DIGEST | OTHER_DIGEST)) === 0) continue;
-      if (keeps(ref)) kept.push({ ref, print: this.printOf(slot, ref) });
+      if (keeps(ref)) kept.push({ ref, fingerprint: this.fingerprintOf(slot, ref) });
       replicas.setFlags(slot, ref, flags & ~(SAME_DIGEST | OTHER_DIGEST));
     }
-    map.setPrint(slot, 0, 0);
+    map.setFingerprint(slot, 0, 0);
     this.disputes.delete(slot);
-    for (const { ref, print } of kept) this.record(slot, ref, print.high, print.low);
+    for (const { ref, fingerprint } of kept) this.record(slot, ref, fingerprint.high, fingerprint.low);
   }
 
-  /** The block is removed from the map. */
+  /** Ends the dispute of a block that is removed from the map. */
   forget(slot: number): void {
     if (this.disputes.size > 0) this.disputes.delete(slot);
   }
 
   /**
-   * Asks datanodes to check replicas that differ and were not checked. Asks again if there was no answer for `retryMs`.
+   * Requests verification of the unverified replicas in dispute. A request without a response is repeated after
+   * `retryMs`.
    */
-  order(nowMs: number, retryMs: number): void {
+  schedule(nowMs: number, retryMs: number): void {
     let left = Math.min(this.disputes.size, ROUND_LIMIT);
     for (const [slot, dispute] of this.disputes) {
       if (left-- === 0) break;
-      // Undecided disputes never end, so those that were checked go to the end.
+      // Undecided disputes never end, so move each visited dispute to the end of the queue.
       this.disputes.delete(slot);
       this.disputes.set(slot, dispute);
-      this.orderFor(slot, dispute, nowMs, retryMs);
+      this.scheduleWork(slot, dispute, nowMs, retryMs);
     }
   }
 
-  /** This node no longer sends such orders, because it has stopped leading. */
-  forgetOrders(): void {
-    for (const dispute of this.disputes.values()) dispute.askedMs.clear();
+  /** Discards the outstanding verification requests, because this node is no longer the leader. */
+  forgetRequests(): void {
+    for (const dispute of this.disputes.values()) dispute.requestedMs.clear();
   }
 
-  private orderFor(slot: number, dispute: Dispute, nowMs: number, retryMs: number): void {
+  private scheduleWork(slot: number, dispute: Dispute, nowMs: number, retryMs: number): void {
     const { map } = this;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = this.comparable(slot, ref);
       if (storage === undefined || dispute.sound.has(storage)) continue;
-      const askedMs = dispute.askedMs.get(storage);
-      if (askedMs !== undefined && nowMs - askedMs < retryMs) continue;
-      dispute.askedMs.set(storage, nowMs);
+      const requestedMs = dispute.requestedMs.get(storage);
+      if (requestedMs !== undefined && nowMs - requestedMs < retryMs) continue;
+      dispute.requestedMs.set(storage, nowMs);
       storage.datanode.verifies.push(map.idOf(slot));
     }
   }
@@ -160,12 +163,12 @@ export class Digests {
     return true;
   }
 
-  /** The fingerprint that a replica with one of the two bits was reported with. */
-  private printOf(slot: number, ref: number): Fingerprint {
+  /** The reported fingerprint of a replica that has SAME_DIGEST or OTHER_DIGEST. */
+  private fingerprintOf(slot: number, ref: number): Fingerprint {
     const { map, replicas } = this;
     const other = (map.flagsAt(slot, ref) & OTHER_DIGEST) !== 0;
     const kept = other ? replicas.otherAt(slot, ref) : undefined;
-    return kept ?? { high: map.printHighOf(slot), low: map.printLowOf(slot) };
+    return kept ?? { high: map.fingerprintHighOf(slot), low: map.fingerprintLowOf(slot) };
   }
 
   private goodOnesDiffer(slot: number): boolean {
@@ -173,9 +176,9 @@ export class Digests {
     let first: Fingerprint | undefined;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       if (this.comparable(slot, ref) === undefined) continue;
-      const print = this.printOf(slot, ref);
-      first ??= print;
-      if (first.high !== print.high || first.low !== print.low) return true;
+      const fingerprint = this.fingerprintOf(slot, ref);
+      first ??= fingerprint;
+      if (first.high !== fingerprint.high || first.low !== fingerprint.low) return true;
     }
     return false;
   }
@@ -197,7 +200,10 @@ export class Digests {
     return false;
   }
 
-  /** The block has a new fingerprint. Replicas that were reported with it no longer differ. */
+  /**
+   * After the block's fingerprint has changed, marks the replicas that were reported with the new fingerprint as
+   * matching.
+   */
   private compareOthers(slot: number, high: number, low: number): void {
     const { map, replicas } = this;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {

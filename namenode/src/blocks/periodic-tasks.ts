@@ -1,5 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
-import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from './context.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { SharedPool } from './federation/shared-pool.js';
@@ -17,7 +17,7 @@ import { BlockState } from './types.js';
 const LIVENESS_INTERVAL_MS = 1000;
 const POSTPONED_PER_ROUND = 10_000;
 
-/** All periodic work, in slices. */
+/** Runs all periodic work of the block manager, in time slices. */
 export class PeriodicTasks {
   private readonly context: BlockContext;
   private readonly datanodes: DatanodeManager;
@@ -42,7 +42,7 @@ export class PeriodicTasks {
   constructor(
     context: BlockContext,
     datanodes: DatanodeManager,
-    parts: {
+    deps: {
       readonly redundancy: RedundancyMonitor;
       readonly sweeper: LostStorageSweeper;
       readonly adminManager: DatanodeAdminManager;
@@ -55,14 +55,14 @@ export class PeriodicTasks {
   ) {
     this.context = context;
     this.datanodes = datanodes;
-    this.redundancy = parts.redundancy;
-    this.sweeper = parts.sweeper;
-    this.adminManager = parts.adminManager;
-    this.work = parts.work;
-    this.reports = parts.reports;
-    this.reportProcessor = parts.reportProcessor;
-    this.safeMode = parts.safeMode;
-    this.pool = parts.pool;
+    this.redundancy = deps.redundancy;
+    this.sweeper = deps.sweeper;
+    this.adminManager = deps.adminManager;
+    this.work = deps.work;
+    this.reports = deps.reports;
+    this.reportProcessor = deps.reportProcessor;
+    this.safeMode = deps.safeMode;
+    this.pool = deps.pool;
     this.invalidationRetrier = new InvalidationRetrier(context, datanodes);
     this.parityScan = new ParityScan(context);
   }
@@ -79,9 +79,9 @@ export class PeriodicTasks {
   }
 
   /**
-   * Does the work that is due, and sliced work for about `budget` entries. Returns true while sliced work is left. Dead
-   * datanodes are found first, and only then may a datanode finish decommissioning: the replicas of a dead datanode must not
-   * count for it.
+   * Does the work that is due, and about `budget` entries of incremental work. Returns true if incremental work
+   * remains. Dead datanodes are found first, and only then may a datanode finish decommissioning: the replicas of a
+   * dead datanode must not count as live replicas.
    */
   tick(budget: number): boolean {
     const { nowMs } = this.context;
@@ -102,7 +102,7 @@ export class PeriodicTasks {
       this.redundancyMs = nowMs;
       this.repair();
     }
-    // Repair has a budget of its own, so that it does not wait for long scans.
+    // Reconstruction has its own budget, so that it does not wait for long scans.
     this.work.step(budget);
     return left <= 0 || this.sweeper.active || this.work.active;
   }
@@ -112,7 +112,10 @@ export class PeriodicTasks {
     this.toReprocess = this.reportProcessor.messages.blocks(Number.POSITIVE_INFINITY);
   }
 
-  /** Checks the safe mode, and whether this node must maintain redundancy. Starts a scan when it must from now on. */
+  /**
+   * Updates the safe mode and whether this node maintains redundancy. Starts a scan of all blocks when the latter
+   * changes.
+   */
   updatePopulating(): void {
     if (!this.context.rebuilding && this.safeMode.startup) this.safeMode.check(this.facts(), this.context.nowMs);
     const populating = this.context.leader && !this.context.rebuilding && !this.safeMode.startup;
@@ -123,7 +126,7 @@ export class PeriodicTasks {
     this.redundancy.postponed.clear();
     this.context.pending.clear();
     this.context.orphans.clear();
-    this.context.digests.forgetOrders();
+    this.context.digests.forgetRequests();
     this.context.parity.bySlot.clear();
     for (const datanode of this.datanodes.all()) datanode.clearWork();
   }
@@ -142,7 +145,7 @@ export class PeriodicTasks {
   private scanBlocks(budget: number): number {
     const { map, topology, populating } = this.context;
     const { redundancy: audit } = this;
-    // A running scan is finished first. Otherwise racks that keep changing would keep it from the last blocks.
+    // Finish a running scan first. Otherwise frequent rack changes would keep the scan from reaching the last blocks.
     if (populating && audit.scan === Number.POSITIVE_INFINITY && this.racksHaveChanged()) audit.scan = 0;
     if (audit.scan === 0)
       this.scanned = { rackChanges: topology.rackChanges, rackCount: topology.rackCount, arrivals: topology.arrivals };
@@ -156,30 +159,30 @@ export class PeriodicTasks {
     return left;
   }
 
-  /** True when blocks that were spread well enough at the last scan may not be now, or the other way round. */
+  /** True if the topology has changed since the last scan in a way that can change which blocks are well placed. */
   private racksHaveChanged(): boolean {
     const { rackChanges, rackCount, arrivals } = this.context.topology;
     if (rackChanges !== this.scanned.rackChanges) return true;
-    // A further datanode may take internal blocks from a rack that has too many.
+    // An additional datanode may take internal blocks from a rack that has too many.
     if (arrivals !== this.scanned.arrivals && this.context.rackDependent.size > 0) return true;
     const before = this.scanned.rackCount;
     if (this.context.map.groupCount === 0) return rackCount > 1 !== before > 1;
-    // A block group wants a rack for each internal block.
-    return Math.min(rackCount, MAX_UNITS) !== Math.min(before, MAX_UNITS);
+    // Ideally, each internal block of a block group is on its own rack.
+    return Math.min(rackCount, MAX_INTERNAL_BLOCKS) !== Math.min(before, MAX_INTERNAL_BLOCKS);
   }
 
   private repair(): void {
     const { digests, suspects, pulls, nowMs, config } = this.context;
-    digests.order(nowMs, config.pendingTimeoutMs);
-    for (const slot of suspects.order(nowMs, config.pendingTimeoutMs))
-      if (!this.context.isPassive(slot)) pulls.orderLastResort(slot);
+    digests.schedule(nowMs, config.pendingTimeoutMs);
+    for (const slot of suspects.schedule(nowMs, config.pendingTimeoutMs))
+      if (!this.context.isPassive(slot)) pulls.scheduleLastResort(slot);
     this.work.expire();
     this.work.begin(this.datanodes.liveCount * this.context.config.replicationWorkMultiplier);
     this.rescanPostponed();
-    this.parityScan.order(this.datanodes.liveCount);
+    this.parityScan.schedule(this.datanodes.liveCount);
   }
 
-  /** Checks some postponed blocks. They take turns. */
+  /** Rechecks a limited number of postponed blocks, in round-robin order. */
   private rescanPostponed(): void {
     const { postponed } = this.redundancy;
     for (let left = Math.min(postponed.size, POSTPONED_PER_ROUND); left > 0 && postponed.size > 0; left--) {

@@ -40,7 +40,7 @@ for (const [what, change, endsSafeMode] of [
   });
 }
 
-test('a follower waits for the reports of all live datanodes, and orders no copies of known replicas when it leads', () => {
+test('a follower waits for the reports of all live datanodes, and schedules no copies of known replicas when it leads', () => {
   const cluster = new TestCluster({ safeModeExtensionMs: 30_000 }).start(4);
   const replicas = [1, 2, 3].map((id) => ({ id, stamp: 1001, lengthBytes: 100 }));
   for (const { id } of replicas) cluster.restore(id, 3);

@@ -8,7 +8,7 @@ export interface SafeModeFacts {
   readonly safeBlocks: number;
   readonly completeBlocks: number;
   readonly liveDatanodes: number;
-  /** This node does not lead its group, and knows where all replicas on live datanodes are. */
+  /** True if this node is a follower that knows the locations of all replicas on live datanodes. */
   readonly mayTakeOver: boolean;
 }
 
@@ -16,14 +16,15 @@ const LEAVE_HINT = 'Use "hdfs dfsadmin -safemode leave" to turn safe mode off.';
 
 /**
  * The startup safe mode ends when enough complete blocks have their minimum of replicas and enough datanodes are alive
- * (BlockManagerSafeMode). It is on again, or still, while the leader knows replicas with future generation stamps,
- * while it waits for other nameservices, and while the namespace is `outdated`. The manual safe mode is
- * switched by the log.
+ * (BlockManagerSafeMode). It also stays on, or is entered again, while the leader knows replicas with future generation
+ * stamps, while it waits for other nameservices, and while the namespace is `outdated`. The manual safe mode is set
+ * through the log.
  */
 export class SafeMode {
   /**
-   * Says how another nameservice has shown that this namespace is older than the mount table. Files that it believes to
-   * own may live elsewhere, with the same replicas, so only `rfs federation recover` ends this safe mode.
+   * The evidence, from another nameservice, that this namespace is older than the mount table. Files that this
+   * namespace lists may now belong to another nameservice, with the same replicas, so only `rfs federation recover`
+   * ends this safe mode.
    */
   outdated: string | undefined;
   private readonly config: BlockManagerConfig;
@@ -53,23 +54,27 @@ export class SafeMode {
     return this.isConfirmed && this.outdated === undefined;
   }
 
-  /** Says why the mount table may be outdated; undefined if nothing speaks for that. */
+  /** The reason why the mount table may be outdated; undefined if there is no indication of that. */
   get mountTableReason(): string | undefined {
     return this.outdated ?? (this.awaited.length > 0 ? awaitedTip(this.awaited) : undefined);
   }
 
-  /** These nameservices have not yet confirmed the epoch. */
+  /** Sets the nameservices that have not yet confirmed the mount table's epoch. */
   awaitNameservices(names: readonly string[]): void {
     this.awaited = names;
   }
 
-  /** All nameservices have confirmed the epoch, or an operator has said that this namespace is the newest one. */
+  /**
+   * Records that all nameservices have confirmed the epoch, or that an operator has declared this namespace current.
+   */
   confirmEpoch(): void {
     this.isConfirmed = true;
     this.awaited = [];
   }
 
-  /** True when the namespace is older than the data on the datanodes. Then only `-safemode forceExit` ends safe mode. */
+  /**
+   * True when the namespace is older than the data on the datanodes. Then only `-safemode forceExit` ends safe mode.
+   */
   get needsForceExit(): boolean {
     return this.future.exist;
   }
@@ -83,7 +88,7 @@ export class SafeMode {
     return this.manual;
   }
 
-  /** setSafeMode ENTER or LEAVE was applied. LEAVE also ends the startup safe mode. */
+  /** Applies setSafeMode ENTER or LEAVE. LEAVE also ends the startup safe mode. */
   setManual(on: boolean): void {
     this.manual = on;
     if (!on) this.phase = 'OFF';
@@ -97,7 +102,7 @@ export class SafeMode {
     this.manual = on;
   }
 
-  /** Starts the startup safe mode again, because the reports so far were about another state. */
+  /** Starts the startup safe mode again, because the reports so far referred to a replaced state. */
   reenter(): void {
     this.phase = 'WAITING';
   }
@@ -152,9 +157,9 @@ export class SafeMode {
   }
 
   /**
-   * A follower that knows the locations of all replicas has nothing to wait for. It must be ready soon: in a rolling restart
-   * it may lead next, and changes wait while the leader is in the startup safe mode. One location for each block is not
-   * enough: a new leader would order copies of all replicas that are not reported yet.
+   * The safe mode extension, which is 0 for a follower that knows the locations of all replicas. Such a follower must
+   * be ready soon: in a rolling restart it may lead next, and writes wait while the leader is in the startup safe mode.
+   * One location for each block is not enough: a new leader would re-replicate all replicas that are not reported yet.
    */
   private extensionMs({ mayTakeOver, completeBlocks }: SafeModeFacts): number {
     return completeBlocks === 0 || mayTakeOver ? 0 : this.config.safeModeExtensionMs;
@@ -178,7 +183,7 @@ function awaitedTip(names: readonly string[]): string {
   );
 }
 
-/** Begins with the words that HDFS's operators search for. */
+/** The safe mode tip for future generation stamps. It starts with HDFS's wording, which operators search for. */
 function futureTip(bytes: number): string {
   return (
     `Name node detected blocks with generation stamps in future. Datanodes have ${bytes} byte(s) that are newer than ` +

@@ -50,15 +50,18 @@ export interface DatanodeRegistration {
   readonly infoSecurePort: number;
   readonly ipcPort: number;
   readonly softwareVersion: string;
-  /** The release of rfs that it runs. Apache's datanodes have none. */
+  /** The rfs release that the datanode runs. Undefined for Apache datanodes. */
   readonly release?: string | undefined;
-  /** True when the operator has set `hostName` (dfs.datanode.hostname). Apache's datanodes do not say. */
+  /** True when the operator has set `hostName` (dfs.datanode.hostname). Undefined for Apache datanodes. */
   readonly hostNameConfigured?: boolean | undefined;
-  /** True when it can pull replicas, and others can pull from it. Apache's datanodes cannot. */
+  /** True if the datanode can pull replicas and serve pulls. Apache datanodes cannot. */
   readonly pulls?: boolean | undefined;
-  /** True when it can serve several nameservices with one block pool. Apache's datanodes cannot. */
+  /** True if the datanode can serve several nameservices from one block pool. Apache datanodes cannot. */
   readonly federates?: boolean | undefined;
-  /** True when it checks the layout that a reader of a block group names, and never pads a group. Apache's do neither. */
+  /**
+   * True if the datanode validates the layout that a block group's reader specifies, and never pads a group. Apache
+   * datanodes do neither.
+   */
   readonly guardsGroups?: boolean | undefined;
 }
 
@@ -80,12 +83,12 @@ export interface StorageReport {
   readonly nonDfsUsedBytes: number;
 }
 
-/** VolumeFailureSummaryProto: what a datanode tells about its volumes that have failed. */
+/** VolumeFailureSummaryProto: a datanode's report of its failed volumes. */
 export interface VolumeFailures {
   readonly directories: readonly string[];
-  /** When the last one failed. Wall clock, ms since the epoch. */
+  /** The wall-clock time of the last volume failure, in ms since the epoch. */
   readonly lastMs: number;
-  /** The capacity that was lost with them, as far as it is known. */
+  /** The estimated capacity of the failed volumes. */
   readonly lostBytes: number;
 }
 
@@ -107,18 +110,18 @@ export interface HeartbeatReport {
   /** The space that compressed and shared replicas save. */
   readonly compressionSavedBytes?: number | undefined;
   readonly sharingSavedBytes?: number | undefined;
-  /** Other datanodes that take its data slowly, by ip:infoPort. */
+  /** The downstream datanodes that this datanode found slow, by ip:infoPort. */
   readonly slowPeers?: readonly { readonly name: string; readonly times: SlowTimes }[];
-  /** The blocks that the datanode was told to pull, and could not. */
+  /** The blocks that the datanode failed to pull. */
   readonly failedPulls?: readonly BlockId[];
   readonly parity?: ParityFindings | undefined;
-  /** The datanode will stop soon. */
+  /** True if the datanode is about to shut down. */
   readonly shuttingDown?: boolean;
-  /** Another node may already lead, so orders wait until this is certain. */
-  readonly withholdOrders?: boolean;
+  /** True if another node may already be the leader, so that commands are withheld until leadership is confirmed. */
+  readonly withholdCommands?: boolean;
 }
 
-/** What the checks of parity on a datanode have found, in the form of RfsParityFindingsProto. */
+/** The results of a datanode's parity checks, in the form of RfsParityFindingsProto. */
 export interface ParityFindings {
   readonly mismatches: readonly { readonly groupId: number; readonly suspect?: number | undefined }[];
   readonly consistent: readonly number[];
@@ -138,8 +141,8 @@ export interface IncrementalEntry {
   /** The uuid of the datanode whose replica should be deleted first; empty for none. */
   readonly deleteHint: string;
   /** The digest of a finalized replica. Apache's datanodes do not send it. */
-  readonly print: Fingerprint | undefined;
-  /** The datanode has just checked the replica, and it matches its checksums and its digest. */
+  readonly fingerprint: Fingerprint | undefined;
+  /** True if the datanode has just verified the replica against its checksums and its digest. */
   readonly verified: boolean;
 }
 
@@ -183,10 +186,13 @@ export interface Tolerance {
   readonly unreadableOpenBlocks: number;
 }
 
-/** Totals over the cluster and the redundancy counters, for getFsStats and the beans. */
+/** Totals over the cluster and the redundancy counters, for getFsStats and the JMX beans. */
 export interface ClusterStats {
   readonly capacityBytes: number;
-  /** The part of it on datanodes that are shutting down or have just registered. Their free space is unknown, and may count as 0. */
+  /**
+   * The capacity of the datanodes that are shutting down or have just registered. Their free space is unknown, and may
+   * count as 0.
+   */
   readonly restartingCapacityBytes: number;
   readonly usedBytes: number;
   readonly remainingBytes: number;
@@ -202,7 +208,7 @@ export interface ClusterStats {
   readonly liveDatanodes: number;
   readonly deadDatanodes: number;
   readonly staleDatanodes: number;
-  /** How often a datanode was declared dead for its silence, since the start. */
+  /** The number of times since startup that a datanode was declared dead because its heartbeat expired. */
   readonly expiredHeartbeats: number;
   readonly blocks: number;
   readonly completeBlocks: number;
@@ -213,13 +219,13 @@ export interface ClusterStats {
   readonly missingBlocksReplicationOne: number;
   readonly highestPriorityLowRedundancyBlocks: number;
   readonly pendingReconstructionBlocks: number;
-  /** How often ordered copies have not arrived in time, since the start. */
+  /** The number of reconstructions that have timed out since startup. */
   readonly timedOutReconstructions: number;
   readonly pendingDeletionBlocks: number;
   readonly postponedBlocks: number;
   readonly excessReplicas: number;
   readonly queuedMessages: number;
-  /** The length of replicas with generation stamps that the log has not given out. Only the leader counts them. */
+  /** The length of replicas with generation stamps that the log has not issued. Only the leader counts them. */
   readonly bytesInFuture: number;
   /** The number of blocks whose good replicas differ. */
   readonly disputedBlocks: number;
@@ -227,9 +233,9 @@ export interface ClusterStats {
   readonly parityMismatches: number;
   /** The number of block groups that would not survive the loss of a rack; 0 in a cluster with one rack. */
   readonly rackDependentGroups: number;
-  /** Undefined without blocks. Only a leader that has checked all blocks knows it. */
+  /** The tolerated failures; undefined without blocks. Known only on a leader that has checked all blocks. */
   readonly tolerance: Tolerance | undefined;
-  /** The share of block groups in the totals above. */
+  /** The counters for block groups only, which are included in the totals above. */
   readonly groups: BlockStats;
 }
 
@@ -255,7 +261,9 @@ export interface Fingerprint {
 export interface RandomSource {
   /** A uniform integer in [0, bound). `bound` is at least 1. */
   below(bound: number): number;
-  /** A separate stream for the component `name`. It does not depend on how many numbers others draw. */
+  /**
+   * A separate stream for the component `name`. The stream does not depend on how many numbers other components draw.
+   */
   fork(name: string): RandomSource;
 }
 

@@ -23,7 +23,7 @@ export interface BlockTokenSettings {
 /** Makes the token for a block with this generation stamp. It allows the block's first `maxBytes` bytes. */
 export type TokenSource = (block: ExtendedBlockProto, maxBytes: number) => TokenProto;
 
-/** For answers that tell where blocks are, but give no access to them. */
+/** For responses that contain block locations but grant no access to the blocks. */
 export const NO_TOKENS: TokenSource = () => EMPTY_TOKEN;
 
 /** The message requires a key even when block tokens are off. */
@@ -35,18 +35,18 @@ const NO_KEYS: ExportedBlockKeysProto = {
   allKeys: [],
 };
 
-/** A datanode gets the keys this often in one interval, because the answer to a heartbeat can be lost. */
+/** A datanode gets the keys this often in one interval, because a heartbeat response can be lost. */
 const UPDATES_PER_INTERVAL = 4;
 
 /**
  * Issues block tokens, and exports their keys. A key's id is the number of its interval since 1970, so keys roll on all
- * namenodes at the same time, without a log entry (docs/explanation/decisions/namenodes/derived-keys.md).
+ * namenodes at the same time, without a log entry (docs/explanation/decisions/namenodes/authentication.md#derived-keys).
  */
 export class BlockTokens {
   private readonly settings: BlockTokenSettings | undefined;
   private readonly clock: Clock;
   private current: { readonly interval: number; exported: ExportedBlockKeysProto; keys: BlockKeys } | undefined;
-  /** For each datanode, the part of an interval in which it last got the keys. */
+  /** For each datanode, the update period in which it last received the keys. */
   private readonly updated = new WeakMap<object, number>();
 
   /** @param settings undefined when block tokens are off. */
@@ -59,7 +59,7 @@ export class BlockTokens {
     return this.settings?.encryption !== undefined;
   }
 
-  /** Tokens for a client. The caller must have checked that its user may ask for these operations. */
+  /** Tokens for a client. The caller must have checked that its user may request these operations. */
   source(
     { user, realUser, qop }: Pick<Identity, 'user' | 'realUser' | 'qop'>,
     operations: readonly BlockOperation[],
@@ -84,9 +84,9 @@ export class BlockTokens {
   /** The keys, if it is time to send them to this datanode again. */
   updateFor(datanode: object): ExportedBlockKeysProto | undefined {
     if (this.settings === undefined) return undefined;
-    const part = Math.floor((this.clock.nowMs() * UPDATES_PER_INTERVAL) / this.settings.keyIntervalMs);
-    if (this.updated.get(datanode) === part) return undefined;
-    this.updated.set(datanode, part);
+    const period = Math.floor((this.clock.nowMs() * UPDATES_PER_INTERVAL) / this.settings.keyIntervalMs);
+    if (this.updated.get(datanode) === period) return undefined;
+    this.updated.set(datanode, period);
     return this.exportKeys();
   }
 

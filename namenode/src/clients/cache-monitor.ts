@@ -28,7 +28,7 @@ import { internalContext } from './internal-call.js';
 export interface CacheMonitorDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  /** ClientProtocol for the whole tree. */
+  /** The ClientProtocol service for the whole namespace. */
   readonly service: () => ClientService;
   readonly superuser: string;
   readonly isLeading: () => boolean;
@@ -48,7 +48,7 @@ export interface CacheStats {
 
 export const noCacheStats = (): CacheStats => ({ bytesNeeded: 0, bytesCached: 0, filesNeeded: 0, filesCached: 0 });
 
-/** What a pool has caused in a rescan, besides the bytes that it needs. */
+/** The cost of a pool in a rescan, besides the bytes that it needs. */
 interface PoolCost {
   /** The entries that were listed. */
   entries: number;
@@ -64,28 +64,31 @@ class Usage {
   readonly costs = new Map<string, PoolCost>();
 }
 
-/** After these refusals of a listing it is unknown what is at the path. After any other there is nothing to cache. */
+/**
+ * After these refusals of a listing, the content of the path is unknown. After any other, there is nothing to cache.
+ */
 const TRANSIENT = new Set(['RetriableException', 'StandbyException', 'SafeModeException', 'ConnectException']);
 const MAX_WAITING_CALLS = 10_000;
 /** Rescans that no call waits for take at most a tenth of the time. */
 const REST_FACTOR = 9;
-/** After a rescan that took longer, calls cause none, and get its result. */
+/** If a rescan takes longer than this, calls no longer trigger rescans and use the last result. */
 const MAX_AWAITED_RESCAN_MS = 1000;
 /** The padding in a pool may be as large as its limit, and at least this. Otherwise tiny files lock 4,096 times the limit. */
 const MIN_PADDING_BYTES = 1 << 20;
-const NOT_LEADING = failure('StandbyException', 'This namenode no longer leads');
+const NOT_LEADING = failure('StandbyException', 'This namenode is no longer the leader');
 
 /**
- * Finds the blocks that the cache directives name, counts them, and gives datanodes their orders (CacheReplicationMonitor).
- * It runs on the leader of the root nameservice, and lists the paths as a client does. So they may be in a snapshot, in
- * another nameservice, or in a remote store. All its state follows from the directives and the datanodes' cache reports.
+ * Finds and counts the blocks that the cache directives cover, and sends cache commands to datanodes
+ * (CacheReplicationMonitor). It runs on the leader of the root nameservice and lists paths as a client does, so they
+ * may be in a snapshot, another nameservice or a remote store. All its state is derived from the directives and the
+ * datanodes' cache reports.
  */
 export class CacheMonitor {
   /** From the last rescan. Empty on a node that does not lead. */
   usage = new Usage();
   private readonly deps: CacheMonitorDeps;
   private readonly config: CachingConfig;
-  /** The last rescan that has begun does not know the present directives. */
+  /** True if the directives have changed since the latest rescan began. */
   private isOutdated = true;
   private isRunning = false;
   private isClosed = false;
@@ -118,11 +121,11 @@ export class CacheMonitor {
       return;
     }
     const nowMs = clock.monotonicMs();
-    const hasNews = this.isOutdated || blocks.datanodeHandler.changedCacheReports !== this.seenReports;
-    if (!this.isRunning && nowMs >= (hasNews ? this.restUntilMs : this.dueMs)) this.start();
+    const hasUnflushedBytes = this.isOutdated || blocks.datanodeHandler.changedCacheReports !== this.seenReports;
+    if (!this.isRunning && nowMs >= (hasUnflushedBytes ? this.restUntilMs : this.dueMs)) this.start();
   }
 
-  /** A pool or a directive has changed. */
+  /** Called when a pool or a directive has changed. */
   changed(): void {
     this.isOutdated = true;
   }
@@ -136,7 +139,9 @@ export class CacheMonitor {
     if (!this.isInCharge || !(this.isOutdated || this.isRunning) || this.lastRescanMs > MAX_AWAITED_RESCAN_MS) return;
     const queue = this.isOutdated ? this.waitingForNext : this.waiting;
     if (queue.length >= MAX_WAITING_CALLS) {
-      throw new FailureError(failure('RetriableException', 'Too many calls wait for a rescan of the cache directives'));
+      throw new FailureError(
+        failure('RetriableException', 'Too many calls are waiting for a rescan of the cache directives'),
+      );
     }
     yield* wait<void>((done) => {
       queue.push(done);
@@ -180,12 +185,12 @@ export class CacheMonitor {
     this.seenReports = blocks.datanodeHandler.changedCacheReports;
     this.waiting = this.waitingForNext;
     this.waitingForNext = [];
-    run(this.rescan(), (hasOrdered) => {
+    run(this.rescan(), (hasIssuedCommands) => {
       const nowMs = clock.monotonicMs();
       this.lastRescanMs = nowMs - startedMs;
       this.restUntilMs = nowMs + Math.min(REST_FACTOR * this.lastRescanMs, this.config.rescanMs);
-      this.dueMs = hasOrdered === true ? nowMs + this.config.rescanMs : this.restUntilMs;
-      this.noteProblem(isFailure(hasOrdered) && this.isInCharge ? hasOrdered.message : '');
+      this.dueMs = hasIssuedCommands === true ? nowMs + this.config.rescanMs : this.restUntilMs;
+      this.noteProblem(isFailure(hasIssuedCommands) && this.isInCharge ? hasIssuedCommands.message : '');
       this.isRunning = false;
       for (const done of this.waiting.splice(0)) done();
       if (this.waitingForNext.length > 0 && !this.isRunning) this.start();
@@ -201,7 +206,7 @@ export class CacheMonitor {
     this.lastProblem = reason;
   }
 
-  /** Returns false if it was too early for orders. */
+  /** Returns false if it was too early to send commands. */
   private *rescan(): Task<boolean> {
     const { machine, blocks, clock, random } = this.deps;
     // Otherwise replicas would be uncached only because their locations are not known yet.
@@ -210,14 +215,14 @@ export class CacheMonitor {
     const usage = new Usage();
     const after = (id: number) => cacheDirectives(machine.tree.store, id, 1)[0];
     for (let directive = after(0); directive !== undefined; directive = after(directive.id)) {
-      if (hasExpired(directive, clock.nowMs())) yield* this.nextTurn();
+      if (hasExpired(directive, clock.nowMs())) yield* this.defer();
       else yield* this.scanDirective(directive, plan, usage);
     }
     this.usage = usage;
     if (!knowsLocations) return false;
     for (const datanode of [...blocks.datanodes.all()]) {
-      if (datanode.cache.reported.length > 0) yield* this.nextTurn();
-      plan.order(datanode);
+      if (datanode.cache.reported.length > 0) yield* this.defer();
+      plan.schedule(datanode);
     }
     return true;
   }
@@ -285,22 +290,22 @@ export class CacheMonitor {
     const context = { ...internalContext(this.deps.superuser), groups: [] };
     let startAfter: Uint8Array | undefined = new Uint8Array(0);
     while (startAfter !== undefined) {
-      yield* this.nextTurn();
+      yield* this.defer();
       if (cost.entries >= this.config.entriesPerPool) return;
       const request = { src, startAfter, needLocation: true };
-      const answer: ResponseOf<'getListing'> | Failure = yield* wait<ResponseOf<'getListing'> | Failure>((done) =>
+      const response: ResponseOf<'getListing'> | Failure = yield* wait<ResponseOf<'getListing'> | Failure>((done) =>
         this.deps.service().call('getListing', request, context, { reply: (page) => done(page), fail: done }),
       );
-      if (isFailure(answer) && !TRANSIENT.has(answer.code)) return;
-      const { partialListing = [], remainingEntries = 0 } = orThrow(answer).dirList ?? {};
+      if (isFailure(response) && !TRANSIENT.has(response.code)) return;
+      const { partialListing = [], remainingEntries = 0 } = orThrow(response).dirList ?? {};
       cost.entries += partialListing.length;
       for (const entry of partialListing) if (entry.fileType === FileType.IS_FILE) visit(entry);
       startAfter = remainingEntries > 0 ? partialListing.at(-1)?.path : undefined;
     }
   }
 
-  /** Lets calls run. Throws StandbyException when this node no longer leads. */
-  private *nextTurn(): Task<void> {
+  /** Yields to other calls. Throws StandbyException if this node is no longer the leader. */
+  private *defer(): Task<void> {
     yield* wait<void>((done) => this.deps.defer(done));
     if (this.isClosed || !this.deps.isLeading()) throw new FailureError(NOT_LEADING);
   }

@@ -53,7 +53,7 @@ interface CacheChange<M extends ClientMethod, K extends CommandKind> extends Sim
   ) => Task<Partial<CommandMessage<K>>>;
 }
 
-/** Like `handle`, but tells the monitor of the change. */
+/** Like `handle`, but notifies the cache monitor of the change. */
 function change<M extends ClientMethod, K extends CommandKind>(declared: CacheChange<M, K>): Handler<M, CachingDeps> {
   return (deps, request, context, caller, sink) => {
     const refusal = refusalOf(declared, request, deps, caller, context);
@@ -125,7 +125,7 @@ function* demandOf(
   return { demand: { poolBytes, pathBytes: yield* cacheMonitor.bytesAt(path) } };
 }
 
-/** Others than readers of a pool see only its name. */
+/** A caller without read permission on a pool sees only its name. */
 function poolEntry({ cacheMonitor }: CachingDeps, caller: Caller, pool: CachePoolRecord): CachePoolEntryProto {
   const { name: poolName, owner: ownerName, group: groupName, mode, limitBytes: limit, defaultReplication } = pool;
   if (!mayUsePool(caller, pool, Access.READ))
@@ -159,7 +159,7 @@ function filterRefusal(
   return isUnknown ? `Did not find requested id ${id}` : undefined;
 }
 
-/** CacheManager.listCacheDirectives. Clients take an empty page for the end, so the search goes on in slices. */
+/** CacheManager.listCacheDirectives. Clients treat an empty page as the end, so the search continues in slices. */
 const listDirectives: Handler<'listCacheDirectives', CachingDeps> = (
   deps,
   { prevId, filter },

@@ -19,9 +19,10 @@ export interface Call<M extends ClientMethod, Deps> extends CallTraits<RequestOf
 export type Calls<Deps> = { readonly [M in ClientMethod]?: Call<M, Deps> };
 
 /**
- * Answers a call, exactly once. All arguments stay valid after it returns. A handler that misses a row of a remote
- * store is run again, so it must not answer or propose before its last read.
- * @param resume a handler that has waited gives this its next step, if that reads the namespace. The same rule holds for it
+ * Responds to a call exactly once. All arguments stay valid after it returns. A handler that misses a row of a remote
+ * store is run again, so it must not respond or propose before its last read.
+ * @param resume runs the next step of a handler that has waited, if that step reads the namespace. The same rule
+ * applies
  */
 export type Handler<M extends ClientMethod, Deps> = (
   deps: Deps,
@@ -33,27 +34,30 @@ export type Handler<M extends ClientMethod, Deps> = (
 ) => void;
 
 /**
- * Which namenode of a nameservice answers a call (ClientProtocol's @ReadOnly and @AtMostOnce, HDFS-12943).
+ * Which namenode of a nameservice serves a call (ClientProtocol's @ReadOnly and @AtMostOnce, HDFS-12943).
  * - `ANYWHERE`: any namenode, with its present state.
  * - `COORDINATED`: any namenode that has applied what the client has seen. Without a state id the read is linearizable.
  * - `LOCATIONS`: the same, but a follower that lacks the locations of a block forwards the call.
  * - `NEWEST`: any namenode, with a linearizable read.
- * - `LEADER`: the leader. The call only reads, or HDFS's standbys accept it too, so every copy of it is answered.
- * - `CHANGE`: the leader, which carries out only one copy of a hedged call.
+ * - `LEADER`: the leader. The call only reads, or HDFS's standbys accept it too, so every copy of it is served.
+ * - `CHANGE`: the leader, which executes only one copy of a hedged call.
  * - `AT_MOST_ONCE`: a change that is sent again only with a call id, by which the retry cache recognizes it.
  */
 export type Route = 'ANYWHERE' | 'COORDINATED' | 'LOCATIONS' | 'NEWEST' | 'LEADER' | 'CHANGE' | 'AT_MOST_ONCE';
 
 /**
- * Which nameservice of a federation answers a call that is not about one inode.
- * - `ANY`: the one that has got the call.
- * - `ALL`: each answers for its part, and `federation/calls/gathered.ts` joins the answers.
+ * Which nameservice of a federation serves a call that is not about one inode.
+ * - `ANY`: the nameservice that received the call.
+ * - `ALL`: each returns a partial result, and `federation/calls/gathered.ts` merges them.
  * - `ROOT`: the root nameservice, which alone has the state.
- * - `SHARED`: the root nameservice, which passes the change on to all others.
+ * - `SHARED`: the root nameservice, which propagates the change to all others.
  */
 export type Scope = 'ANY' | 'ALL' | 'ROOT' | 'SHARED';
 
-/** The inode that a call is about. In a federation its owner answers. An id counts before a path, which may be old. */
+/**
+ * The inode that a call concerns. In a federation, its owner serves the call. An id takes precedence over a path, which
+ * may be outdated.
+ */
 export interface Target {
   readonly path?: string | undefined;
   readonly inodeId?: number | undefined;
@@ -84,5 +88,5 @@ export function treeFor({ machine }: { readonly machine: StateMachine }, path: s
   return treeAt(machine.tree, path);
 }
 
-/** Refuses a change during startup safe mode. `what` describes the change in HDFS's own text. */
+/** Refuses a change during startup safe mode. `what` describes the change in HDFS's wording. */
 export type StartupCheck = (what: () => string) => Failure | undefined;

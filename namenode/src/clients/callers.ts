@@ -15,9 +15,9 @@ export class Callers {
   private readonly known = new Map<string, Caller>();
   readonly groups: GroupMapping;
   private readonly rule: SuperuserRule;
-  /** Decides who may make the calls of operators. */
+  /** Authorizes administrative calls. */
   readonly superusers: ServicePolicy;
-  /** Without it, policies know neither the address nor the time of a read. */
+  /** Without a gate, access policies know neither the address nor the time of a read. */
   readonly gate: PolicyGate | undefined;
 
   constructor(groups: GroupMapping, rule: SuperuserRule, gate?: PolicyGate) {
@@ -54,8 +54,8 @@ export class Callers {
   }
 
   /**
-   * The caller of a read that does not pass the dispatcher. The groups that an identity provider has asserted count
-   * instead of those that are looked up.
+   * The caller of a read that does not pass the dispatcher. The groups that an identity provider has asserted replace
+   * those that are looked up.
    * @param operation the name under which Ranger's audit log records its denials
    */
   resolveIdentity(

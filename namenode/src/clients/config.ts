@@ -30,21 +30,21 @@ export interface ClientsConfig {
   readonly userEcPolicies: boolean;
   /** Whether quotas by storage type can be set. */
   readonly typeQuotas: boolean;
-  /** After this many events, an answer for Hadoop's inotify client ends. */
+  /** The number of events after which a response to Hadoop's inotify client ends. */
   readonly eventsPerCall: number;
   readonly tokens: TokenConfig;
   readonly caching: CachingConfig;
   readonly encryption: {
-    /** The number of entries in one answer of listEncryptionZones, and of listReencryptionStatus. */
+    /** The number of entries in one response of listEncryptionZones, and of listReencryptionStatus. */
     readonly zonesPerPage: number;
     readonly statusesPerPage: number;
   };
-  /** The limits for the number of snapshots, and for the answers about them. */
+  /** The limits for the number of snapshots, and for the responses about them. */
   readonly snapshots: {
     readonly perDirectory: number;
     readonly inAll: number;
     readonly captureOpenFiles: boolean;
-    /** The number of entries in one page of a difference. */
+    /** The number of entries in one page of a snapshot diff. */
     readonly diffPageEntries: number;
     /** Whether each snapshottable directory has its own trash. */
     readonly ownTrash: boolean;
@@ -52,11 +52,11 @@ export interface ClientsConfig {
 }
 
 export interface CachingConfig {
-  /** Whether datanodes get orders to cache. */
+  /** Whether datanodes get cache commands. */
   readonly enabled: boolean;
   /** The longest time between two rescans of the directives. */
   readonly rescanMs: number;
-  /** The most entries that a rescan lists for one pool. */
+  /** The maximum number of entries that a rescan lists for one pool. */
   readonly entriesPerPool: number;
   readonly poolsPerPage: number;
   readonly directivesPerPage: number;

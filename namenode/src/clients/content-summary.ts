@@ -67,10 +67,11 @@ export function usageMessage({ present, kept }: Summary) {
 }
 
 /**
- * Answers with a content summary. If the caller's permissions require it, everything below is scanned first. If there
- * are snapshots, the content that only they have is summed too. All sums are those of the state in which that work begins.
+ * Responds with a content summary. If the caller's permissions require it, everything below is scanned first. If there
+ * are snapshots, the content that only they have is summed too. All sums are those of the state in which that work
+ * begins.
  */
-export function answerSummary<Response>(
+export function serveSummary<Response>(
   deps: SummaryDeps,
   { onRead }: CallContext,
   sink: ReplySink<Response>,

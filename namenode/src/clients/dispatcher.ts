@@ -22,11 +22,11 @@ export interface DispatcherDeps {
   readonly hostName: string;
 }
 
-/** A call that this nameservice may answer, as it goes on to its handler. */
+/** A call that this nameservice may serve, as it is passed to its handler. */
 export interface Admitted {
   readonly context: CallContext;
   readonly sink: ReplySink<unknown>;
-  /** Answers instead of the handler of the method. */
+  /** Replaces the handler of the method. */
   readonly handler?: Handler<ClientMethod, unknown>;
 }
 
@@ -49,8 +49,8 @@ export function bindCalls<Deps, Table extends Calls<Deps>>(deps: Deps, calls: Ta
 const runNow = (step: () => void): void => step();
 
 /**
- * Answers a call from this node's own state: identifies the caller, and runs the handler of the method. When a step of the
- * call misses a row of a remote store, the dispatcher starts that step again.
+ * Serves a call from this node's own state: identifies the caller, and runs the handler of the method. When a step of
+ * the call misses a row of a remote store, the dispatcher starts that step again.
  */
 export class Dispatcher {
   private readonly deps: DispatcherDeps;
@@ -73,11 +73,11 @@ export class Dispatcher {
     const call = instead === undefined ? declared : { ...declared, handler: instead };
     const { deps } = this;
     const client = deps.blocks.safeMode.on ? namingHost(sink, deps.hostName) : sink;
-    const answers = context.isPart ? client : recorded(deps, method, call.audit, request as object, context, client);
+    const replies = context.isPart ? client : recorded(deps, method, call.audit, request as object, context, client);
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
-    if (caller !== undefined) this.start(method, call, request, context, caller, answers);
-    else deps.callers.resolve(user, (resolved) => this.start(method, call, request, context, resolved, answers));
+    if (caller !== undefined) this.start(method, call, request, context, caller, replies);
+    else deps.callers.resolve(user, (resolved) => this.start(method, call, request, context, resolved, replies));
   }
 
   /** Serves a call unless `admit` refuses it. `admit` may read the namespace. `sink` gets its refusal. */
@@ -161,8 +161,8 @@ function namingHost<Response>(sink: ReplySink<Response>, hostName: string): Repl
 }
 
 /**
- * Refuses a change while the startup safe mode is on. Clients repeat the call by themselves (RetriableException),
- * because this safe mode ends by itself. Safe mode that was turned on by command is checked when the change is applied.
+ * Refuses a change while the startup safe mode is on. Clients retry automatically (RetriableException), because this
+ * safe mode ends automatically. Safe mode that was turned on by command is checked when the change is applied.
  */
 export function startupRefusal(blocks: BlockManager, clock: Clock, what: () => string): Failure | undefined {
   if (!blocks.safeMode.startup) return undefined;

@@ -35,13 +35,13 @@ test('nobody gets another file into the place of an own one before its mode is c
   group.flows = false;
   leader.call('rename', { src: '/own', dst: '/away' }, alice);
   leader.call('rename', { src: '/of-bob', dst: '/own' }, alice);
-  const answers = [
+  const responses = [
     leader.call('setPermission', { src: '/own', permission: { perm: 0o777 } }, alice),
     leader.call('setOwner', { src: '/own', username: 'alice' }, alice),
     leader.call('removeAcl', { src: '/own' }, alice),
   ];
   group.commit();
-  for (const { refusal } of answers) assert.match(refusal?.message ?? '', /user=alice is not the owner/);
+  for (const { refusal } of responses) assert.match(refusal?.message ?? '', /user=alice is not the owner/);
 });
 
 test('without permission checks, the calls for administrators still need a superuser', () => {

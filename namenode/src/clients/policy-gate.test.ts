@@ -17,8 +17,8 @@ harness.run(
 );
 const { machine } = harness;
 
-/** The audit records of a call of bob, which fails if `answer` returns a failure. */
-function recordsOf(answer: (caller: Caller) => Failure | true): string[] {
+/** The audit records of a call of bob, which fails if `respond` returns a failure. */
+function recordsOf(respond: (caller: Caller) => Failure | true): string[] {
   const records: string[] = [];
   const gate = new PolicyGate({
     ...{ machine, clock: new VirtualClock(), isRequired: true },
@@ -27,7 +27,7 @@ function recordsOf(answer: (caller: Caller) => Failure | true): string[] {
   });
   const call = { name: 'call', callerContext: 'job', address: '10.0.0.1', path: () => '/requested' };
   gate.serve(callerOf('bob'), call, { reply: () => undefined, fail: () => undefined }, (caller, sink) => {
-    const result = answer(caller);
+    const result = respond(caller);
     if (isFailure(result)) sink.fail(result);
     else sink.reply(result);
   });

@@ -22,7 +22,7 @@ export interface GatedCall extends AuditedOperation {
 export interface PolicyGateDeps {
   readonly machine: Pick<StateMachine, 'tree'>;
   readonly clock: Clock;
-  /** This namenode's settings name a source of policies. */
+  /** True if this namenode's configuration names a source of policies. */
   readonly isRequired: boolean;
   /** Undefined when decisions are not audited. */
   readonly audit: ((operation: AuditedOperation, decision: Decision) => void) | undefined;
@@ -30,7 +30,7 @@ export interface PolicyGateDeps {
 
 const NO_POLICIES = failure(
   'RetriableException',
-  'The namenode has not got its first access policies yet, and serves only superusers. "rfs doctor" says why',
+  'The namenode has not loaded the access policies yet, and serves only superusers. Run "rfs doctor" to find the cause',
 );
 
 /** Prepares the calls to which access policies apply. */
@@ -62,7 +62,7 @@ export class PolicyGate {
     if (!decision.allowed) this.deps.audit?.({ name }, decision);
   }
 
-  /** Admits a call and runs it. Its decisions are audited when it is answered. */
+  /** Admits a call and runs it. Its decisions are audited when it completes. */
   serve<Response>(
     caller: Caller,
     call: GatedCall,
@@ -82,13 +82,13 @@ export class PolicyGate {
     else run(admitted, audited ?? sink);
   }
 
-  /** The caller with the facts that policies ask for. Refuses while the log has no policies. */
+  /** Adds to the caller the attributes that policies evaluate. Refuses while the log has no policies. */
   private admit(caller: Caller, address: string, observe?: (decision: Decision) => void): Caller | Failure {
     if (this.deps.machine.tree.authorizer === undefined) return NO_POLICIES;
     return caller.inCall({ address, nowMs: this.nowMs, observe });
   }
 
-  /** The record of a refusal in which no policy had a say, as for a non-owner. Ranger logs it as a denial of `execute`. */
+  /** The record of a refusal that no policy decided, as for a non-owner. Ranger logs it as a denial of `execute`. */
   private refusalOf({ user, groups }: Caller, call: GatedCall): Decision {
     const path = call.path();
     const subject = { path, owner: '', isFile: false, access: Access.EXECUTE };

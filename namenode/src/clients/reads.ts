@@ -47,7 +47,7 @@ import { onlyTrue } from './audit/rule.js';
 import { type BlockTokens, NO_TOKENS } from './block-tokens.js';
 import { type Calls, entryRead, treeFor } from './call.js';
 import type { ClientsConfig } from './config.js';
-import { answerSummary, type SummaryDeps, summaryMessage, usageMessage } from './content-summary.js';
+import { type SummaryDeps, serveSummary, summaryMessage, usageMessage } from './content-summary.js';
 import { type LocationSource, lastBlockRefusal, locatedBlocks, RESTARTING } from './convert/located-blocks.js';
 import { listingMessage, statusMessage } from './convert/statuses.js';
 import { batchedListing, type ListPath, listedPaths } from './listings/batched-listing.js';
@@ -66,8 +66,8 @@ export interface ReadDeps extends SummaryDeps {
   readonly poolId: () => string;
 }
 
-/** Answers with the result of a read, or with its refusal. */
-function answer<Found, Response>(
+/** Responds with the result of a read, or with its refusal. */
+function reply<Found, Response>(
   sink: ReplySink<Response>,
   found: Found | Failure,
   respond: (found: Found) => Response,
@@ -76,7 +76,10 @@ function answer<Found, Response>(
   else sink.reply(respond(found));
 }
 
-/** How the locations are sorted and encoded for this caller. Listings have no tokens: who may list need not read. */
+/**
+ * How locations are sorted and encoded for this caller. Listings have no tokens, because listing does not imply read
+ * access.
+ */
 function locationSource(deps: ReadDeps, context: CallContext, tokens = NO_TOKENS, mayWait = false): LocationSource {
   return {
     blocks: deps.blocks,
@@ -90,12 +93,12 @@ function locationSource(deps: ReadDeps, context: CallContext, tokens = NO_TOKENS
 }
 
 /**
- * Answers getBlockLocations. While all datanodes with a block are restarting, the call is held until the first one is
- * back. Otherwise a client that cannot reach any of them gives up the block, at once or after some tries.
+ * Serves getBlockLocations. While all datanodes that store a block are restarting, the call is held until the first one
+ * is back. Otherwise a client that cannot reach any of them gives up on the block, at once or after some tries.
  *
  * @param heldSinceMs the time when the call arrived, if it was held
  */
-function answerLocations(
+function serveLocations(
   deps: ReadDeps,
   request: RequestOf<'getBlockLocations'>,
   context: CallContext,
@@ -112,7 +115,8 @@ function answerLocations(
   }
   const usual = locationSource(deps, context, deps.blockTokens.source(context, ['read']), true);
   const source = request.rfsListsShortReplicas === true ? { ...usual, listsShort: true } : usual;
-  // Readers and datanodes report damaged replicas only to the leader, and a salvage discards bytes because of this answer.
+  // Readers and datanodes report damaged replicas only to the leader, and a salvage discards bytes based on this
+  // response.
   if (source.listsShort === true && !source.leads) {
     sink.fail(failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.'));
     return;
@@ -120,13 +124,13 @@ function answerLocations(
   let located = locatedBlocks(source, found);
   if (located === RESTARTING) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();
-    const again = () => answerLocations(deps, request, context, caller, sink, arrivedMs);
+    const again = () => serveLocations(deps, request, context, caller, sink, arrivedMs);
     if (deps.datanodeWaits.retryLater(arrivedMs, again)) return;
     located = locatedBlocks({ ...source, mayWait: false }, found);
   }
   if (!tree.isSnapshot) deps.accessTimes.touch(found.file);
   const refusal = isFailure(located) ? undefined : lastBlockRefusal(source, found, located);
-  answer(sink, refusal ?? located, (locations) => ({ locations }));
+  reply(sink, refusal ?? located, (locations) => ({ locations }));
 }
 
 /** The result of checkAccess. The safe mode of a starting namenode refuses no planned write, because writers wait for its end. */
@@ -183,8 +187,8 @@ function page(
   return { partialListing, remainingEntries: remaining };
 }
 
-/** Answers with a page without locations. It is encoded once, and cached until an entry changes. */
-function answerPage(
+/** Responds with a page without locations. It is encoded once, and cached until an entry changes. */
+function servePage(
   deps: ReadDeps,
   directory: Directory,
   after: string,
@@ -229,7 +233,7 @@ export const reads = {
       else {
         const mayRead = request.needBlockToken === true && !isFailure(getFileBlocks(tree, caller, path, 0, 0));
         const tokens = mayRead ? deps.blockTokens.source(context, ['read']) : NO_TOKENS;
-        answer(sink, locatedStatus(tree, locationSource(deps, context, tokens), status), (fs) => ({ fs }));
+        reply(sink, locatedStatus(tree, locationSource(deps, context, tokens), status), (fs) => ({ fs }));
       }
     },
   },
@@ -242,7 +246,7 @@ export const reads = {
         sink.fail(failure('IllegalArgumentException', `Negative ${what} is not supported. File: ${src}`));
         return;
       }
-      answerLocations(deps, request, context, caller, sink);
+      serveLocations(deps, request, context, caller, sink);
     },
   },
   getListing: {
@@ -256,22 +260,22 @@ export const reads = {
         const after = Buffer.from(request.startAfter).toString('utf8');
         const { src, needLocation } = request;
         const isCached = found instanceof Directory && !needLocation && !tree.isSnapshot && !isRawText(src);
-        if (isCached) answerPage(deps, found, after, sink);
-        else answer(sink, page(deps, context, tree, src, found, after, needLocation), (dirList) => ({ dirList }));
+        if (isCached) servePage(deps, found, after, sink);
+        else reply(sink, page(deps, context, tree, src, found, after, needLocation), (dirList) => ({ dirList }));
       }
     },
   },
   rfsGetEntry: {
     ...entryRead('getfileinfo'),
     handler: (deps, { src, query }, _context, caller, sink) =>
-      answer(sink, getEntry(treeFor(deps, src), caller, src, query), (entry) => ({ entry })),
+      reply(sink, getEntry(treeFor(deps, src), caller, src, query), (entry) => ({ entry })),
   },
   rfsListEntries: {
     ...entryRead('listStatus', 'LOCATIONS'),
     handler: (deps, { src, range }, _context, caller, sink) => {
       const tree = treeFor(deps, src);
       const limit = Math.min(range.limit, deps.config.listingLimit);
-      answer(sink, openListing(tree, caller, src), (found) => ({
+      reply(sink, openListing(tree, caller, src), (found) => ({
         page: found instanceof Directory ? listByKey(tree, caller, found, { ...range, limit }) : undefined,
       }));
     },
@@ -279,7 +283,7 @@ export const reads = {
   rfsIsInMirrorTarget: {
     ...entryRead('getfileinfo'),
     handler: (deps, { src }, _context, caller, sink) =>
-      answer(sink, isInMirrorTarget(treeFor(deps, src), caller, src), (result) => ({ result })),
+      reply(sink, isInMirrorTarget(treeFor(deps, src), caller, src), (result) => ({ result })),
   },
   getBatchedListing: {
     route: 'LOCATIONS',
@@ -293,7 +297,7 @@ export const reads = {
         if (found === undefined) return listingWithoutInode(deps, path);
         return page(deps, context, tree, path, found, after, request.needLocation);
       };
-      answer(
+      reply(
         sink,
         batchedListing(request, deps.config.batchedListingLimit, deps.config.listingLimit, list),
         (found) => found,
@@ -305,14 +309,14 @@ export const reads = {
     target: ({ src }) => ({ path: src, reach: 'ENTRY' }),
     audit: { command: 'isFileClosed', source: ({ src }) => src, allowed: onlyTrue },
     handler: (deps, request, _context, caller, sink) =>
-      answer(sink, isFileClosed(treeFor(deps, request.src), caller, request.src), (result) => ({ result })),
+      reply(sink, isFileClosed(treeFor(deps, request.src), caller, request.src), (result) => ({ result })),
   },
   getPreferredBlockSize: {
     route: 'COORDINATED',
     target: ({ filename }) => ({ path: filename, reach: 'ENTRY' }),
     audit: 'NONE',
     handler: (deps, request, _context, caller, sink) =>
-      answer(sink, getPreferredBlockSize(treeFor(deps, request.filename), caller, request.filename), (bsize) => ({
+      reply(sink, getPreferredBlockSize(treeFor(deps, request.filename), caller, request.filename), (bsize) => ({
         bsize,
       })),
   },
@@ -320,21 +324,21 @@ export const reads = {
     route: 'COORDINATED',
     target: ({ path }) => ({ path, reach: 'ENTRY' }),
     audit: { command: 'checkAccess', source: ({ path }) => path },
-    handler: (deps, request, _context, caller, sink) => answer(sink, accessOf(deps, request, caller), () => ({})),
+    handler: (deps, request, _context, caller, sink) => reply(sink, accessOf(deps, request, caller), () => ({})),
   },
   getLinkTarget: {
     route: 'COORDINATED',
     target: ({ path }) => ({ path, reach: 'ENTRY' }),
     audit: { command: 'getfileinfo', source: ({ path }) => path },
     handler: (deps, request, _context, caller, sink) =>
-      answer(sink, getLinkTarget(treeFor(deps, request.path), caller, request.path), (targetPath) => ({ targetPath })),
+      reply(sink, getLinkTarget(treeFor(deps, request.path), caller, request.path), (targetPath) => ({ targetPath })),
   },
   getContentSummary: {
     route: 'COORDINATED',
     target: ({ path }) => ({ path, reach: 'SUBTREE' }),
     audit: { command: 'contentSummary', source: ({ path }) => path },
     handler: (deps, request, context, caller, sink) => {
-      answerSummary(deps, context, sink, getContentSummary, caller, request.path, summaryMessage);
+      serveSummary(deps, context, sink, getContentSummary, caller, request.path, summaryMessage);
     },
   },
   getQuotaUsage: {
@@ -342,7 +346,7 @@ export const reads = {
     target: ({ path }) => ({ path, reach: 'SUBTREE' }),
     audit: { command: 'quotaUsage', source: ({ path }) => path },
     handler: (deps, request, context, caller, sink) => {
-      answerSummary(deps, context, sink, getQuotaUsage, caller, request.path, usageMessage);
+      serveSummary(deps, context, sink, getQuotaUsage, caller, request.path, usageMessage);
     },
   },
   listOpenFiles: {
@@ -350,7 +354,7 @@ export const reads = {
     target: 'ALL',
     audit: {
       command: 'listOpenFiles',
-      source: ({ path }, answer) => (answer === undefined ? path : undefined),
+      source: ({ path }, response) => (response === undefined ? path : undefined),
     },
     handler: (deps, request, _context, caller, sink) => {
       const denied = checkSuperuser(caller, 'listOpenFiles');

@@ -57,8 +57,8 @@ function outcome(toTrash: boolean, changes: readonly Change[], when: 'scanning' 
       },
     },
   } as unknown as RemovalDeps;
-  let answer: unknown;
-  const sink = { reply: (reply: unknown) => (answer = reply), fail: (refusal: unknown) => (answer = refusal) };
+  let response: unknown;
+  const sink = { reply: (reply: unknown) => (response = reply), fail: (refusal: unknown) => (response = refusal) };
   const context = undefined as never;
   const move = { src: '/mine', dst: '/trash/mine', overwriteDest: false, moveToTrash: true };
   if (toTrash) removals.rename2.handler(deps, move, context, callerOf('bob'), sink);
@@ -67,7 +67,7 @@ function outcome(toTrash: boolean, changes: readonly Change[], when: 'scanning' 
     while (!work.step()) interfere('scanning');
   }
   assert.equal(waiting.length, 0);
-  return isFailure(answer) ? answer.code : 'done';
+  return isFailure(response) ? response.code : 'done';
 }
 
 const FORBIDDING: Readonly<Record<string, readonly Change[]>> = {

@@ -87,7 +87,7 @@ export function checkRemoval(
   checkSubtree(deps, caller, () => scanBeforeRemoval(tree, tree.store, caller, path), propose, refuse);
 }
 
-/** The same for any tree. `beginScan` returns undefined if it needs no scan. */
+/** Like `checkRemoval`, for any tree. `beginScan` returns undefined if no scan is needed. */
 export function checkSubtree(
   deps: RemovalDeps,
   caller: Caller,

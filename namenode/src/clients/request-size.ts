@@ -6,9 +6,9 @@ const MAX_STRING_LENGTH = 32_768;
 const MAX_LIST_LENGTH = 10_000;
 
 /**
- * Refuses a request with a string or a list that is too long, at any depth. It knows no method, so that no call can be
- * forgotten. Everything after it may split, copy and log what the request contains.
- * @param message a decoded request, or a part of it
+ * Refuses a request that contains an overlong string or list at any depth. The check is independent of the method, so
+ * no call can be missed. Later code may therefore split, copy and log the request's content.
+ * @param message a decoded request, or a nested message
  */
 export function checkRequestSize(method: string, message: object): Failure | undefined {
   for (const field in message) {

@@ -25,7 +25,7 @@ const checksumTypes = {
   NULL: ChecksumTypeProto.CHECKSUM_NULL,
 } as const;
 
-/** The calls with which a client finds its namenode and keeps in touch with it. */
+/** The calls with which a client finds its namenode and maintains its session. */
 export const session = {
   getServerDefaults: {
     route: 'COORDINATED',
@@ -65,14 +65,14 @@ export const session = {
       sink.reply({ state: deps.proposer.leading ? HAServiceStateProto.ACTIVE : HAServiceStateProto.OBSERVER });
     },
   },
-  // The routing has already waited for the newest index. The client only needs the state id of the answer.
+  // The routing has already waited for the newest index. The client only needs the state id of the response.
   msync: {
     route: 'NEWEST',
     target: 'ANY',
     audit: 'NONE',
     handler: (_deps, _request, _context, _caller, sink) => sink.reply({}),
   },
-  // Copies of a renewal do no harm, and every client repeats it all the time.
+  // Duplicate renewals are harmless, and every client renews periodically.
   renewLease: {
     route: 'LEADER',
     target: 'ALL',

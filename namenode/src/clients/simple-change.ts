@@ -11,11 +11,11 @@ export interface ChangeDeps {
 }
 
 /**
- * How a call becomes one command, and the command's result an answer. Everything else is the same for all such calls.
+ * How a call becomes one command, and the command's result a response. Everything else is the same for all such calls.
  */
 export interface SimpleChange<M extends ClientMethod, K extends CommandKind, Deps> {
   readonly kind: K;
-  /** Describes the change that is refused during startup safe mode, in HDFS's own text. */
+  /** Describes the change that is refused during startup safe mode, in HDFS's wording. */
   readonly what: (request: RequestOf<M>) => string;
   /** Refuses a call for reasons that need no log entry. */
   readonly check?: (request: RequestOf<M>, deps: Deps, caller: Caller, context: CallContext) => Failure | undefined;
@@ -27,7 +27,7 @@ const NOTHING = {};
 export const nothing = (): typeof NOTHING => NOTHING;
 export const verdict = (result: boolean): { result: boolean } => ({ result });
 
-/** Makes a handler that answers a call with the result of its command, unless `check` refuses the call. */
+/** Makes a handler that responds to a call with the result of its command, unless `check` refuses the call. */
 export function handle<M extends ClientMethod, K extends CommandKind, Deps extends ChangeDeps>(
   change: SimpleChange<M, K, Deps>,
 ): Handler<M, Deps> {

@@ -16,7 +16,7 @@ interface Step {
 const file = new URL('../../apache/switched-off.json', import.meta.url);
 const steps = JSON.parse(readFileSync(file, 'utf8')) as readonly Step[];
 
-test('calls for features that are switched off get the same answers as from Apache HDFS 3.4.1', () => {
+test('calls for features that are switched off get the same responses as from Apache HDFS 3.4.1', () => {
   const node = new TestGroup().node(1);
   const differing: unknown[] = [];
   for (const { made, user, method, request, answer } of steps) {

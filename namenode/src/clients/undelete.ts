@@ -32,7 +32,7 @@ export interface UndeleteDeps extends RemovalDeps {
   readonly clock: Clock;
 }
 
-/** A retained entry that has something of a path. `below` is the rest of the path, if the entry was above it. */
+/** A retained entry that matches a path. `below` is the rest of the path, if the entry was an ancestor. */
 type Match = Retained & { readonly below: string };
 
 /** Each entry has a path, of up to 8,000 characters. */
@@ -110,7 +110,7 @@ function describe({ machine, clock }: UndeleteDeps, caller: Caller, { inode, rec
   };
 }
 
-/** Reads all retained entries in slices, the newest first, until `limit` of them have something of the path. */
+/** Reads all retained entries in slices, the newest first, until `limit` of them match the path. */
 function search(
   { machine: { tree }, scans }: UndeleteDeps,
   caller: Caller,
@@ -129,12 +129,12 @@ function search(
     return;
   }
   const found: Match[] = [];
-  // It follows all hexadecimal digits.
+  // "g" sorts after all hexadecimal digits.
   let before = 'g';
   const step = (): boolean => {
     const page = retainedEntries(tree, SCAN_ENTRIES, before);
     for (const retained of page) {
-      const below = partOf(tree, retained, names);
+      const below = relativePathOf(tree, retained, names);
       if (below !== undefined) found.push({ ...retained, below });
       before = retainedName(retained.record);
     }
@@ -146,7 +146,7 @@ function search(
 }
 
 /** The relative path in a retained entry that was at or below `wanted`, by its path then or now; undefined if none was. */
-function partOf(tree: Tree, { inode, record }: Retained, wanted: readonly string[]): string | undefined {
+function relativePathOf(tree: Tree, { inode, record }: Retained, wanted: readonly string[]): string | undefined {
   return [record.path, presentPathOf(tree, record)]
     .map((path) => splitPath(path))
     .filter((names) => names.every((name, depth) => depth >= wanted.length || name === wanted[depth]))

@@ -5,7 +5,7 @@ import type { FederationFacts } from '../blocks/index.js';
 import { Intent } from '../generated/mounts.js';
 import type { Federation, StateMachine } from '../namespace/index.js';
 
-/** Shows the block manager the state of a group that belongs to a federation. */
+/** Exposes the state of a federated Raft group to the block manager. */
 export class AppliedFederation implements FederationFacts {
   private readonly machine: StateMachine;
 
@@ -14,12 +14,12 @@ export class AppliedFederation implements FederationFacts {
   }
 
   get isExporting(): boolean {
-    const intent = this.federation.part.prepared?.command.intent;
+    const intent = this.federation.participation.prepared?.command.intent;
     return intent === Intent.EXPORT_RANGE || intent === Intent.EXPORT_ENTRY;
   }
 
   get isEvicting(): boolean {
-    return this.federation.part.evictions.length > 0;
+    return this.federation.participation.evictions.length > 0;
   }
 
   isHidden(inode: InodeId): boolean | undefined {

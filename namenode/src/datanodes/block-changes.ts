@@ -38,7 +38,7 @@ export class BlockChanges {
     sink.reply(NOTHING);
   }
 
-  /** The recovery of a block's replicas has ended. This may also close the block's file. */
+  /** Commits the result of a block recovery. This may also close the block's file. */
   commitBlockSynchronization(
     request: CommitBlockSynchronizationRequestProto,
     sink: ReplySink<CommitBlockSynchronizationResponseProto>,
@@ -68,7 +68,7 @@ export class BlockChanges {
   }
 
   /**
-   * Decides whether to keep a block whose writer is gone, when none of the asked datanodes has data of it. HDFS drops
+   * Decides whether to keep a block whose writer is gone, when none of the queried datanodes has data of it. HDFS drops
    * such a block. Here it is kept as long as a datanode that may have flushed data could come back, and permanently if
    * bytes of it are known to have been written. The file stays open, and its recovery is tried again.
    */
@@ -79,14 +79,14 @@ export class BlockChanges {
     const facts = { block: block.id, writtenTo: absent };
     const knownBytes = recoverableBytes(blocks.inspect(block.id));
     if (awaited.length === 0 && knownBytes === 0) {
-      if (dead.length > 0) logger.warn('a block is given up, although its last bytes may be on dead datanodes', facts);
+      if (dead.length > 0) logger.warn('a block is abandoned, although its last bytes may be on dead datanodes', facts);
       return undefined;
     }
-    logger.warn('a block cannot be recovered yet: data may be missing on the datanodes that answer', facts);
+    logger.warn('a block cannot be recovered yet: data may be missing on the datanodes that respond', facts);
     const known = knownBytes === 0 ? '' : ` ${knownBytes} bytes of it are known to have been written.`;
     return failure(
       'IOException',
-      `blk_${idToText(block.id)} is kept, although no datanode that was asked has a byte of it.${known}` +
+      `blk_${idToText(block.id)} is kept, although none of the queried datanodes has any of its data.${known}` +
         (absent.length === 0 ? '' : ` Datanodes that may have some: ${absent.join(', ')}`),
     );
   }
@@ -98,7 +98,7 @@ export class BlockChanges {
   }
 }
 
-/** The bytes that a recovery must find. That of a block group only keeps whole stripes. */
+/** The bytes that a recovery must find. The recovery of a block group keeps only full stripes. */
 function recoverableBytes(block: BlockInspection | undefined): number {
   const { redundancy = 1, lengthBytes = 0 } = block ?? {};
   return lengthBytes - (isStriped(redundancy) ? lengthBytes % (redundancy.dataUnits * redundancy.cellSizeBytes) : 0);

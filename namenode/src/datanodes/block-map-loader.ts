@@ -11,7 +11,7 @@ import {
 } from '../namespace/index.js';
 import type { CooperativeScheduler, SlicedWork } from '../runtime/index.js';
 
-/** So many rows take well under a millisecond. */
+/** Reading this many rows takes well under a millisecond. */
 export const LOADER_STEP_ROWS = 500;
 const NOWHERE: readonly never[] = [];
 
@@ -52,7 +52,7 @@ export class BlockMapLoader implements SlicedWork {
     queue.add(this);
   }
 
-  /** The log is applied far enough, see CatchUp. Until then, the map does not count as complete. */
+  /** Called when the log has been applied far enough; see CatchUp. Until then, the map does not count as complete. */
   caughtUp(): void {
     this.isCaughtUp = true;
     this.finish();
@@ -67,7 +67,7 @@ export class BlockMapLoader implements SlicedWork {
     return this.machine.misses.orMiss(() => this.advance());
   }
 
-  /** It may end at any read, and goes on from there when it is called again. */
+  /** Performs one step. It may be interrupted at any read, and resumes from there on the next call. */
   private advance(): boolean {
     if (this.phase === 'FILES') return this.stepFiles();
     if (this.phase !== 'KEPT') return true;
@@ -80,18 +80,18 @@ export class BlockMapLoader implements SlicedWork {
   }
 
   /**
-   * The replicas of a block that is not in the map are deleted. The map also has the copies that truncates are making. While
-   * a purge runs the numbers say nothing, because the map may lack blocks of deleted files that are still counted. The
-   * same is true for the files of other nameservices.
+   * Checks that the map has all blocks, because replicas of a missing block would be deleted. The map may also contain
+   * the copies that truncates are making. The check is skipped during a purge, when the map may lack blocks of deleted
+   * files that are still counted, and likewise while files are imported from other nameservices.
    */
   private checkCount(): void {
     const found = this.blocks.blockCount;
     const { state, needsPurge, federation } = this.machine;
     const { blockCount } = state;
-    if (found >= blockCount || needsPurge || (federation?.part.imports.length ?? 0) > 0) return;
+    if (found >= blockCount || needsPurge || (federation?.participation.imports.length ?? 0) > 0) return;
     throw new Error(
-      `the namespace has ${blockCount} blocks, but its store has the rows of only ${found}. The store has lost rows, or ` +
-        'its restore has not ended. No replica was deleted because of that. Restore the store',
+      `the namespace has ${blockCount} blocks, but its store has the rows of only ${found}. The store has lost ` +
+        'rows, or its restore has not finished. No replica was deleted because of that. Restore the store',
     );
   }
 
@@ -105,7 +105,7 @@ export class BlockMapLoader implements SlicedWork {
     }
     for (const inode of unread) this.readAgain(inode);
     if (!this.scan.isDone) return false;
-    // The kept blocks come last, because a purge moves blocks from files to there.
+    // Blocks kept for snapshots are loaded last, because a purge moves blocks from files to that set.
     for (const inode of this.early.receivers) this.readAgain(inode);
     this.phase = 'KEPT';
     return false;
@@ -115,7 +115,7 @@ export class BlockMapLoader implements SlicedWork {
     const { present, blocks } = this;
     const hiding = this.machine.hidingOf(inode);
     if (hiding === undefined) for (const block of present.ofFile(inode)) this.restore(block);
-    // Rows that wait for their eviction never belong to this group again, and their owner has the blocks.
+    // Rows awaiting eviction never return to this nameservice, and their new owner has the blocks.
     else if (hiding !== 'EVICTION')
       for (const block of present.ofImportedFile(inode, hiding.procedureId)) blocks.events.blockImported(block);
     this.lastRead = inode;

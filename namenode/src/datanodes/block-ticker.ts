@@ -5,12 +5,9 @@ import type { CooperativeScheduler, SlicedWork } from '../runtime/index.js';
 
 /** How often the block manager checks the clock when nothing else wakes it. All its own intervals are whole seconds. */
 const PERIOD_MS = 1000;
-/** The same while the startup safe mode may end at any moment. */
+/** The interval while the startup safe mode may end at any moment. */
 const SAFE_MODE_PERIOD_MS = 200;
-/**
- * The number of entries in one step. It takes well under a millisecond, even if the map is not in the processor's
- * cache.
- */
+/** The number of entries in one step. It takes well under a millisecond, even if the map is not in the CPU cache. */
 const STEP_ENTRIES = 1000;
 
 /** If a node has not checked the clock for this long, it was paused and may have missed heartbeats. */
@@ -51,7 +48,7 @@ export class BlockTicker implements SlicedWork {
     });
   }
 
-  /** Runs the work soon, because there is some now. */
+  /** Schedules the periodic work to run soon, because there is work to do. */
   wake(): void {
     if (this.waiting) return;
     this.waiting = true;

@@ -1,13 +1,13 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { Group, ReadSink } from '../consensus/replicator/index.js';
 
-/** After a refusal (there is no leader yet), the group is asked again after this long. */
+/** The retry delay after a read index request was refused because there is no leader yet. */
 const RETRY_MS = 100;
 
 /**
- * Calls `reached` once, when this replica has applied everything that was committed when it first asked. Before that,
- * its counts of the namespace mean little: a block map of only the applied part would show that no block is missing,
- * and that would end the startup safe mode too early.
+ * Calls `reached` once this member has applied everything that was committed when it first requested a read index.
+ * Before that, the namespace counts are incomplete: a block map of a partly applied log would show no missing blocks,
+ * which would end the startup safe mode too early.
  */
 export class CatchUp implements ReadSink {
   private readonly group: Pick<Group, 'readIndex'>;

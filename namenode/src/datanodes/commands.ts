@@ -32,9 +32,9 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
     case 'transfer':
       return transferMessage(command.items, poolId, clock);
     case 'pull': {
-      const pulls = command.items.map(({ block, holders, storageType }) => ({
+      const pulls = command.items.map(({ block, sources: holders, storageType }) => ({
         block: extendedBlock(block, poolId),
-        holders: datanodes(holders, clock),
+        sources: datanodes(holders, clock),
         storageType,
       }));
       return { cmdType: CommandType.RfsPullCommand, rfsPullCmd: { pulls } };
@@ -102,8 +102,10 @@ function reconstructionMessage(
   poolId: string,
   clock: ClockOffset,
 ): BlockECReconstructionInfoProto {
-  const named = new Set([...sources, ...targets].map(({ unit }) => unit));
-  const others = Array.from({ length: widthOf(policy) }, (_, unit) => unit).filter((unit) => !named.has(unit));
+  const named = new Set([...sources, ...targets].map(({ blockIndex }) => blockIndex));
+  const others = Array.from({ length: widthOf(policy) }, (_, blockIndex) => blockIndex).filter(
+    (blockIndex) => !named.has(blockIndex),
+  );
   const storages = targets.map(({ storage }) => storage);
   return {
     block: extendedBlock(block, poolId),
@@ -114,7 +116,7 @@ function reconstructionMessage(
     targetDnInfos: datanodes(storages, clock),
     targetStorageUuids: { storageUuids: storages.map(({ id }) => id) },
     targetStorageTypes: { storageTypes: storages.map(({ type }) => type) },
-    liveBlockIndices: Uint8Array.from(sources, ({ unit }) => unit),
+    liveBlockIndices: Uint8Array.from(sources, ({ blockIndex }) => blockIndex),
     ecPolicy: policyMessage(policy),
     excludeReconstructedIndices: Uint8Array.from(others),
   };
@@ -136,7 +138,7 @@ function recoveringBlock(item: RecoveryItem, poolId: string, clock: ClockOffset)
     },
     truncateBlock: item.truncateTo && blockMessage(item.truncateTo),
     ecPolicy: item.group && policyMessage(item.group.policy),
-    blockIndices: item.group && Uint8Array.from(item.group.units),
+    blockIndices: item.group && Uint8Array.from(item.group.blockIndices),
   };
 }
 

@@ -60,15 +60,15 @@ export interface DatanodeServiceDeps {
   readonly wakeBlocks: () => void;
 }
 
-/** What datanodes are told about this node's role in its group. */
+/** This node's role in its Raft group, as reported to datanodes. */
 export interface Leadership {
   /** The id of this node in its group; 0 while it has none. */
   readonly self: number;
-  /** True when the first entry of the term is applied and a quorum answers. Only then may the node send commands. */
+  /** True when the first entry of the term is applied and a quorum responds. Only then may the node send commands. */
   readonly leading: boolean;
   /**
-   * True also while its lease has lapsed. Apache's datanode would not take a leader back that has given up its claim, until the
-   * index grows, which it does not in an idle cluster.
+   * True on the leader, even while its lease has lapsed. Apache's datanode would not accept a leader again that has
+   * withdrawn its claim until the index grows, which never happens in an idle cluster.
    */
   readonly claimsActive: boolean;
   /** The applied index. It is higher with every claim (BPOfferService.updateActorStatesFromHeartbeat). */
@@ -82,9 +82,9 @@ export interface Leadership {
 /** A refused datanode tries again every second. Refusals are logged at most this often. */
 const REFUSAL_LOG_MS = 60_000;
 
-const RETRY_LATER = 'The namenode does not know its filesystem yet';
+const RETRY_LATER = 'The namenode has not loaded its file system yet';
 
-/** DatanodeProtocol. Every namenode answers every datanode, whatever its role is. */
+/** DatanodeProtocol. Every namenode serves every datanode, regardless of its role. */
 export class DatanodeService {
   /** A datanode that has named its cluster while this namenode had no file system. */
   formerCluster: { readonly clusterId: string; readonly address: string } | undefined;
@@ -115,7 +115,7 @@ export class DatanodeService {
     this.wake = wakeBlocks;
   }
 
-  /** @param clusterId that of the calling datanode, if it has one */
+  /** @param clusterId the cluster id of the calling datanode, if it has one */
   versionRequest(clusterId = '', address = ''): NamespaceInfoProto | Failure {
     const identity = this.identity();
     if (identity === undefined) return this.noFilesystemYet(clusterId, address);
@@ -126,7 +126,7 @@ export class DatanodeService {
       storageInfo: storageInfo(identity),
       softwareVersion: HDFS_VERSION,
       capabilities: 1,
-      // Not set: a datanode without an active namenode would believe a claim in this answer without comparing its
+      // Not set: a datanode without an active namenode would accept a claim in this response without comparing its
       // index.
       state: undefined,
       rfsDigests: true,
@@ -192,7 +192,7 @@ export class DatanodeService {
     );
     const malformed = this.blocks.datanodeHandler.processDigests(datanodeID.datanodeUuid, digests);
     if (malformed !== undefined) return failure('IOException', malformed.message);
-    const answer = this.blocks.datanodeHandler.heartbeat(
+    const response = this.blocks.datanodeHandler.heartbeat(
       datanodeID.datanodeUuid,
       address,
       datanodeID.xferPort,
@@ -213,13 +213,13 @@ export class DatanodeService {
         failedPulls: request.rfsFailedPulls.map(({ blockId }) => blockId as BlockId).filter(isId),
         parity: request.rfsParity,
         shuttingDown: request.rfsShuttingDown ?? false,
-        withholdOrders: !this.leadership.leading,
+        withholdCommands: !this.leadership.leading,
       },
       this.clock.monotonicMs(),
     );
-    if (answer.refusal !== undefined) return this.refuse(answer.refusal, request.registration, address);
+    if (response.refusal !== undefined) return this.refuse(response.refusal, request.registration, address);
     const clock = this.clockOffset();
-    const cmds = answer.commands.map((command) => commandMessage(command, identity.blockPoolId, clock));
+    const cmds = response.commands.map((command) => commandMessage(command, identity.blockPoolId, clock));
     const datanode = this.blocks.datanodes.atAddress(address, datanodeID.xferPort);
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
@@ -231,15 +231,15 @@ export class DatanodeService {
         txid: this.leadership.appliedIndex,
       },
       ...this.trialStatus.next(trial, identity.blockPoolId, datanode?.registration),
-      fullBlockReportLeaseId: BigInt(answer.fullReportLeaseId),
+      fullBlockReportLeaseId: BigInt(response.fullReportLeaseId),
       isSlownode: false,
-      rfsVerify: answer.verify.map(({ id, stamp, lengthBytes }) => ({
+      rfsVerify: response.verify.map(({ id, stamp, lengthBytes }) => ({
         blockId: id,
         genStamp: stamp,
         numBytes: lengthBytes,
       })),
       rfsIncarnationId: this.leadership.incarnationId,
-      rfsWantsReport: answer.wantsReport,
+      rfsWantsReport: response.wantsReport,
       rfsNameservice: nameserviceOf(this.machine.federation),
       rfsScope: reportScope(this.machine, datanode),
       rfsChecks: datanode?.uuid === datanodeID.datanodeUuid ? this.blocks.pool.checksOf(datanode) : undefined,
@@ -247,7 +247,7 @@ export class DatanodeService {
     };
   }
 
-  /** Answers once all storages of the report have been processed, which happens in slices. */
+  /** Responds once all storages of the report have been processed, which happens in slices. */
   blockReport(request: BlockReportRequestProto, address: string, sink: ReplySink<BlockReportResponseProto>): void {
     if (!this.isRegistered(request.registration, address)) {
       sink.reply({ cmd: { cmdType: CommandType.RegisterCommand, registerCmd: {} } });
@@ -305,7 +305,7 @@ export class DatanodeService {
           },
           status: statusNames[status],
           deleteHint: deleteHint ?? '',
-          print: fingerprint(rfsDigest),
+          fingerprint: fingerprint(rfsDigest),
           verified: rfsVerified ?? false,
         });
         if (status !== BlockStatus.DELETED) ownership?.add(block.blockId as BlockId, true);
@@ -360,15 +360,15 @@ export class DatanodeService {
     const nowMs = this.clock.monotonicMs();
     if (nowMs - this.loggedMs >= REFUSAL_LOG_MS) {
       this.loggedMs = nowMs;
-      this.logger.warn('a datanode is refused', { host: address, port: datanodeID.xferPort, reason: message });
+      this.logger.warn('rejected a datanode', { host: address, port: datanodeID.xferPort, reason: message });
     }
     return failure('IOException', message);
   }
 
   /**
-   * If a datanode's directories are still in the state of an old upgrade, it is finalized once the leader has the report
-   * (DNA_FINALIZE). That holds during a trial too: the import has required Apache to finalize the upgrade, and Apache's datanode
-   * has no trash until it hears of that.
+   * Commands a datanode to finalize an old upgrade of its directories once the leader has its report (DNA_FINALIZE).
+   * This applies during a trial too: the import required Apache HDFS to finalize the upgrade, and Apache's datanode has
+   * no trash until it is notified of that.
    */
   private finalizeCommand(): BlockReportResponseProto {
     const identity = this.identity();
@@ -376,7 +376,10 @@ export class DatanodeService {
     return { cmd: { cmdType: CommandType.FinalizeCommand, finalizeCmd: { blockPoolId: identity.blockPoolId } } };
   }
 
-  /** Another datanode would obey only one nameservice, and the others would count replicas that they cannot manage. */
+  /**
+   * Refuses a datanode without federation support. It would obey only one nameservice, and the others would count
+   * replicas that they cannot manage.
+   */
   private checkFederates({ rfsFederates }: DatanodeRegistrationProto): Failure | undefined {
     if (rfsFederates === true || this.machine.federation === undefined) return undefined;
     return failure(
@@ -400,7 +403,7 @@ export class DatanodeService {
   }
 }
 
-/** The part of a digest that the namenode keeps; undefined when the datanode sent none. */
+/** The prefix of a digest that the namenode keeps; undefined when the datanode sent none. */
 function fingerprint(digest: Uint8Array | undefined): Fingerprint | undefined {
   if (digest === undefined || digest.length < 8) return undefined;
   const reader = new ByteReader(digest);

@@ -3,9 +3,9 @@ import type { RfsReportScopeProto } from '@rfs/protocol/messages';
 import type { Datanode } from '../blocks/index.js';
 import type { Federation, StateMachine } from '../namespace/index.js';
 
-/** The root group has no name for datanodes, because they have served it before it got one. */
+/** The root group has no name for datanodes, because they served it before it was named. */
 export function nameserviceOf(federation: Federation | undefined): string | undefined {
-  return federation?.self === ROOT_GROUP ? undefined : federation?.part.name;
+  return federation?.self === ROOT_GROUP ? undefined : federation?.participation.name;
 }
 
 /** host:port of the namenodes of the other nameservices. */
@@ -24,7 +24,9 @@ export function reportScope(
     nameservice: federation.self,
     floorStamp: federation.table.floor?.lastStamp ?? 0,
     lastStamp: state.skippedStamps[0]?.after ?? state.lastStamp,
-    // The store has no hints, so the blocks of a running import have lost them.
-    wantsAll: federation.part.imports.length > 0 && datanode?.storages.some(({ hasReported }) => !hasReported) === true,
+    // Location hints are not stored, so after a restart the blocks of a running import have lost them.
+    wantsAll:
+      federation.participation.imports.length > 0 &&
+      datanode?.storages.some(({ hasReported }) => !hasReported) === true,
   };
 }

@@ -1,4 +1,4 @@
-// DatanodeProtocol, the include and exclude lists, rack awareness, and what keeps the block map going.
+// DatanodeProtocol, the include and exclude lists, rack awareness, and the loading and ticking of the block map.
 
 export { AppliedFederation } from './applied-federation.js';
 export { BlockChanges } from './block-changes.js';

@@ -7,22 +7,22 @@ type Status = Pick<HeartbeatResponseProto, 'rollingUpgradeStatus' | 'rollingUpgr
 const NONE: Status = { rollingUpgradeStatus: undefined, rollingUpgradeStatusV2: undefined };
 
 /**
- * Tells datanodes about a trial in the words of a rolling upgrade. Until that is finalized they move deleted replicas to
- * their trash, and then they empty it (BPOfferService.signalRollingUpgrade).
+ * Reports a trial to datanodes as a rolling upgrade. Until it is finalized, they move deleted replicas to their trash,
+ * which they then empty (BPOfferService.signalRollingUpgrade).
  */
 export class TrialStatus {
-  /** The datanodes that were told of a running trial since they registered. */
-  private readonly told = new WeakSet<DatanodeRegistration>();
+  /** The datanodes that were notified of a running trial since they registered. */
+  private readonly notified = new WeakSet<DatanodeRegistration>();
 
-  /** The fields for the leader's answer to a heartbeat. */
+  /** The fields for the leader's heartbeat response. */
   next(trial: TrialRecord | undefined, blockPoolId: string, datanode: DatanodeRegistration | undefined): Status {
     if (trial === undefined || datanode === undefined) return NONE;
-    // Apache's datanode empties its trash only if it has turned it on since its own start (DataStorage.clearTrash). It
-    // may have been down when the trial ended. Only rfs's datanodes pull.
-    const finalized = trial.finalizedMs !== undefined && (datanode.pulls === true || this.told.has(datanode));
-    this.told.add(datanode);
+    // Apache's datanode empties its trash only if it has enabled the trash since it started (DataStorage.clearTrash),
+    // and it may have been down when the trial ended. Support for pulls identifies an rfs datanode.
+    const finalized = trial.finalizedMs !== undefined && (datanode.pulls === true || this.notified.has(datanode));
+    this.notified.add(datanode);
     const status = { blockPoolId, finalized };
-    // Releases before 2.8 take any status in the first field for a running upgrade.
+    // Releases before 2.8 treat any status in the first field as a running upgrade.
     return { rollingUpgradeStatus: finalized ? undefined : status, rollingUpgradeStatusV2: status };
   }
 }

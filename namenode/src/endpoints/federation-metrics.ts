@@ -20,39 +20,39 @@ export function watchFederation(
   };
   const totals: [string, string, () => number][] = [
     ['calls_forwarded', 'Calls, or parts of calls, that were sent to another nameservice', () => counts.forwarded],
-    ['calls_gathered', 'Calls that several nameservices answered together', () => counts.gathered],
+    ['calls_gathered', 'Calls whose response combined results from several nameservices', () => counts.gathered],
     ['calls_delayed', 'Calls that waited for a move, a rename or another nameservice', () => counts.delayed],
     [
       'entries_copied',
-      'Entries that this namenode has got for moves and renames',
+      'Entries that this namenode has received for moves and renames',
       () => layer.participant.importedEntries,
     ],
-    ['renames', 'Renames of more than one nameservice that this namenode has coordinated', () => layer.renames],
+    ['renames', 'Cross-nameservice renames that this namenode has coordinated', () => layer.renames],
   ];
   const gauges: [string, string, () => number][] = [
     ['epoch', "Epoch of this nameservice's mount table", () => machine.federation?.epoch ?? 0],
     ['shared_directories', 'Mount points and the directories above them', () => machine.federation?.shared.size ?? 0],
     [
       'frozen_paths',
-      'Paths whose calls wait for a move or a rename',
-      () => machine.federation?.part.prepared?.frozen.length ?? 0,
+      'Paths whose calls are blocked by a move or a rename',
+      () => machine.federation?.participation.prepared?.frozen.length ?? 0,
     ],
     [
       'unconfirmed_blocks',
       'Blocks from other nameservices whose replicas the datanodes have not confirmed yet',
       () => pool.unconfirmedBlocks,
     ],
-    ['moves_pending', 'Moves that run or wait', () => moves(MoveState.PENDING)],
+    ['moves_pending', 'Running and queued moves', () => moves(MoveState.PENDING)],
     ['moves_failed', 'Moves that have failed, among the last 20', () => moves(MoveState.FAILED)],
     ['silent_nameservices', 'Other nameservices that are known to have no leader', silent],
     [
       'advice',
-      "Pieces of advice; 0 on all but the root group's leader",
+      "Open recommendations of the controller; 0 except on the root group's leader",
       () => layer.controller?.status().advice.length ?? 0,
     ],
     [
       'spares',
-      "Spares that wait; 0 on all but the root group's leader",
+      "Available spares; 0 except on the root group's leader",
       () => layer.controller?.status().spares.length ?? 0,
     ],
   ];

@@ -2,7 +2,7 @@ export type { AdminApi, AdminApiOptions, ApiExtension } from './api/api.js';
 export { openAdminApi } from './api/api.js';
 export type { CallerOptions } from './api/callers.js';
 export { callerOf } from './api/callers.js';
-export { ask, call } from './api/calls.js';
+export { call, callService } from './api/calls.js';
 export { done } from './api/contract/admin.js';
 export type { Cause } from './api/contract/health.js';
 export { health } from './api/contract/health.js';
@@ -18,7 +18,7 @@ export { datanodeName } from './api/overview/datanodes.js';
 export { isFull, RANK } from './api/overview/sentences.js';
 export { Watcher } from './api/overview/watcher.js';
 export { datanodeLabel, named } from './api/overview/words.js';
-export type { AskPeer, RelayedAnswer } from './api/peer-endpoints.js';
+export type { RelayedResponse, RequestPeer } from './api/peer-endpoints.js';
 export { PeerEndpoints } from './api/peer-endpoints.js';
 export type { Route } from './api/route.js';
 export { API, get, post } from './api/route.js';
@@ -36,7 +36,7 @@ export {
   type PolicyStatus,
 } from './http/index.js';
 export { NamenodeMetrics } from './metrics.js';
-export { Nameservices, partAskedIn } from './nameservices.js';
+export { Nameservices, requestedPartOf } from './nameservices.js';
 export {
   addClientProtocol,
   addDatanodeProtocol,

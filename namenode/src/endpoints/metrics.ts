@@ -11,7 +11,7 @@ import { forwardProtocol, type RoutingCounts } from '../routing/index.js';
 
 const MS = 1000;
 const BATCH_BUCKETS: readonly number[] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 4096];
-/** Calls that are answered from memory take tens of microseconds. */
+/** Calls that are served from memory take tens of microseconds. */
 const CALL_BUCKETS: readonly number[] = [0.00002, 0.00005, ...LATENCY_BUCKETS];
 /** The gauges of one scrape share one calculation of the block manager's statistics. */
 const STATS_AGE_MS = 100;
@@ -21,31 +21,31 @@ const EVENTS = {
   journalEntries: {
     kind: 'histogram',
     name: 'rfs_journal_batch_entries',
-    help: 'Entries of one write and sync of the journal',
+    help: 'Entries per journal write and sync',
     buckets: BATCH_BUCKETS,
   },
   journalSeconds: {
     kind: 'histogram',
     name: 'rfs_journal_sync_seconds',
-    help: 'Time of one write and sync of the journal',
+    help: 'Duration of a journal write and sync',
     buckets: LATENCY_BUCKETS,
   },
   applyEntries: {
     kind: 'histogram',
     name: 'rfs_apply_batch_entries',
-    help: 'Entries of one transaction of the namespace',
+    help: 'Entries per namespace transaction',
     buckets: BATCH_BUCKETS,
   },
   applySeconds: {
     kind: 'histogram',
     name: 'rfs_apply_batch_seconds',
-    help: 'Time of one transaction of the namespace',
+    help: 'Duration of a namespace transaction',
     buckets: LATENCY_BUCKETS,
   },
   proposalsRefused: {
     kind: 'counter',
     name: 'rfs_proposals_refused_total',
-    help: 'Changes refused because too many were waiting',
+    help: 'Changes rejected because too many were queued',
   },
 } as const;
 
@@ -65,7 +65,7 @@ export interface MetricSources {
   readonly groupId: () => string;
   readonly directories: { readonly failed: readonly string[] };
   readonly rpc: { readonly stats: RpcServerStats };
-  /** The fetched share of another member's state, from 0 to 1; undefined while no state is being fetched. */
+  /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
   readonly fetched: () => number | undefined;
   readonly blocks: {
     readonly safeMode: { readonly on: boolean };
@@ -86,7 +86,7 @@ export interface MetricSources {
   /** Background work that is waiting. */
   readonly scheduler: { readonly length: number };
   readonly scans: { readonly length: number };
-  /** On the leader: the members that block the next version of the log's rules. */
+  /** On the leader: the number of members whose release prevents raising the log version. */
   readonly outdatedMembers: () => number;
   readonly cacheMonitor: Pick<CacheMonitor, 'totals'>;
   readonly retention: Pick<RetentionMonitor, 'space' | 'purgedEarlyCount'>;
@@ -106,8 +106,8 @@ const GROUP_GAUGES: readonly Reading<GroupSources>[] = [
   ['rfs_committed_index', 'Index of the last entry known committed', ({ replication }) => replication.committedIndex],
   ['rfs_journal_first_index', 'Index of the oldest entry in the journal', ({ replication }) => replication.firstIndex],
   ['rfs_journal_size_bytes', 'Size of the journal on disk', ({ replication }) => replication.journalBytes],
-  ['rfs_proposals_waiting', 'Changes that wait to be applied', ({ replication }) => replication.waiting.count],
-  ['rfs_proposals_waiting_bytes', 'Bytes of changes that wait', ({ replication }) => replication.waiting.waitingBytes],
+  ['rfs_proposals_waiting', 'Changes waiting to be applied', ({ replication }) => replication.waiting.count],
+  ['rfs_proposals_waiting_bytes', 'Size of the queued changes', ({ replication }) => replication.waiting.waitingBytes],
   [
     'rfs_disk_stall_seconds',
     'How long this node has been waiting for the disk of the journal or of the state',
@@ -115,43 +115,59 @@ const GROUP_GAUGES: readonly Reading<GroupSources>[] = [
   ],
   [
     'rfs_name_directories_failed',
-    'Name directories that get no more changes',
+    'Failed name directories, which are no longer written',
     ({ directories }) => directories.failed.length,
   ],
   [
     'rfs_snapshot_fetched_ratio',
-    'Share of a Raft snapshot that was received; 1 while there is no snapshot transfer',
+    'Fraction of a Raft snapshot that has been received; 1 while there is no snapshot transfer',
     ({ fetched }) => fetched() ?? 1,
   ],
   ['rfs_rpc_connections', 'Open RPC connections', ({ rpc }) => rpc.stats.connections],
-  ['rfs_rpc_calls_in_flight', 'RPC calls that wait for their answers', ({ rpc }) => rpc.stats.callsInFlight],
+  ['rfs_rpc_calls_in_flight', 'RPC calls in progress', ({ rpc }) => rpc.stats.callsInFlight],
 ];
 
 const GAUGES: readonly Reading<MetricSources>[] = [
-  ['rfs_calls_waiting', 'Calls that wait for a leader or a newer state', ({ routing }) => routing.waitingCount],
+  ['rfs_calls_waiting', 'Calls waiting for a leader or a newer state', ({ routing }) => routing.waitingCount],
   ['rfs_safe_mode', '1 while safe mode is on', ({ blocks }) => Number(blocks.safeMode.on)],
   ['rfs_block_map_bytes', 'Memory of the block map', ({ blocks }) => blocks.mapBytes()],
   ['rfs_files', 'Files, directories and links', ({ namespace }) => namespace.tree.root()?.fileCount ?? 0],
   ['rfs_retained_files', 'Deleted files that can be undeleted', ({ retention }) => retention.space.files],
-  ['rfs_retained_bytes', 'Space of those files with all replicas', ({ retention }) => retention.space.spaceBytes],
-  ['rfs_trial', '1 while the cluster can go back to Apache HDFS', ({ trial }) => Number(trial.heldBytes !== undefined)],
-  ['rfs_trial_held_bytes', 'Deleted replicas that datanodes keep for the trial', ({ trial }) => trial.heldBytes ?? 0],
+  [
+    'rfs_retained_bytes',
+    'Space used by deleted files that can be undeleted, including all replicas',
+    ({ retention }) => retention.space.spaceBytes,
+  ],
+  [
+    'rfs_trial',
+    '1 while the cluster can be rolled back to Apache HDFS',
+    ({ trial }) => Number(trial.heldBytes !== undefined),
+  ],
+  ['rfs_trial_held_bytes', 'Deleted replicas that datanodes keep for a rollback', ({ trial }) => trial.heldBytes ?? 0],
   ['rfs_cache_directives', 'Cache directives', ({ cacheMonitor }) => cacheMonitor.totals.directives],
   [
     'rfs_cache_needed_bytes',
-    'What the cache directives need; only the leader counts it',
+    'Bytes needed by cache directives; reported only by the leader',
     ({ cacheMonitor }) => cacheMonitor.totals.bytesNeeded,
   ],
-  ['rfs_cache_cached_bytes', 'How much of that is cached', ({ cacheMonitor }) => cacheMonitor.totals.bytesCached],
+  [
+    'rfs_cache_cached_bytes',
+    'Bytes cached for cache directives',
+    ({ cacheMonitor }) => cacheMonitor.totals.bytesCached,
+  ],
   ['rfs_open_files', 'Files being written', ({ namespace }) => namespace.leases.fileCount],
   ['rfs_lease_holders', 'Clients that hold leases', ({ namespace }) => namespace.leases.holderCount],
-  ['rfs_retry_cache_entries', 'Replies kept for repeated calls', ({ namespace }) => namespace.retryEntries],
+  ['rfs_retry_cache_entries', 'Entries in the retry cache', ({ namespace }) => namespace.retryEntries],
   ['rfs_cached_directories', 'Directories in memory', ({ namespace }) => namespace.tree.cachedDirectories],
-  ['rfs_replica_waits', 'Calls that wait for reports of replicas', ({ replicaWaits }) => replicaWaits.count],
-  ['rfs_log_version', 'Version of the rules by which changes are applied', ({ namespace }) => namespace.state.version],
+  ['rfs_replica_waits', 'Calls waiting for block reports', ({ replicaWaits }) => replicaWaits.count],
+  [
+    'rfs_log_version',
+    'Version of the log, which determines how changes are applied',
+    ({ namespace }) => namespace.state.version,
+  ],
   [
     'rfs_log_version_outdated_members',
-    'Members without which the log cannot get the next version; 0 if there is none, and on all but the leader',
+    'Members that block the upgrade to the next log version; 0 except on the leader',
     ({ outdatedMembers }) => outdatedMembers(),
   ],
   [
@@ -162,7 +178,11 @@ const GAUGES: readonly Reading<MetricSources>[] = [
 ];
 
 const RPC_TOTALS: readonly Reading<GroupSources>[] = [
-  ['rfs_rpc_connections_refused_total', 'Connections beyond the limit', ({ rpc }) => rpc.stats.connectionsRefused],
+  [
+    'rfs_rpc_connections_refused_total',
+    'Connections rejected because of the connection limit',
+    ({ rpc }) => rpc.stats.connectionsRefused,
+  ],
   ['rfs_rpc_calls_total', 'RPC calls received', ({ rpc }) => rpc.stats.calls],
   ['rfs_rpc_malformed_total', 'Connections closed because of malformed data', ({ rpc }) => rpc.stats.malformed],
 ];
@@ -170,17 +190,17 @@ const RPC_TOTALS: readonly Reading<GroupSources>[] = [
 const TOTALS: readonly Reading<MetricSources>[] = [
   [
     'rfs_retained_purged_early_total',
-    'Deleted entries that were purged before their time, because a limit was reached',
+    'Deleted entries that were purged early because a limit was reached',
     ({ retention }) => retention.purgedEarlyCount,
   ],
   [
     'rfs_reads_served_total',
-    'Reads that this namenode answered itself, in a group with several members',
+    'Reads that this namenode served locally, in a group with several members',
     ({ routing }) => routing.counts.readsServed,
   ],
   [
     'rfs_reads_forwarded_total',
-    'Reads that the leader answered for this namenode',
+    'Reads that this namenode forwarded to the leader',
     ({ routing }) => routing.counts.readsForwarded,
   ],
   [
@@ -190,7 +210,7 @@ const TOTALS: readonly Reading<MetricSources>[] = [
   ],
   [
     'rfs_changes_forwarded_total',
-    'Changes that the leader made for this namenode',
+    'Changes that this namenode forwarded to the leader',
     ({ routing }) => routing.counts.changesForwarded,
   ],
   [
@@ -200,7 +220,7 @@ const TOTALS: readonly Reading<MetricSources>[] = [
   ],
   [
     'rfs_hedged_calls_refused_total',
-    'Changes that were refused because their client has made the same call at another namenode',
+    'Changes rejected because their client had sent the same call to another namenode',
     ({ hedgedCalls }) => hedgedCalls.refusedCount,
   ],
   [
@@ -225,13 +245,13 @@ const BLOCK_GAUGES: readonly Reading<ClusterStats>[] = [
   ['rfs_compression_saved_bytes', 'Space that compressed replicas save', (stats) => stats.compressionSavedBytes],
   ['rfs_sharing_saved_bytes', 'Space that deduplicated replicas save', (stats) => stats.sharingSavedBytes],
   ['rfs_xceivers', 'Data transfers on the live datanodes', (stats) => stats.xceiverCount],
-  ['rfs_live_datanodes', 'Datanodes that send heartbeats', (stats) => stats.liveDatanodes],
-  ['rfs_dead_datanodes', 'Datanodes that stopped sending heartbeats', (stats) => stats.deadDatanodes],
-  ['rfs_stale_datanodes', 'Live datanodes whose heartbeat is late', (stats) => stats.staleDatanodes],
+  ['rfs_live_datanodes', 'Live datanodes', (stats) => stats.liveDatanodes],
+  ['rfs_dead_datanodes', 'Dead datanodes', (stats) => stats.deadDatanodes],
+  ['rfs_stale_datanodes', 'Stale datanodes: live, but with a late heartbeat', (stats) => stats.staleDatanodes],
   ['rfs_blocks', 'Blocks', (stats) => stats.blocks],
   ['rfs_blocks_complete', 'Complete blocks, whose length is final', (stats) => stats.completeBlocks],
-  ['rfs_blocks_safe', 'Complete blocks with their minimum of replicas', (stats) => stats.safeBlocks],
-  ['rfs_blocks_low_redundancy', 'Blocks with too few replicas', (stats) => stats.lowRedundancyBlocks],
+  ['rfs_blocks_safe', 'Complete blocks that have the minimum number of replicas', (stats) => stats.safeBlocks],
+  ['rfs_blocks_low_redundancy', 'Under-replicated blocks', (stats) => stats.lowRedundancyBlocks],
   [
     'rfs_blocks_highest_priority',
     'Blocks in danger of being lost',
@@ -290,23 +310,23 @@ const BLOCK_GAUGES: readonly Reading<ClusterStats>[] = [
     'Blocks with excess replicas that wait for fresh block reports',
     (stats) => stats.postponedBlocks,
   ],
-  ['rfs_excess_replicas', 'Replicas beyond the wanted number', (stats) => stats.excessReplicas],
+  ['rfs_excess_replicas', 'Excess replicas', (stats) => stats.excessReplicas],
   ['rfs_future_bytes', 'Bytes of replicas that are newer than the namespace', (stats) => stats.bytesInFuture],
   ['rfs_queued_reports', 'Reports about blocks that this namenode does not know yet', (stats) => stats.queuedMessages],
 ];
 
-/** One method in a server's table. It is always the same object. */
+/** One method in an RPC server's table. Each method has one such object, so it can be compared by identity. */
 interface CalledMethod {
   readonly protocol: string;
   readonly name: string;
 }
 
-/** What has been called since the start. */
+/** The totals of one method's calls since startup. */
 export interface MethodTotals extends CalledMethod {
   readonly calls: number;
-  /** The number of calls answered with an exception. */
+  /** The number of calls that failed with an exception. */
   readonly failures: number;
-  /** What all these calls took together. */
+  /** The total duration of the calls. */
   readonly seconds: number;
 }
 
@@ -332,14 +352,14 @@ export class NamenodeMetrics implements ReplicationObserver {
     metrics.measureTotal('rfs_journal_written_bytes_total', 'Bytes written to the journal', () => this.journalBytes);
     this.seconds = metrics.histograms(
       'rfs_rpc_call_seconds',
-      'Time from a call to its answer, by protocol and method',
+      'RPC call latency, by protocol and method',
       'method',
       CALL_BUCKETS,
     );
-    this.failures = metrics.counters('rfs_rpc_failures_total', 'Calls answered with an exception', 'method');
+    this.failures = metrics.counters('rfs_rpc_failures_total', 'Calls that returned an exception', 'method');
   }
 
-  /** Adds the metrics that are read from the parts. Must be called once, when all parts exist. */
+  /** Registers the metrics that are read from the components. Must be called once, when all components exist. */
   watch(sources: MetricSources): void {
     this.watchGroup(sources);
     for (const [name, help, read] of GAUGES) this.metrics.measure(name, help, () => read(sources));
@@ -394,7 +414,7 @@ export class NamenodeMetrics implements ReplicationObserver {
     this.events.proposalsRefused.inc();
   }
 
-  /** The answered calls of every method. */
+  /** The totals of the completed calls, by method. */
   get answered(): MethodTotals[] {
     return Array.from(this.calls, ([{ protocol, name }, { seconds, failures }]) => ({
       protocol,
@@ -405,7 +425,7 @@ export class NamenodeMetrics implements ReplicationObserver {
     }));
   }
 
-  /** The synced writes of the journal: their number, the entries in them, and the time that they took together. */
+  /** The synced journal writes: their number, their entries, and their total duration. */
   get journalWrites(): { readonly count: number; readonly entries: number; readonly seconds: number } {
     const { journalSeconds, journalEntries } = this.events;
     return { count: journalSeconds.count, entries: journalEntries.sum, seconds: journalSeconds.sum };

@@ -9,38 +9,44 @@ import type { Identity } from '@rfs/protocol/service';
 import type { Gatherer, PathScope } from '../federation/index.js';
 import { run, type Task, wait } from '../runtime/index.js';
 
-/** A request with this header is about one nameservice. Its value is the fingerprint of the sender's `Scope`. */
+/** The header that requests one nameservice's partial result. Its value is the fingerprint of the sender's `Scope`. */
 const PART_HEADER = 'x-rfs-part';
-/** For the beginning of an answer, which may need a scan. */
+/** The timeout until a response begins. It is long, because the response may need a scan. */
 const TIMEOUT_MS = 60_000;
 
 export interface NameservicesDeps {
   readonly gatherer: Gatherer;
   readonly clock: Clock;
-  readonly askPeer: (address: string, path: string, init: RequestInit, login: Login) => Promise<Response>;
+  readonly requestPeer: (address: string, path: string, init: RequestInit, login: Login) => Promise<Response>;
 }
 
-/** A GET request for the part of one nameservice. */
+/** A GET request for the partial result of one nameservice. */
 export interface PartRequest {
-  /** With its query. */
+  /** The URL, including the query string. */
   readonly url: string;
   readonly identity: Identity;
-  /** Undefined for an answer that does not depend on owners. */
+  /** Undefined for a response that does not depend on owners. */
   readonly scope?: PathScope | undefined;
   readonly signal: AbortSignal;
 }
 
-/** The fingerprint under which a request asks for only this nameservice's part; undefined if it wants the whole tree. */
-export function partAskedIn({ headers }: { readonly headers: IncomingHttpHeaders }): string | undefined {
+/**
+ * The scope fingerprint of a request for this nameservice's partial result; undefined if the request is for the whole
+ * tree.
+ */
+export function requestedPartOf({ headers }: { readonly headers: IncomingHttpHeaders }): string | undefined {
   return headers[PART_HEADER] as string | undefined;
 }
 
-/** Whose rights count for a request. That for a part comes from another namenode, so the client's address is unknown. */
+/**
+ * The identity for the permission checks of a request. A request for a partial result comes from another namenode, so
+ * the client's address is unknown.
+ */
 export function checkedIdentity(request: { readonly headers: IncomingHttpHeaders }, identity: Identity): Identity {
-  return partAskedIn(request) === undefined ? identity : { ...identity, clientAddress: '' };
+  return requestedPartOf(request) === undefined ? identity : { ...identity, clientAddress: '' };
 }
 
-/** The transport of a `Gatherer`: asks the nameservices at their HTTP ports, in the name of a caller. */
+/** The transport of a `Gatherer`: queries the nameservices on their HTTP ports, on behalf of a caller. */
 export class Nameservices {
   readonly gatherer: Gatherer;
   private readonly deps: NameservicesDeps;
@@ -64,31 +70,34 @@ export class Nameservices {
     });
   }
 
-  /** The beginning of a nameservice's answer. Throws FailureError with its refusal. */
-  async ask(nameservice: number, request: PartRequest): Promise<Response> {
-    const task = this.gatherer.ask<Response>(nameservice, request.scope, request.identity.user, ({ http }, done) =>
-      this.askMember(http, request).then(done),
+  /** Sends a request to a nameservice and resolves when the response begins. Throws FailureError if it is refused. */
+  async request(nameservice: number, request: PartRequest): Promise<Response> {
+    const task = this.gatherer.request<Response>(nameservice, request.scope, request.identity.user, ({ http }, done) =>
+      this.requestMember(http, request).then(done),
     );
     return orThrow(await new Promise<Response | Failure>((done) => run(task, done)));
   }
 
-  /** A whole answer. Throws FailureError. */
+  /** Sends a request to a nameservice and reads the whole response. Throws FailureError. */
   async read(nameservice: number, request: PartRequest): Promise<string> {
-    return textOf(this.bodyOf(nameservice, await this.ask(nameservice, request)));
+    return textOf(this.bodyOf(nameservice, await this.request(nameservice, request)));
   }
 
-  /** The body of an answer. Throws FailureError if it breaks off. */
+  /** The body of a response. Throws FailureError if it breaks off. */
   async *bodyOf(nameservice: number, response: Response): AsyncGenerator<Uint8Array, void> {
     try {
       if (response.body !== null) yield* response.body;
     } catch (error) {
       const name = this.gatherer.nameOf(nameservice);
-      const text = `The answer of the nameservice ${name} has broken off: ${reasonOf(error as Error)}`;
+      const text = `The response of the nameservice ${name} was interrupted: ${reasonOf(error as Error)}`;
       throw new FailureError(failure('RetriableException', text));
     }
   }
 
-  private async askMember(address: string, { url, identity, scope, signal }: PartRequest): Promise<Response | Failure> {
+  private async requestMember(
+    address: string,
+    { url, identity, scope, signal }: PartRequest,
+  ): Promise<Response | Failure> {
     const late = new AbortController();
     const timer = this.deps.clock.setTimer(TIMEOUT_MS, () => late.abort());
     try {
@@ -96,11 +105,13 @@ export class Nameservices {
         headers: { [PART_HEADER]: scope?.fingerprint ?? 'any' },
         signal: AbortSignal.any([signal, late.signal]),
       };
-      const response = await this.deps.askPeer(address, url, init, { identity, token: undefined });
-      return response.ok ? response : refusalIn(await response.text(), `${address} answers ${response.status}`);
+      const response = await this.deps.requestPeer(address, url, init, { identity, token: undefined });
+      return response.ok
+        ? response
+        : refusalIn(await response.text(), `${address} responded with status ${response.status}`);
     } catch (error) {
       if (error instanceof FailureError) return error.failure;
-      // A GET can be repeated at another member, unless nobody waits for it any longer.
+      // A GET can be retried at another member, unless the client has disconnected.
       const code = signal.aborted ? 'InterruptedIOException' : 'ConnectException';
       return failure(code, `${address}: ${reasonOf(error as Error)}`);
     } finally {

@@ -20,40 +20,43 @@ export interface EpochCheckDeps {
 }
 
 /**
- * Keeps a namenode in safe mode after its start, until it is known that it was not restored from before a move or a rename. It
- * must catch up with the leader of every other nameservice, or with a confirmed leader of the root group, or with a confirmed
- * member of its own group. Such a backup never does, because it refuses their mount table. Followers check this too, so a failover
- * needs no other nameservice.
+ * Keeps a namenode in safe mode after startup, until it is known not to have been restored from before a move or a
+ * rename. The namenode must catch up with the leader of every other nameservice, with a confirmed leader of the root
+ * group, or with a confirmed member of its own group. A namenode restored from such a backup never catches up, because
+ * it rejects their mount table. Followers run the check too, so that a failover depends on no other nameservice.
  */
 export class EpochCheck {
   private readonly deps: EpochCheckDeps;
   private readonly pauses: Sleepers;
-  /** By nameservice, what it has said. There is a place for each one that is being asked. */
-  private readonly answers: (GroupStatusProto | undefined)[] = [];
+  /**
+   * The status that each nameservice has returned, by number. There is an element for each nameservice that is being
+   * polled.
+   */
+  private readonly responses: (GroupStatusProto | undefined)[] = [];
 
   constructor(deps: EpochCheckDeps) {
     this.deps = deps;
     this.pauses = new Sleepers(deps.clock);
   }
 
-  /** More of the log was applied, or a nameservice has answered. */
+  /** Re-evaluates the check after log entries were applied or a nameservice has responded. */
   review(): void {
-    const { answers } = this;
+    const { responses } = this;
     const { machine, blocks, logger } = this.deps;
     const { federation } = machine;
     if (federation === undefined || federation.self < 0 || blocks.safeMode.isEpochConfirmed) return;
     const { table, self } = federation;
-    while (answers.length < table.nameservices.length)
-      runLoop('epoch check', this.follow(answers.push(undefined) - 1), logger);
+    while (responses.length < table.nameservices.length)
+      runLoop('epoch check', this.follow(responses.push(undefined) - 1), logger);
     const isReached = (number: number): boolean => {
-      const answer = answers[number];
-      return answer !== undefined && checkNotBehind(federation, answer) === undefined;
+      const response = responses[number];
+      return response !== undefined && checkNotBehind(federation, response) === undefined;
     };
     const awaited = table.nameservices.filter(
       ({ isRemoved }, number) => number !== self && !isRemoved && !isReached(number),
     );
-    const isVouchedFor = [self, ROOT_GROUP].some((number) => answers[number]?.isEpochConfirmed && isReached(number));
-    if (isVouchedFor || awaited.length === 0) blocks.safeMode.confirmEpoch();
+    const isConfirmed = [self, ROOT_GROUP].some((number) => responses[number]?.isEpochConfirmed && isReached(number));
+    if (isConfirmed || awaited.length === 0) blocks.safeMode.confirmEpoch();
     else blocks.safeMode.awaitNameservices(awaited.map(({ name }) => name));
   }
 
@@ -62,29 +65,31 @@ export class EpochCheck {
   }
 
   private *follow(number: number): Task<void> {
-    const { answers } = this;
+    const { responses } = this;
     for (let pauseMs = 0; !this.deps.blocks.safeMode.isEpochConfirmed; pauseMs = PAUSE_MS) {
       yield* this.pauses.sleep(pauseMs);
-      for (const status of yield* this.ask(number)) {
-        // The first answer stays. While renames raise the epoch all the time, a follower might never reach the newest one.
-        answers[number] ??= status;
-        if (status.isEpochConfirmed && !answers[number].isEpochConfirmed) answers[number] = status;
+      for (const status of yield* this.request(number)) {
+        // Keep the first response. If renames keep raising the epoch, a follower might never reach the newest one.
+        responses[number] ??= status;
+        if (status.isEpochConfirmed && !responses[number].isEpochConfirmed) responses[number] = status;
       }
       this.review();
     }
   }
 
-  private *ask(number: number): Task<GroupStatusProto[]> {
+  private *request(number: number): Task<GroupStatusProto[]> {
     const { machine, leaders } = this.deps;
     const { table, self } = machine.federation as Federation;
     const nameservice = table.nameservices[number] as Nameservice;
-    const answers =
+    const responses =
       number === self
         ? yield* leaders.callAll(nameservice.members, 'memberStatus', {})
         : [yield* leaders.call(nameservice, 'status', {})];
-    return answers.filter(
-      (answer): answer is GroupStatusProto =>
-        !isFailure(answer) && answer.name === nameservice.name && answer.clusterId === machine.identity?.clusterId,
+    return responses.filter(
+      (response): response is GroupStatusProto =>
+        !isFailure(response) &&
+        response.name === nameservice.name &&
+        response.clusterId === machine.identity?.clusterId,
     );
   }
 }

@@ -25,14 +25,14 @@ import { rootTokens } from './root-tokens.js';
 import { federationStatus } from './status.js';
 import { FederationView } from './view.js';
 
-/** The settings of a namenode about its federation. */
+/** A namenode's federation settings. */
 export interface FederationConfig {
   /** The name of this nameservice, if it becomes the root group. */
   readonly rootName: string;
-  /** host:port of the RPC ports of the root group, as far as the settings name them. */
+  /** The host:port of the root group's RPC ports, if configured. */
   readonly rootAddresses?: readonly string[] | undefined;
   readonly maxRenamedEntries: number;
-  /** The entries and blocks that are copied between two groups in one log entry. */
+  /** The number of entries and blocks that one log entry copies between two nameservices. */
   readonly pageEntries: number;
 }
 
@@ -50,7 +50,7 @@ export interface FederationDeps
   readonly listings: ClientsConfig;
   readonly links: FederationLinks;
   readonly balancerBlocks: BalancerBlocks;
-  /** Without it there are no load reports and no controller. */
+  /** If undefined, there are no load reports and no controller. */
   readonly control?: ControlDeps | undefined;
   /** ClientProtocol for this nameservice. */
   readonly local: ClientService;
@@ -59,12 +59,12 @@ export interface FederationDeps
 
 const NOT_COORDINATING = failure('StandbyException', 'This namenode does not lead the root group of the federation');
 
-/** The commands of the calls that can change several groups. */
+/** The commands of the calls that can change several nameservices. */
 const COORDINATED = { rename: CommandKind.RENAME, rename2: CommandKind.RENAME2, delete: CommandKind.DELETE };
 
-/** What a namenode does for a federation. Calls pass through `service` and `gate` only once there is a mount table. */
+/** The federation components of a namenode. Calls pass through `service` and `gate` only once a mount table exists. */
 export class FederationLayer {
-  /** ClientProtocol for the whole tree. */
+  /** ClientProtocol for the whole federated namespace. */
   readonly service: FederatedService;
   readonly gatherer: Gatherer;
   readonly gate: OwnershipGate;
@@ -75,11 +75,11 @@ export class FederationLayer {
   readonly rootTokens: TokenRegistry;
   /** Undefined unless this namenode leads the root group, or a group that belongs to no federation. */
   coordinator: Coordinator | undefined;
-  /** Beside the coordinator, once there is a second nameservice or a spare. */
+  /** Runs alongside the coordinator, once there is a second nameservice or a spare. */
   private monitor: LoadMonitor | undefined;
   readonly reporter: LoadReporter | undefined;
   readonly view: FederationView;
-  /** The renames that this namenode has coordinated since its start. */
+  /** The number of renames that this namenode has coordinated since startup. */
   renames = 0;
   /** Undefined unless this namenode leads a nameservice of a federation. */
   private ownerLookup: OwnerLookup | undefined;
@@ -178,7 +178,7 @@ export class FederationLayer {
     };
     this.unwatch = group.watch(() => {
       this.applied();
-      // With one nameservice, a new leader must go on looking after the spares that its group has.
+      // Even with a single nameservice, a new leader must continue to manage its group's spares.
       if (group.members.some(({ isReader, replaces }) => isReader || replaces)) this.startMonitor();
     });
   }
@@ -187,7 +187,7 @@ export class FederationLayer {
     return this.monitor?.controller;
   }
 
-  /** More of the log was applied, or the leader has changed. */
+  /** Called after log entries were applied or the leader has changed. */
   applied(): void {
     const { machine, blocks, group, clock, logger } = this.deps;
     this.participant.applied();
@@ -211,13 +211,13 @@ export class FederationLayer {
     else this.endOwnerLookup();
   }
 
-  /** Runs work of the coordinator. Refused with StandbyException if this namenode is not it. */
+  /** Runs `work` on the coordinator. Fails with StandbyException if this namenode is not the coordinator. */
   asCoordinator<T>(work: (coordinator: Coordinator) => Task<T>, done: (result: T | Failure) => void): void {
     if (this.coordinator === undefined) done(NOT_COORDINATING);
     else run(work(this.coordinator), done);
   }
 
-  /** StandbyException if this namenode is not the coordinator. */
+  /** The administrative interface, or StandbyException if this namenode is not the coordinator. */
   admin(): FederationAdmin | Failure {
     const { coordinator, controller, participant } = this;
     if (coordinator === undefined) return NOT_COORDINATING;
@@ -240,7 +240,10 @@ export class FederationLayer {
     };
   }
 
-  /** Makes all namenodes of a federation refresh. Tools ask only those that they know. `done` gets the first refusal. */
+  /**
+   * Sends a refresh command to all namenodes of the federation, because tools call only the namenodes that they know.
+   * `done` receives the first error.
+   */
   refreshAll(what: Refreshed, done: (refusal: Failure | undefined) => void): void {
     const all = this.deps.machine.federation?.table.nameservices.filter(({ isRemoved }) => !isRemoved) ?? [];
     run(runAll(all.map(({ members }) => this.leaders.callAll(members, 'refresh', { what }))), (groups) => {
@@ -268,7 +271,7 @@ export class FederationLayer {
     );
   }
 
-  /** The handler of a call that changes several groups. */
+  /** The handler of a call that changes several nameservices. */
   private coordinated(method: keyof typeof COORDINATED): Handler<ClientMethod, unknown> {
     return (_deps, request, context, caller, sink) => {
       const refusal = checkPathLength((request as { dst?: string }).dst ?? '', 'rename');

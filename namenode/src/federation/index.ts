@@ -1,4 +1,5 @@
-// Several nameservices as one filesystem: which of them answers a call, and the procedures that change more than one.
+// Presents several nameservices as one filesystem: routes calls, and runs the procedures that change several
+// nameservices.
 
 export { Refreshed } from '../generated/federation.js';
 export { Intent, MoveKind, MoveState } from '../generated/mounts.js';

@@ -24,7 +24,7 @@ import {
   type InstallTableCommand,
   Intent,
   type NameserviceMember,
-  type PrepareAnswer,
+  type PrepareResponse,
 } from '../generated/mounts.js';
 import type { Caller } from '../namespace/index.js';
 import {
@@ -33,11 +33,11 @@ import {
   checkNotBehind,
   checkRangeMovable,
   type Directory,
-  Exporter,
   Federation,
   policiesOf,
   removedNameservice,
   type SubtreeCheck,
+  SubtreeSender,
 } from '../namespace/index.js';
 import type { ForwardedCalls } from '../routing/index.js';
 import { ReplyingSink, withRows } from '../runtime/index.js';
@@ -53,18 +53,18 @@ import {
 } from './links/index.js';
 import { recoveryHandlers } from './recovery-handlers.js';
 
-/** The entries and blocks of a page. Reading it, and storing it, each take about 10 ms. */
+/** The number of entries and blocks in a page. Reading a page and storing it take about 10 ms each. */
 export const PAGE_ENTRIES = 1000;
-/** An export whose coordinator asks for nothing for this long has ended. */
+/** An export expires after this long without a request from the coordinator. */
 const EXPORT_IDLE_MS = 60_000;
-/** These depend on where replicas are. */
+/** The intents that need replica locations, and so must wait for block reports. */
 const NEEDS_REPORTS: ReadonlySet<Intent> = new Set([
   Intent.EXPORT_RANGE,
   Intent.IMPORT_RANGE,
   Intent.EXPORT_ENTRY,
   Intent.IMPORT_ENTRY,
 ]);
-const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set([
+const SERVED_BY_FOLLOWERS: ReadonlySet<GroupMethod> = new Set([
   'introduce',
   'load',
   'memberStatus',
@@ -75,7 +75,7 @@ const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set([
 ]);
 const DONE = {};
 
-/** Reads groups, proxy users or service ACLs again. */
+/** Reloads the user groups, the proxy users or the service ACLs. */
 export type Refresh = (what: Refreshed, done: (refusal: Failure | undefined) => void) => void;
 
 export interface ParticipantDeps extends RemovalDeps {
@@ -91,13 +91,13 @@ export interface ParticipantDeps extends RemovalDeps {
   readonly refresh: Refresh;
   readonly leaders: Pick<Leaders, 'announce'>;
   readonly pageEntries: number;
-  /** The name that this group gets when the first other one is added. */
+  /** The name that this nameservice takes when a second one is added. */
   readonly rootName: string;
 }
 
 interface RunningExport {
   readonly procedureId: number;
-  readonly exporter: Exporter;
+  readonly sender: SubtreeSender;
   last: EntryPage | undefined;
   idle: Timer | undefined;
 }
@@ -105,12 +105,17 @@ interface RunningExport {
 export type ControlHandlers = Pick<GroupHandlers, 'load' | 'announceSpare' | 'releaseSpare'>;
 export type BackupHandlers = Pick<GroupHandlers, 'cutBackup' | 'pinBackup' | 'backupPage' | 'endBackup'>;
 
-/** A group's side of FederationProtocol: what its leader does for the coordinator and for the other groups. */
+/**
+ * A nameservice's server side of FederationProtocol: handles the requests of the coordinator and of other nameservices.
+ */
 export class Participant {
-  /** Since the start, for moves and renames. */
+  /** The number of entries imported by moves and renames since startup. */
   importedEntries = 0;
   private readonly deps: ParticipantDeps;
-  /** At most one for a move and one for a rename. They end with the leadership, because only this replica knows their state. */
+  /**
+   * The running exports: at most one for a move and one for a rename. They end when leadership is lost, because their
+   * state exists only on this namenode.
+   */
   private readonly exports = new Map<'move' | 'rename', RunningExport>();
   private readonly handlers: GroupHandlers;
   private readonly unwatch: () => void;
@@ -131,7 +136,7 @@ export class Participant {
     sink: ReplySink<GroupResponse<M>>,
     span?: Span,
   ): void {
-    if (this.deps.group.leading || FOLLOWERS_ANSWER.has(method)) this.handlers[method](request, sink, span);
+    if (this.deps.group.leading || SERVED_BY_FOLLOWERS.has(method)) this.handlers[method](request, sink, span);
     else sink.fail(NOT_LEADING);
   }
 
@@ -146,7 +151,10 @@ export class Participant {
     }));
   }
 
-  /** For the root group: another one has this status. If it is ahead, that is harmless only if a newer leader has caused it. */
+  /**
+   * On the root group: handles the status of another nameservice. A status with a later epoch means that this namespace
+   * is outdated, unless a newer leader of the root group produced that epoch.
+   */
   heardOf(status: GroupStatusProto): void {
     const { group, machine, rootName } = this.deps;
     const refusal = (): Failure | undefined => {
@@ -160,14 +168,14 @@ export class Participant {
     });
   }
 
-  /** Enters the safe mode that only a recovery ends, if there is a reason. */
+  /** If `reason` is set, enters the safe mode that only `rfs federation recover` ends. */
   markOutdated(reason: Failure | undefined): void {
     if (reason === undefined) return;
     this.deps.blocks.safeMode.outdated = reason.message;
     this.outdatedEpoch = this.deps.machine.federation?.epoch ?? 0;
   }
 
-  /** More of the log was applied. Only a recovery raises the epoch of an outdated namespace. */
+  /** Called after log entries were applied. Only a recovery raises the epoch of an outdated namespace. */
   applied(): void {
     const { machine, blocks } = this.deps;
     if ((machine.federation?.epoch ?? 0) > this.outdatedEpoch) blocks.safeMode.outdated = undefined;
@@ -186,7 +194,7 @@ export class Participant {
     pinBackup: (request, sink) => this.deps.backups.pinBackup(request, sink),
     backupPage: (request, sink) => this.deps.backups.backupPage(request, sink),
     endBackup: (request, sink) => this.deps.backups.endBackup(request, sink),
-    introduce: (_request, sink) => answer(sink, this.introduction()),
+    introduce: (_request, sink) => respond(sink, this.introduction()),
     forward: (request, sink, span) => {
       if (request.clusterId === this.deps.machine.identity?.clusterId) this.deps.forwarded.accept(request, sink, span);
       else
@@ -195,7 +203,7 @@ export class Participant {
         );
     },
     forwardToMember: (request, sink, span) => this.handlers.forward(request, sink, span),
-    refresh: ({ what }, sink) => this.deps.refresh(what, (refusal) => answer(sink, refusal ?? DONE)),
+    refresh: ({ what }, sink) => this.deps.refresh(what, (refusal) => respond(sink, refusal ?? DONE)),
     tokenExpiry: (token, sink) =>
       this.deps.group.readIndex({
         readable: () => this.withRows(() => sink.reply({ expiryMs: expiryOf(this.deps.machine, token) }), sink),
@@ -203,7 +211,7 @@ export class Participant {
       }),
     locate: (request, sink) =>
       this.deps.group.readIndex({
-        readable: () => this.withRows(() => answer(sink, this.locate(request)), sink),
+        readable: () => this.withRows(() => respond(sink, this.locate(request)), sink),
         refused: () => sink.fail(NOT_LEADING),
       }),
     listBlocks: (request, sink) => this.deps.blockListings.listBlocks(request, sink),
@@ -229,7 +237,7 @@ export class Participant {
         command,
         new ReplyingSink(sink, () => this.status()),
       ),
-    exportPage: (request, sink) => this.withRows(() => answer(sink, this.exportPage(request)), sink),
+    exportPage: (request, sink) => this.withRows(() => respond(sink, this.exportPage(request)), sink),
     endExport: ({ procedureId }, sink) => {
       this.endExports((running) => running.procedureId === procedureId);
       sink.reply(DONE);
@@ -265,20 +273,20 @@ export class Participant {
   status(): GroupStatusProto {
     const { machine, group, blocks } = this.deps;
     const { federation, identity } = machine;
-    const part = federation?.part;
+    const participation = federation?.participation;
     const policies = policiesOf(machine.tree)?.header;
     return {
-      name: part?.name ?? '',
+      name: participation?.name ?? '',
       clusterId: identity?.clusterId ?? '',
       epoch: federation?.epoch ?? 0,
-      attributesVersion: part?.attributesVersion ?? 0,
-      preparedId: part?.prepared?.command.procedureId,
-      importIds: part?.imports.map(({ procedureId }) => procedureId) ?? [],
-      isEvicting: (part?.evictions.length ?? 0) > 0,
+      attributesVersion: participation?.attributesVersion ?? 0,
+      preparedId: participation?.prepared?.command.procedureId,
+      importIds: participation?.imports.map(({ procedureId }) => procedureId) ?? [],
+      isEvicting: (participation?.evictions.length ?? 0) > 0,
       members: this.members,
       leader: group.members.find(({ id }) => id === group.self)?.name ?? '',
       fileCount: machine.tree.root()?.fileCount ?? 0,
-      frozen: part?.prepared?.frozen ?? [],
+      frozen: participation?.prepared?.frozen ?? [],
       isEpochConfirmed: blocks.safeMode.isEpochConfirmed,
       lacksAddresses: federation?.lacksAddresses,
       lastInodeId: machine.state.lastInodeId,
@@ -303,14 +311,14 @@ export class Participant {
   private locate(query: LocateRequestProto): LocationProto | Failure {
     const { machine, find } = this.deps;
     const path = find(query);
-    // After a start, the block may only be missing in the map so far.
+    // After startup, the block may simply not be in the block map yet.
     const refusal = path === undefined && query.inodeId === undefined ? this.checkReported() : undefined;
     return refusal ?? { epoch: machine.federation?.epoch ?? 0, path };
   }
 
   private prepare(
     { command, caller: origin, callerContext }: PrepareRequestProto,
-    sink: ReplySink<PrepareAnswer>,
+    sink: ReplySink<PrepareResponse>,
   ): void {
     const { proposer, callers } = this.deps;
     const refusal = NEEDS_REPORTS.has(command.intent) || origin !== undefined ? this.checkReported() : undefined;
@@ -319,7 +327,7 @@ export class Participant {
     else {
       const { user = '', groups, clientMachine = '' } = origin;
       const caller = callers.make(user, groups);
-      const run = (admitted: Caller, audited: ReplySink<PrepareAnswer>): void =>
+      const run = (admitted: Caller, audited: ReplySink<PrepareResponse>): void =>
         this.prepareFor(admitted, clientMachine, command, audited);
       const { deletion, rename, rename2 } = command;
       const path = (): string => deletion?.path ?? (rename ?? rename2)?.source ?? command.path ?? '';
@@ -329,7 +337,7 @@ export class Participant {
     }
   }
 
-  private prepareFor(caller: Caller, address: string, command: PrepareCommand, sink: ReplySink<PrepareAnswer>): void {
+  private prepareFor(caller: Caller, address: string, command: PrepareCommand, sink: ReplySink<PrepareResponse>): void {
     const { deletion, rename2 } = command;
     const propose = (subtreeCheck?: SubtreeCheck): void => {
       const checked = {
@@ -348,20 +356,20 @@ export class Participant {
   private exportPage(request: ExportRequestProto): EntryPage | Failure {
     const { machine, clock, pageEntries } = this.deps;
     const { procedureId, page: number, withdrawal } = request;
-    const preparedId = machine.federation?.part.prepared?.command.procedureId;
+    const preparedId = machine.federation?.participation.prepared?.command.procedureId;
     if (request.isFrozen && preparedId !== (withdrawal?.procedureId ?? procedureId)) return COPY_LOST;
     const known = [...this.exports.values()].find((each) => each.procedureId === procedureId);
     const running = this.checkReported() ?? known ?? (number === 0 ? this.beginExport(request) : COPY_LOST);
     if (isFailure(running)) return running;
     running.idle?.cancel();
     running.idle = clock.setTimer(EXPORT_IDLE_MS, () => this.endExports((each) => each === running));
-    // The repeated page was read a while ago, maybe before the freeze.
+    // A resent page was read earlier, possibly before the freeze, so it cannot count as caught up.
     if (running.last?.number === number) return { ...running.last, isCaughtUp: false };
     if (number !== (running.last?.number ?? -1) + 1) return COPY_LOST;
-    const { exporter } = running;
+    const { sender } = running;
     const page = withdrawal
-      ? exporter.withdraw(withdrawal.procedureId, withdrawal.entry, pageEntries)
-      : exporter.next(pageEntries);
+      ? sender.withdraw(withdrawal.procedureId, withdrawal.entry, pageEntries)
+      : sender.next(pageEntries);
     if (isFailure(page)) {
       this.endExports((each) => each === running);
       return page;
@@ -379,11 +387,11 @@ export class Participant {
     }
     const purpose = range === undefined ? 'rename' : 'move';
     this.endExports((each) => each === this.exports.get(purpose));
-    const exporter = new Exporter(machine, range ?? (entry as EntryRecord), (block) =>
+    const sender = new SubtreeSender(machine, range ?? (entry as EntryRecord), (block) =>
       this.deps.blocks.pool.hintsOf(block),
     );
-    const running = { procedureId, exporter, last: undefined, idle: undefined };
-    machine.rowWatchers.add(exporter.rowWritten);
+    const running = { procedureId, sender, last: undefined, idle: undefined };
+    machine.rowWatchers.add(sender.rowWritten);
     this.exports.set(purpose, running);
     return running;
   }
@@ -392,7 +400,7 @@ export class Participant {
     for (const [purpose, running] of this.exports) {
       if (!isMeant(running)) continue;
       running.idle?.cancel();
-      this.deps.machine.rowWatchers.delete(running.exporter.rowWritten);
+      this.deps.machine.rowWatchers.delete(running.sender.rowWritten);
       this.exports.delete(purpose);
     }
   }
@@ -401,23 +409,23 @@ export class Participant {
     const { group, machine } = this.deps;
     group.readIndex({
       readable: () =>
-        answer(sink, this.checkReported() ?? { epoch: machine.federation?.epoch ?? 0, positions: positions() }),
+        respond(sink, this.checkReported() ?? { epoch: machine.federation?.epoch ?? 0, positions: positions() }),
       refused: () => sink.fail(NOT_LEADING),
     });
   }
 
   private checkReported(): Failure | undefined {
     const { machine, checkStartup } = this.deps;
-    return checkStartup(() => `The nameservice ${machine.federation?.part.name} cannot work with others yet`);
+    return checkStartup(() => `The nameservice ${machine.federation?.participation.name} cannot work with others yet`);
   }
 }
 
-/** Sends a response or a refusal. */
-export function answer<Response>(sink: ReplySink<Response>, result: Response | Failure): void {
+/** Sends a response or an error. */
+export function respond<Response>(sink: ReplySink<Response>, result: Response | Failure): void {
   if (result instanceof Failure) sink.fail(result);
   else sink.reply(result);
 }
 
-function asIs(prepared: PrepareAnswer): PrepareAnswer {
+function asIs(prepared: PrepareResponse): PrepareResponse {
   return prepared;
 }

@@ -18,7 +18,7 @@ interface RecoveryHandlerDeps {
 
 const LOADING = failure('RetriableException', 'A namenode is still loading its block map');
 
-/** What the leader of a group does for `rfs federation recover` and `remove`. All of it works in safe mode. */
+/** A leader's handlers for `rfs federation recover` and `remove`. All of them work in safe mode. */
 export function recoveryHandlers(
   deps: RecoveryHandlerDeps,
 ): Pick<GroupHandlers, 'countRetained' | 'mountTable' | 'inodePage' | 'findInodes' | 'recover'> {
@@ -42,7 +42,10 @@ function tableOf({ tree, federation = Federation.empty('') }: StateMachine): Ins
   return { table: federation.table, attributes: sharedAttributes(tree, federation) };
 }
 
-/** A block may have gone to another file, or be left in a snapshot. Two groups that both have it would delete each other's replicas. */
+/**
+ * Looks up an inode by its id or by its block. The block may have moved to another file, or remain only in a snapshot.
+ * Two nameservices that both have a block would delete each other's replicas.
+ */
 function lookUp({ machine, blocks, find }: RecoveryHandlerDeps, { id, blockId }: ListedInode): FoundInode[] {
   const path = find({ inodeId: id }) ?? (blockId === undefined ? undefined : find({ blockId }));
   if (path !== undefined) return [{ id, path }];

@@ -6,7 +6,7 @@ import type { StateMachine } from '../namespace/index.js';
 import { run } from '../runtime/index.js';
 import { type Leaders, unreachableNameservice } from './links/index.js';
 
-/** Only the root group has delegation tokens, S3 keys and revocations. The other groups ask its leader. */
+/** Only the root group has delegation tokens, S3 keys and revocations. The other nameservices query its leader. */
 export function rootTokens(machine: StateMachine, leaders: Leaders): TokenRegistry {
   return {
     get isElsewhere() {
@@ -14,8 +14,8 @@ export function rootTokens(machine: StateMachine, leaders: Leaders): TokenRegist
     },
     expiryOf: (token, done) => {
       const root = machine.federation?.table.nameservices[ROOT_GROUP] as Nameservice;
-      run(leaders.call(root, 'tokenExpiry', token), (answer) =>
-        done(isFailure(answer) ? unreachableNameservice(root.name, answer) : answer.expiryMs),
+      run(leaders.call(root, 'tokenExpiry', token), (response) =>
+        done(isFailure(response) ? unreachableNameservice(root.name, response) : response.expiryMs),
       );
     },
   };

@@ -18,8 +18,8 @@ const STATES = {
 };
 
 /**
- * What operators see of a federation. The figures of the other groups are up to a second old.
- * @param hasPaths false leaves out everything that names a path
+ * The federation's status for operators. The figures of other nameservices are up to a second old.
+ * @param hasPaths if false, everything that contains a path is omitted
  */
 export function federationStatus(
   coordinator: Coordinator,
@@ -45,7 +45,7 @@ export function federationStatus(
   return { ...statusOfTable(federation, hasPaths), nameservices, moves };
 }
 
-/** What the mount table alone says, without the moves. */
+/** The status that follows from the mount table alone, without the moves. */
 export function statusOfTable(federation: Federation, hasPaths: boolean): RfsFederationStatusResponseProto {
   const mountPoints = [...federation.shared.values()]
     .filter(({ parent, isMountPoint }) => hasPaths && (parent === undefined || isMountPoint))
@@ -54,7 +54,7 @@ export function statusOfTable(federation: Federation, hasPaths: boolean): RfsFed
   const nameservices = federation.table.nameservices
     .filter(({ isRemoved }) => !isRemoved)
     .map(({ name, members }) => ({ name, members, frozen: [] }));
-  return { epoch: federation.epoch, nameservices, hasPaths, mountPoints, moves: [], givenUp: federation.givenUp };
+  return { epoch: federation.epoch, nameservices, hasPaths, mountPoints, moves: [], abandoned: federation.abandoned };
 }
 
 /** The owners of a shared directory, with their shares of its entries. */

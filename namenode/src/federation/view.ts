@@ -6,24 +6,27 @@ import type { LoadReporter } from './load/index.js';
 import { REPORT_LIFETIME_MS } from './load/survey.js';
 import { mountPointOf, statusOfTable } from './status.js';
 
-/** The other nameservices, as a namenode has last heard of them. */
+/** The last known state of the other nameservices. */
 export interface Neighbours {
   readonly self: string;
   readonly root: string;
-  /** The shared directories that count for the root group, and not for this one. */
+  /** The number of shared directories that are counted in the root group and not in this nameservice. */
   readonly copiedDirectories: number;
-  /** How long the controller has told nothing; undefined while it does. */
+  /** The time since the controller's last message; undefined while its messages are current. */
   readonly silentMs: number | undefined;
-  /** Without subtrees. `facts` is undefined for one whose present state is not known. */
+  /** The other nameservices, without subtrees. `facts` is undefined if a nameservice's current state is unknown. */
   readonly others: readonly Pick<RfsNameserviceLoadProto, 'name' | 'silentMs' | 'facts'>[];
 }
 
-/** What any namenode can tell about its federation without asking, also while the root group is down. */
+/** The information about the federation that any namenode has locally, even while the root group is down. */
 export class FederationView {
   private readonly machine: StateMachine;
   private readonly reporter: Pick<LoadReporter, 'heard'> | undefined;
   private readonly clock: Clock;
-  /** When somebody first saw that there is a federation. Before that, no controller can be missed. */
+  /**
+   * The time at which this view first saw a federation. The controller's silence is measured from this time at the
+   * earliest.
+   */
   private seenMs: number | undefined;
 
   constructor(machine: StateMachine, reporter: FederationView['reporter'], clock: Clock) {
@@ -32,7 +35,7 @@ export class FederationView {
     this.clock = clock;
   }
 
-  /** Undefined with one nameservice. */
+  /** The state of the other nameservices; undefined with a single nameservice. */
   neighbours(): Neighbours | undefined {
     const { federation } = this.machine;
     if (federation === undefined || federation.self < 0) return undefined;
@@ -46,16 +49,22 @@ export class FederationView {
       return number === federation.self || isRemoved ? [] : [{ name, silentMs: load?.silentMs, facts }];
     });
     const copiedDirectories = federation.self === ROOT_GROUP ? 0 : federation.shared.size;
-    return { self: federation.part.name, root: federation.nameOf(ROOT_GROUP), copiedDirectories, silentMs, others };
+    return {
+      self: federation.participation.name,
+      root: federation.nameOf(ROOT_GROUP),
+      copiedDirectories,
+      silentMs,
+      others,
+    };
   }
 
-  /** By this group's copy of the mount table; undefined with one nameservice. */
+  /** The status according to this nameservice's copy of the mount table; undefined with a single nameservice. */
   status(hasPaths: boolean): RfsFederationStatusResponseProto | undefined {
     const { federation } = this.machine;
     return federation && statusOfTable(federation, hasPaths);
   }
 
-  /** For a shared directory those of its entries. Empty with one nameservice. */
+  /** The owners of a path; for a shared directory, the owners of its entries. Empty with a single nameservice. */
   ownersOf(path: string): RfsOwnerProto[] {
     const { federation } = this.machine;
     if (federation === undefined) return [];

@@ -6,17 +6,17 @@ import type { Caller } from './permissions/caller.js';
 import { Table } from './rows/keys.js';
 import { readRow } from './tokens/delegation-tokens.js';
 
-/** The rows of both tables are always in memory, so their numbers are limited. */
+/** The maximum numbers of pools and directives, which are limited because both tables are always in memory. */
 export const MAX_CACHE_POOLS = 10_000;
 export const MAX_CACHE_DIRECTIVES = 100_000;
-/** In UTF-16 units. A name of this length fits into a key. */
+/** The maximum length of a pool name, in UTF-16 code units. A name of this length fits into a key. */
 export const MAX_POOL_NAME_LENGTH = 160;
 /** CachePoolInfo.RELATIVE_EXPIRY_NEVER. Clients compare it exactly. */
 export const TTL_NEVER_MS = (2n ** 63n - 1n) / 4n;
 
 const COUNTERS_KEY = Uint8Array.of(Table.CACHE_DIRECTIVES);
 
-/** `name` may be any text. */
+/** Finds a pool by name. `name` need not be validated. */
 export function findCachePool(store: StoreReader, name: string): CachePoolRecord | undefined {
   return name.length > MAX_POOL_NAME_LENGTH ? undefined : readRow(store, poolKey(name), CachePoolRecord);
 }
@@ -51,7 +51,7 @@ export function mayUsePool(caller: Caller, { owner, group, mode }: CachePoolReco
   return (bits & access) === access;
 }
 
-/** `id` may be any number. */
+/** Finds a directive by id. `id` need not be validated. */
 export function findCacheDirective(store: StoreReader, id: number): CacheDirectiveRecord | undefined {
   return Number.isSafeInteger(id) && id > 0 ? readRow(store, directiveKey(id), CacheDirectiveRecord) : undefined;
 }
@@ -70,7 +70,7 @@ export function cacheDirectiveCounters(store: StoreReader): CacheDirectiveCounte
   return readRow(store, COUNTERS_KEY, CacheDirectiveCounters) ?? { nextId: 1, count: 0 };
 }
 
-/** Adds or replaces a directive. Later ones get higher ids. */
+/** Adds or replaces a directive. Later directives get higher ids. */
 export function putCacheDirective(writer: StoreWriter, directive: CacheDirectiveRecord): void {
   const before = findCacheDirective(writer, directive.id);
   writer.put(directiveKey(directive.id), encoded(CacheDirectiveRecord, directive));

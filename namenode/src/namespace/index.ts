@@ -220,10 +220,10 @@ export {
   tokenRow,
 } from './tokens/delegation-tokens.js';
 export { ACCESS_KEY_ID_LENGTH, findS3Key, findValidS3Key, s3KeyIds, s3KeyIdsOf } from './tokens/s3-keys.js';
-export { Exporter, UNITS_PER_STORAGE } from './transfer/exporter.js';
 export { inodePage } from './transfer/inode-pages.js';
 export { idOfRecord, sharedAttributes } from './transfer/inode-records.js';
 export { checkDivisible, checkRangeMovable, needsOneNameservice } from './transfer/movable.js';
+export { INDEXES_PER_STORAGE, SubtreeSender } from './transfer/subtree-sender.js';
 export { aclOf, rootXAttrs, xattrsOf } from './tree/attributes.js';
 export { formerBlockSizeOf, hasConversions, nameForCopy } from './tree/conversions.js';
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';

@@ -64,7 +64,7 @@ test('an impossible time is ignored', () => {
   ]);
 });
 
-test('a jump of a clock does not make stored answers expire', () => {
+test('a jump of a clock does not make stored responses expire', () => {
   const harness = Harness.made();
   const call = { clientId: new Uint8Array(16).fill(1), callId: 1 };
   harness.run('root', CommandKind.MKDIRS, { path: '/p', mode: 0o755 });

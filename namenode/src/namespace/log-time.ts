@@ -1,23 +1,22 @@
 import type { StateRow } from './rows/records.js';
 
-/**
- * The clocks of two leaders may differ by this much. The time of the filesystem does not go back because of such a
- * difference.
- */
+/** The tolerated clock skew between two leaders. The filesystem's time does not go back for a difference this small. */
 const SKEW_MS = 60_000;
-/** The longest time that one step counts for, when the age of stored answers is calculated. */
+/**
+ * The maximum amount by which one time step advances the log's age, which determines the age of retry cache entries.
+ */
 const LONGEST_STEP_MS = 60_000;
-/** The most steps between the clocks of leaders that are stored one by one. */
+/** The maximum number of clock jumps between leaders that are stored individually. */
 const MAX_STEPS = 8;
 /** The last ms of the year 9999. Later times are invalid. */
 const LAST_TIME_MS = 253_402_300_799_999;
 
 /**
- * Updates the time of the filesystem for a command that its leader made at `timeMs`. The filesystem's time follows the
- * leader's clock. It also goes back, if this clock or the one before was far off. So a wrong clock only has an effect
- * while it is wrong. Ages are counted in steps of at most one minute, so that a jump of a clock does not make
- * everything old at once. When changes are rare, things are kept longer instead. The step from one leader's clock
- * to the next one's does not count at all.
+ * Updates the filesystem's time for a command that its leader proposed at `timeMs`. The filesystem's time follows the
+ * leader's clock, and even goes back if this clock or the previous one was far off. A wrong clock therefore has an
+ * effect only while it is wrong. Ages advance in steps of at most one minute, so that a clock jump does not expire
+ * everything at once; if changes are rare, things are retained longer instead. The jump from one leader's clock to the
+ * next does not count at all.
  */
 export function advanceLogTime(state: StateRow, timeMs: number): void {
   const step = timeMs - state.timeMs;
@@ -31,15 +30,17 @@ export function advanceLogTime(state: StateRow, timeMs: number): void {
   state.timeTerm = state.appliedTerm;
 }
 
-/** True while the log does not have the time of a new leader whose clock shows `nowMs`, and that is much later than its own. */
+/**
+ * True while a new leader's clock, which shows `nowMs`, is far ahead of the log's time and has not been recorded in the
+ * log.
+ */
 export function lacksLeaderTime(state: Readonly<StateRow>, nowMs: number): boolean {
   return state.timeTerm !== state.appliedTerm && nowMs - state.timeMs > SKEW_MS;
 }
 
 /**
- * How long ago the time of the filesystem was `thenMs`, for the leader, whose clock shows `nowMs`. What lies between the last
- * change of one leader and the first of the next is left out if it is more than a minute, because it may be only the difference
- * between their clocks.
+ * The age of the filesystem time `thenMs` on the leader, whose clock shows `nowMs`. A gap of more than a minute between
+ * one leader's last change and the next leader's first is excluded, because it may be only clock skew.
  */
 export function ageAtLeader(state: Readonly<StateRow>, thenMs: number, nowMs: number): number {
   const untilMs = lacksLeaderTime(state, nowMs) ? state.timeMs : nowMs;
@@ -49,7 +50,10 @@ export function ageAtLeader(state: Readonly<StateRow>, thenMs: number, nowMs: nu
   );
 }
 
-/** The time since a deletion, in ms. The age of the log counts too, in case the clock of that leader was far ahead. */
+/**
+ * The time since a deletion, in ms. The age of the log counts too, in case the clock of the leader that made the
+ * deletion was far ahead.
+ */
 export function ageOfDeletion(
   state: Readonly<StateRow>,
   { timeMs, agedMs }: Pick<StateRow, 'timeMs' | 'agedMs'>,
@@ -58,7 +62,7 @@ export function ageOfDeletion(
   return Math.floor(Math.max(ageAtLeader(state, timeMs, nowMs), state.agedMs - agedMs));
 }
 
-/** To make room, the two oldest steps become one. That can only make ages smaller. */
+/** Appends a clock jump, merging the two oldest jumps if the list is full. Merging can only make ages smaller. */
 function withStep(steps: StateRow['timeSteps'], toMs: number, byMs: number): StateRow['timeSteps'] {
   const [first, second, ...rest] = steps;
   if (first === undefined || second === undefined || steps.length < MAX_STEPS) return [...steps, { toMs, byMs }];

@@ -37,17 +37,17 @@ export function withMode(acl: ModelAcl, mode: number): ModelAcl {
 export function changeModelAcl(
   existing: ModelAcl,
   change: AclChange,
-  asked: readonly LoggedAclEntry[],
+  requested: readonly LoggedAclEntry[],
   isDirectory: boolean,
 ): ModelAcl | undefined {
   const replaces = change === AclChange.REPLACE;
-  if (change === AclChange.REMOVE || (replaces && asked.length === 0)) {
+  if (change === AclChange.REMOVE || (replaces && requested.length === 0)) {
     return new Map([...existing].filter(([key]) => /^access\/(user|group|other)\/$/.test(key)));
   }
   if (change === AclChange.REMOVE_DEFAULT) return only(existing, 'access');
   const result: ModelAcl = new Map();
   for (const scope of SCOPES) {
-    const entries = asked.filter((entry) => SCOPES[entry.scope] === scope);
+    const entries = requested.filter((entry) => SCOPES[entry.scope] === scope);
     const part = changeScope(only(existing, scope), change, entries, `${scope}/mask/`);
     for (const [key, access] of part) result.set(key, access);
   }
@@ -57,7 +57,7 @@ export function changeModelAcl(
       if (access !== undefined && !result.has(`default/${type}/`)) result.set(`default/${type}/`, access);
     }
   }
-  for (const scope of SCOPES) if (!settleMask(result, existing, scope, change, asked)) return undefined;
+  for (const scope of SCOPES) if (!settleMask(result, existing, scope, change, requested)) return undefined;
   const needed = [...result.keys()].some((key) => key.startsWith('default')) ? SCOPES : ['access'];
   if (needed.some((scope) => ['user', 'group', 'other'].some((type) => !result.has(`${scope}/${type}/`)))) {
     return undefined;
@@ -69,10 +69,15 @@ function only(acl: ModelAcl, scope: string): ModelAcl {
   return new Map([...acl].filter(([key]) => key.startsWith(scope)));
 }
 
-function changeScope(existing: ModelAcl, change: AclChange, asked: readonly LoggedAclEntry[], mask: string): ModelAcl {
-  const result = change === AclChange.REPLACE && asked.length > 0 ? new Map<string, number>() : new Map(existing);
+function changeScope(
+  existing: ModelAcl,
+  change: AclChange,
+  requested: readonly LoggedAclEntry[],
+  mask: string,
+): ModelAcl {
+  const result = change === AclChange.REPLACE && requested.length > 0 ? new Map<string, number>() : new Map(existing);
   result.delete(mask);
-  for (const entry of asked) {
+  for (const entry of requested) {
     if (change === AclChange.REMOVE_ENTRIES) result.delete(keyOf(entry));
     else if (keyOf(entry) !== mask) result.set(keyOf(entry), entry.access);
   }
@@ -85,12 +90,12 @@ function settleMask(
   existing: ModelAcl,
   scope: string,
   change: AclChange,
-  asked: readonly LoggedAclEntry[],
+  requested: readonly LoggedAclEntry[],
 ): boolean {
   const mask = `${scope}/mask/`;
   const entries = only(result, scope);
   if (entries.size === 0) return true;
-  const touching = asked.filter((entry) => SCOPES[entry.scope] === scope);
+  const touching = requested.filter((entry) => SCOPES[entry.scope] === scope);
   const removes = change === AclChange.REMOVE_ENTRIES;
   const touched = removes ? touching.some((entry) => existing.has(keyOf(entry))) : touching.length > 0;
   const given = touching.find((entry) => keyOf(entry) === mask);

@@ -12,7 +12,7 @@ import {
 } from './model-acl.fixture.js';
 import { changeModelXAttrs, type ModelXAttrs, mayNameXAttr, type XAttrStep } from './model-xattr.fixture.js';
 
-/** A node of the simple filesystem that predicts every answer. */
+/** A node of the simple filesystem that predicts every response. */
 export interface Node {
   readonly kind: 'dir' | 'file';
   owner: string;
@@ -28,7 +28,7 @@ export interface Node {
   writer?: User | undefined;
 }
 
-/** An answer of the model. For a refusal it is only the code. */
+/** A response of the model. For a refusal it is only the code. */
 export type Answer = boolean | string | undefined | object;
 
 /**

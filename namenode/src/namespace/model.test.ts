@@ -203,7 +203,7 @@ function compareReads(harness: Harness, model: ModelFs, who: User, at: string): 
 }
 
 describe('the namespace compared with a simple model', () => {
-  test('gives the same answers to all commands and reads, writes nothing for a refusal, and survives restarts', () => {
+  test('gives the same responses to all commands and reads, writes nothing for a refusal, and survives restarts', () => {
     fc.assert(
       fc.property(
         fc.array(step, { maxLength: 40, size: 'max' }),

@@ -8,7 +8,10 @@ import type { Release } from './rows/versions.js';
 const STEP_ROWS = 100;
 const STEP_OPEN_FILES = 2000;
 
-/** The parts of a new store content that take long to read. They are read in steps before the new content is used. */
+/**
+ * The state of a new store that is slow to load: the retry cache and the leases. It is loaded incrementally before the
+ * store is used.
+ */
 export class PreparedState {
   readonly retryCache: RetryCache;
   readonly leases = new Leases();
@@ -26,7 +29,7 @@ export class PreparedState {
     this.appliedIndex = appliedIn(store, release).index;
   }
 
-  /** Reads a little more. Returns true when everything was read. */
+  /** Loads one more batch of rows. Returns true when everything is loaded. */
   step(): boolean {
     if (!this.retriesRead) this.retriesRead = this.retryCache.loadSome(this.store, this.appliedIndex, STEP_ROWS);
     else return this.leases.loadSome(this.store, STEP_OPEN_FILES);

@@ -6,13 +6,14 @@ import { failure } from '@rfs/protocol/exceptions';
 export type Refusal = Failure<ExceptionCode>;
 
 /**
- * The refusal of FSNamesystem.newSafemodeException, but without the host name, which would be different on every replica.
+ * The refusal of FSNamesystem.newSafemodeException, but without the host name, which would be different on every
+ * namenode.
  */
 export function safeModeRefusal(what: string, tip: string): Refusal {
   return failure('SafeModeException', `${what}. Name node is in safe mode.\n${tip}`, 'SAFE_MODE');
 }
 
-/** The log has not created the filesystem yet, so no call can be answered. */
+/** The refusal of any call before the log has created the filesystem. */
 export function notBootstrapped(): Failure<ExceptionCode> {
   return failure('RetriableException', 'the filesystem has not been bootstrapped');
 }

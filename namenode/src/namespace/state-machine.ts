@@ -38,16 +38,16 @@ import { Tree } from './tree/tree.js';
 const CACHED_KINDS = Object.values(CommandKind).filter((kind) => commandOf(kind).reply !== NOT_CACHED);
 
 /**
- * A batch ends after the entry with which it has written this much. The size of the commands does not tell: a small one can
- * write a large row. The store keeps it all in memory until the batch has ended.
+ * A batch ends once it has written this many bytes, because the store holds a batch in memory until it ends. The size
+ * of the commands is no guide: a small command can write a large row.
  */
 const MAX_BATCH_BYTES = 16 << 20;
 /**
- * A batch also ends after the entry with which it has made so many changes, which take about 10 ms. Each new entry
- * changes all its ancestors, so one at a depth of 1,000 levels makes a thousand, and writes little.
+ * A batch also ends once it has made this many changes, which take about 10 ms. A new entry changes all its ancestors,
+ * so one at a depth of 1,000 makes a thousand changes while writing little.
  */
 const MAX_BATCH_CHANGES = 500_000;
-/** The estimate for a changed directory, whose row is written at the end of the batch. */
+/** The estimated row size of a changed directory, which is written at the end of the batch. */
 const DIRECTORY_BYTES = 512;
 
 /** A committed entry of the log. */
@@ -73,17 +73,17 @@ export interface StateMachineOptions {
   readonly maxBatchBytes?: number | undefined;
   /** A random number for the hash tables in memory whose keys clients choose. */
   readonly hashSeed?: number;
-  /** Called for each entry that could not be carried out because of a bug in this program. */
+  /** Called for each entry that could not be executed because of a bug in this program. */
   readonly defectFound?: (index: number, error: Error) => void;
 }
 
 /**
- * The namespace of one replica. Its inputs are committed entries, and its outputs are replies or refusals. It is
- * synchronous and deterministic: the same entries give the same bytes in the store, whatever the batches were.
+ * The namespace of one namenode. Its inputs are committed entries, and its outputs are replies or refusals. It is
+ * synchronous and deterministic: the same entries give the same bytes in the store, regardless of how they are batched.
  */
 export class StateMachine {
   readonly tree: Tree;
-  /** Sets what a read does that misses a row of a remote store. */
+  /** Controls what a read does after a cache miss in a remote store. */
   readonly misses: MissScope;
   /** False with a local store, whose reads never miss a row. */
   readonly mayMiss: boolean;
@@ -91,11 +91,14 @@ export class StateMachine {
   readonly hashSeed: number;
   readonly leases = new Leases();
   readonly decisions = new BatchDecisions();
-  /** Each is told the key of every row that a batch writes or deletes. */
+  /** Callbacks that receive the key of every row that a batch writes or deletes. */
   readonly rowWatchers = new Set<(key: Uint8Array) => void>();
-  /** Is told whose entry is applied from now on, and the empty name at the end of a batch. It must not change anything. */
+  /**
+   * Called with the user of each log entry before it is applied, and with an empty name at the end of a batch. Must not
+   * change any state.
+   */
   onApplying: (user: string) => void = () => undefined;
-  /** How often the content of the store was replaced. Whatever was read before that is no longer valid. */
+  /** The number of times that the store's content was replaced. Anything read before a replacement is invalid. */
   reloads = 0;
   private readonly store: Store;
   private readonly target: NamespaceEvents;
@@ -106,9 +109,9 @@ export class StateMachine {
   private readonly command = new CommandReader();
   private readonly context: MutableContext;
   private broken = false;
-  /** What only `apply` needs has not been read yet from the newest rows of the feed and of the retry cache. */
+  /** True until the newest rows of the change feed and the retry cache, which only `apply` needs, have been loaded. */
   private mustResume = true;
-  /** The entries of the batch that cannot be carried out, with the errors. */
+  /** The entries of the batch that cannot be executed, with the errors. */
   private readonly defects = new Map<number, Error>();
   private readonly defectFound: (index: number, error: Error) => void;
 
@@ -158,7 +161,7 @@ export class StateMachine {
   }
 
   /**
-   * A snapshot of all present rows, for a read that continues while more entries are applied. It must be closed soon.
+   * A snapshot of all current rows, for a read that continues while more entries are applied. It must be closed soon.
    */
   snapshot(): StoreSnapshot {
     const snapshot = this.store.snapshot();
@@ -172,7 +175,9 @@ export class StateMachine {
     return new BlockScan(this.store);
   }
 
-  /** Why this group has the rows of an inode although another nameservice owns it; undefined if none does. */
+  /**
+   * Why this nameservice stores the rows of an inode that another nameservice owns; undefined if no other one owns it.
+   */
   hidingOf(inodeId: number): Hiding | undefined {
     return hidingOf(this.tree, this.store, inodeId);
   }
@@ -205,25 +210,25 @@ export class StateMachine {
     return this.tree.federation;
   }
 
-  /** True while rows of deleted trees, or of entries that another group has taken, wait for the purge. */
+  /** True while rows of deleted trees, or of entries exported to another nameservice, wait for the purge. */
   get needsPurge(): boolean {
-    return this.state.detachedCount > 0 || (this.federation?.part.evictions.length ?? 0) > 0;
+    return this.state.detachedCount > 0 || (this.federation?.participation.evictions.length ?? 0) > 0;
   }
 
   get limits(): Limits {
     return this.view.limits;
   }
 
-  /** The numbers that exist once for the filesystem. */
+  /** The filesystem-wide counters. */
   get state(): Readonly<StateRow> {
     return this.view.state;
   }
 
-  /** True when the retry cache has a success of this call as one of these commands; by default as any. */
-  wasCarriedOut(clientId: Uint8Array, callId: number, kinds: readonly CommandKind[] = CACHED_KINDS): boolean {
+  /** True if the retry cache records that this call succeeded as one of `kinds`; by default as any kind of command. */
+  wasExecuted(clientId: Uint8Array, callId: number, kinds: readonly CommandKind[] = CACHED_KINDS): boolean {
     const { store, keys } = this.tree;
     const client = this.retries.hashOf(clientId, 0);
-    // No attempt is later than this one, so none that has failed counts.
+    // Use the highest possible attempt number, so that failed attempts are ignored.
     const attempt = Number.POSITIVE_INFINITY;
     return kinds.some(
       (kind) => this.retries.find(store, keys, client, clientId, 0, callId, kind, attempt) !== undefined,
@@ -236,10 +241,10 @@ export class StateMachine {
 
   /**
    * Applies entries in one transaction, which also contains the applied index and the retry cache. Stores the reply or
-   * refusal of each entry in `results`, and then sends the events. If it throws, the store is unchanged, but the data
-   * in memory is no longer valid, so the node must stop. A batch that writes much ends early, but has at least one entry.
-   * Then `results` is shortened to the entries that were applied. After a RowMiss nothing has changed, neither in
-   * the store nor in memory, and the batch can be applied again.
+   * refusal of each entry in `results`, and then sends the events. If this method throws, the store is unchanged, but
+   * the data in memory is no longer valid, so the node must stop. A batch that writes much ends early, but has at least
+   * one entry. Then `results` is shortened to the entries that were applied. After a RowMiss nothing has changed,
+   * neither in the store nor in memory, and the batch can be applied again.
    */
   applyBatch(entries: readonly CommittedEntry[], results: unknown[]): void {
     assert(!this.broken, 'a batch after one that failed');
@@ -256,7 +261,7 @@ export class StateMachine {
     this.defects.clear();
   }
 
-  /** Makes one transaction without an entry of the log. Only for a store that no group has yet; see NamespaceLoader. */
+  /** Runs one transaction without a log entry. Only for a store that no Raft group uses yet; see NamespaceLoader. */
   changeOffline(change: (context: OpContext) => void): void {
     const { view, tree } = this;
     assert(!this.broken, 'a batch after one that failed');
@@ -272,7 +277,7 @@ export class StateMachine {
     tree.trim();
   }
 
-  /** A transaction has failed in the middle, so everything in memory is read again. */
+  /** Reloads all in-memory state after a transaction has failed partway. */
   private rollBack(): void {
     this.tree.use(this.store);
     this.broken = false;
@@ -283,8 +288,8 @@ export class StateMachine {
 
   /**
    * Returns false when an entry failed in the middle of a change. Then the whole batch is undone, and must be applied
-   * again without that entry. So an entry is either applied completely or not at all, on each replica and for any
-   * batches.
+   * again without that entry. So an entry is either applied completely or not at all, on each namenode and for any
+   * batching.
    */
   private applyAll(entries: readonly CommittedEntry[], results: unknown[]): boolean {
     this.decisions.clear();
@@ -345,7 +350,7 @@ export class StateMachine {
     this.retries.advance(view.writer, this.tree.keys, entry.index, state);
     if (entry.kind !== COMMAND_ENTRY && entry.kind !== IDENTITY_ENTRY) return undefined;
     const { changes } = view;
-    const told = events.count + feed.count;
+    const eventCount = events.count + feed.count;
     let isDecoded = false;
     try {
       this.command.read(entry.data);
@@ -354,7 +359,7 @@ export class StateMachine {
     } catch (error) {
       if (!isSameOnAllReplicas(error, isDecoded)) throw error;
       this.defects.set(entry.index, error);
-      if (view.changes !== changes || events.count + feed.count !== told) throw new PartialApplyError();
+      if (view.changes !== changes || events.count + feed.count !== eventCount) throw new PartialApplyError();
       return refusalOf(error);
     }
   }

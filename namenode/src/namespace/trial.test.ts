@@ -16,7 +16,7 @@ function refused(harness: Harness): string[] {
     const value = Buffer.from(JSON.stringify({ afterMs: 1, ...fields }));
     return harness.run('root', CommandKind.SET_XATTR, { path: '/d', ...RULE_XATTR, value, flags: 3, limit: 9 });
   };
-  const answers = {
+  const responses = {
     'add a coding policy': harness.run('root', CommandKind.ADD_EC_POLICIES, { policies: [RS_3_2] }),
     'enable a coding policy': harness.run('root', CommandKind.SET_EC_POLICY_STATE, { name: POLICY, state: 2 }),
     'set a coding policy': harness.run('root', CommandKind.SET_EC_POLICY, { path: '/d', name: POLICY }),
@@ -37,9 +37,9 @@ function refused(harness: Harness): string[] {
     }),
     'set COLD': harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/d', policyId: 2 }),
   };
-  return Object.entries(answers).flatMap(([name, answer]) => {
-    if (isFailure(answer)) assert.match(answer.message, /on trial.*layout -6/);
-    return isFailure(answer) ? [name] : [];
+  return Object.entries(responses).flatMap(([name, response]) => {
+    if (isFailure(response)) assert.match(response.message, /trial period.*layout -6/);
+    return isFailure(response) ? [name] : [];
   });
 }
 

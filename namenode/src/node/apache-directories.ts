@@ -1,5 +1,5 @@
-// A name directory may have Apache's `current` beside rfs's own files, when its cluster moves in
-// (docs/guides/clusters/moving-in.md).
+// During a migration, a name directory may contain Apache's `current` beside rfs's own files
+// (docs/guides/clusters/migration.md).
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Disk } from '@rfs/base/env';
@@ -10,12 +10,14 @@ export function directoriesOfApache(config: Config, disk: Disk): string[] {
   return nameDirectoriesOf(config).filter((path) => disk.exists(join(path, 'current', 'VERSION')));
 }
 
-/** Why no new file system may be created, with the next step; undefined unless a name directory has one of Apache. */
+/**
+ * Why no new file system may be created, with advice; undefined unless a name directory holds an Apache file system.
+ */
 export function apacheObstacle(config: Config, disk: Disk): string | undefined {
   const [directory] = directoriesOfApache(config, disk);
   return (
     directory &&
-    `${directory} holds a file system of Apache HDFS. To take it over, run "rfs namenode --adopt". For a new one, give ` +
-      `${options.nameDirs.key} a directory of its own`
+    `${directory} contains a file system of Apache HDFS. To migrate it, run "rfs namenode --adopt". For a new ` +
+      `file system, set ${options.nameDirs.key} to a separate directory`
   );
 }

@@ -13,7 +13,7 @@ import { secretPath } from './secret.js';
 import { JOURNAL } from './storage/directories/files.js';
 
 const POLL_MS = 200;
-/** How long a start waits for members that must answer. */
+/** How long startup waits for members that must respond. */
 const MEMBERS_WAIT_MS = 60_000;
 
 export interface BootstrapDeps {
@@ -25,25 +25,26 @@ export interface BootstrapDeps {
 }
 
 /**
- * Whether a namenode with an empty journal may create a file system. Its directory may be empty because a disk is lost or not
- * mounted, so it first asks the other members, and listens for datanodes. False: it waits to join its group. Throws
- * StartRefused when there is no group that it could join. Its ports must be open.
+ * Whether a namenode with an empty journal may create a file system. Its directory may be empty because a disk is lost
+ * or not mounted, so it first queries the other members, and listens for datanodes. If the result is false, it waits to
+ * join its group. Throws StartRefused when there is no group that it could join. Its ports must be open.
  */
 export async function mayBootstrap(deps: BootstrapDeps): Promise<boolean> {
   const { config, env, core, joining } = deps;
   const { clock, log } = env;
-  // Nobody can know a port that the system has just chosen.
+  // No other process can know a port that the system has just chosen, so there is no need to wait.
   const waitMs = rpcAddress(config).port === 0 ? 0 : config.get(options.formatWaitMs);
   const endMs = clock.monotonicMs() + waitMs;
-  if (waitMs > 0) log.info('the name directory is empty; listening for signs of an earlier file system', { waitMs });
+  if (waitMs > 0)
+    log.info('the name directory is empty; waiting for datanodes or members of an existing file system', { waitMs });
   for (; ; await pause(clock, POLL_MS)) {
     const silent: string[] = [];
-    for (const { address, answer } of await joining.describeOthers()) {
-      if (isFailure(answer)) {
-        if (answer.code === NOT_A_MEMBER) throw otherSecret(deps, answer);
+    for (const { address, response } of await joining.describeOthers()) {
+      if (isFailure(response)) {
+        if (response.code === NOT_A_MEMBER) throw otherSecret(deps, response);
         silent.push(address);
-      } else if (answer.clusterId !== '') return false;
-      else if (answer.bootstrapsAs !== undefined && answer.bootstrapsAs < core.nodeConfig.node.name) {
+      } else if (response.clusterId !== '') return false;
+      else if (response.bootstrapsAs !== undefined && response.bootstrapsAs < core.nodeConfig.node.name) {
         log.info('another member was started with --bootstrap too, so this node waits for it', { address });
         return false;
       }
@@ -58,8 +59,8 @@ export async function mayBootstrap(deps: BootstrapDeps): Promise<boolean> {
     if (silent.length === 0 || !config.get(options.formatNeedsAllMembers)) return true;
     if (clock.monotonicMs() < endMs + MEMBERS_WAIT_MS) continue;
     throw new StartRefused(
-      `the name directory is empty, and the members at ${silent.join(', ')} do not answer. They may have an earlier ` +
-        `file system. Start them, or set ${options.formatNeedsAllMembers.key} to false`,
+      `the name directory is empty, and the members at ${silent.join(', ')} do not respond. They may have an ` +
+        `existing file system. Start them, or set ${options.formatNeedsAllMembers.key} to false`,
     );
   }
 }
@@ -69,7 +70,7 @@ function otherSecret({ config, core }: BootstrapDeps, { message }: Failure): Sta
   return new StartRefused(`${message}. Copy the secret of another member to ${path} and start again`);
 }
 
-/** Why no file system may be created, with the next step; undefined when nothing speaks against it. */
+/** Why no file system may be created, with advice; undefined if one may be created. */
 function obstacleTo(deps: BootstrapDeps): string | undefined {
   const { config, core } = deps;
   const empty = `the name directory ${core.directories.first} is empty`;
@@ -77,10 +78,10 @@ function obstacleTo(deps: BootstrapDeps): string | undefined {
   if (ofApache !== undefined) return ofApache;
   if (!config.get(options.allowFormat)) return `${empty}, and ${options.allowFormat.key} is false. Set it to true once`;
   if (core.machine.appliedIndex > 0) {
-    return `${empty}, but the remote store holds cluster ${core.machine.groupId}. "rfs restore --in-place" goes on from it`;
+    return `${empty}, but the remote store holds cluster ${core.machine.groupId}. To recover from the store, run "rfs restore --in-place"`;
   }
-  // The datanodes of a federation have the root group's file system before a further nameservice is created.
-  const datanode = core.nodeConfig.further === undefined ? datanodeOfEarlierCluster(deps) : undefined;
+  // The datanodes of a federation have the root group's file system before an additional nameservice is created.
+  const datanode = core.nodeConfig.additional === undefined ? datanodeOfEarlierCluster(deps) : undefined;
   if (datanode === undefined) return undefined;
   return (
     `${empty}, but ${datanode} has an earlier file system. Mount the disk of the name directory, or use a backup: rfs restore. ` +
@@ -96,7 +97,9 @@ function datanodeOfEarlierCluster({ config, env, datanodes: { formerCluster } }:
   return local && `the data directory ${local.path}`;
 }
 
-/** Throws StartRefused before anything is written, if this node would create a file system beside one of Apache. */
+/**
+ * Throws StartRefused before anything is written, if this node would create a file system beside an Apache file system.
+ */
 export function checkNotOfApache(config: Config, disk: Disk): void {
   const obstacle = apacheObstacle(config, disk);
   const hasRun = config.get(options.nameDirs).some(({ path }) => disk.exists(join(path, JOURNAL)));

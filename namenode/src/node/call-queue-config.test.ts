@@ -31,8 +31,5 @@ test("a site's settings for FairCallQueue apply, if they name the port of this n
 
 test('weights that do not fit the levels are refused', () => {
   const config = configOf({ 'ipc.9000.faircallqueue.multiplexer.weights': '2,1' });
-  assert.throws(
-    () => callQueueSettings(config),
-    /4 numbers are expected, because ipc.9000.scheduler.priority.levels is 4/,
-  );
+  assert.throws(() => callQueueSettings(config), /4 numbers, because ipc.9000.scheduler.priority.levels is 4/);
 });

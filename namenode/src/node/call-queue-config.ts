@@ -5,7 +5,7 @@ import { rpcAddress } from './ports/addresses.js';
 /** The capacity of Hadoop's call queue with its ten handlers. */
 const BACKOFF_AT_CALLS = 1000;
 
-/** The key of an option, with the number of this namenode's RPC port if it has a place for one. */
+/** The key of an option, with this namenode's RPC port filled in if the key has a port placeholder. */
 export function keyWithPort(config: Config, { key }: Option<unknown>): string {
   return key.replace(PORT_IN_KEY, String(rpcAddress(config).port));
 }
@@ -24,7 +24,7 @@ export function callQueueSettings(config: Config): CallQueueSettings {
     const given = get(option);
     if (given === undefined || given.length === count) return given;
     const key = keyOf(option);
-    const expected = `${count} numbers are expected, because ${keyOf(options.priorityLevels)} is ${levels}`;
+    const expected = `expected ${count} numbers, because ${keyOf(options.priorityLevels)} is ${levels}`;
     throw new ConfigError([{ key, value: given.join(), source: config.sourceOf({ key }), expected }]);
   };
   const halving = Array.from({ length: levels }, (_, level) => 2 ** (levels - 1 - level));

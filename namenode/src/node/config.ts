@@ -34,12 +34,14 @@ export interface ServiceConfig extends ClientsConfig {
   readonly reencryptionEntries: number;
   readonly routing: RoutingLimits;
   readonly callQueue: CallQueueSettings;
-  /** The most files that one user may have open for writing. */
+  /** The maximum number of files that one user may have open for writing. */
   readonly openFilesPerUser: number;
   readonly federation: FederationConfig;
 }
 
-/** The maximum number of calls that may wait for a leader or its answer. Their requests take at most some hundred MB. */
+/**
+ * The maximum number of calls that may wait for a leader or its response. Their requests use at most a few hundred MB.
+ */
 const MAX_WAITING_CALLS = 50_000;
 
 /** Decoding more events in one call would hold up other calls. */
@@ -144,7 +146,7 @@ export function trashSettings(config: Config): TrashSettings {
   };
 }
 
-/** The limits that operations must respect. They go into the log, so that every replica has the same ones. */
+/** The limits that operations must respect. They go into the log, so that every member has the same ones. */
 export function limitsFrom(config: Config): Limits {
   return {
     permissionsEnabled: config.get(options.permissionsEnabled),
@@ -175,7 +177,7 @@ function storagePolicyRule(config: Config): ServiceConfig['storagePolicies'] {
   return config.get(options.storagePoliciesBySuperusers) ? 'superusers' : 'on';
 }
 
-/** A report of a slow datanode counts for so many intervals (SlowPeerTracker). */
+/** A slow peer report stays valid for this many intervals (SlowPeerTracker). */
 const SLOW_REPORT_INTERVALS = 3;
 
 /** @param startedMs the start of this namenode, in monotonic ms */

@@ -27,17 +27,17 @@ import { openLocalState } from './storage/local-state.js';
 import { openRemoteState } from './storage/remote-state.js';
 import type { NamenodeState, StateListener } from './storage/state.js';
 
-/** The state that a namenode keeps, and its part in the group whose log changes that state. */
+/** A namenode's state, and its membership in the Raft group whose log changes that state. */
 export interface NamenodeCore extends RaftMember {
   readonly directories: NameDirectories;
   readonly blocks: BlockManager;
   readonly state: NamenodeState;
-  /** Takes the proposals. */
+  /** The log to which commands are proposed. */
   readonly replicatedLog: ReplicatedLog;
   readonly machine: StateMachine;
   readonly metrics: Metrics;
   readonly nodeMetrics: NamenodeMetrics;
-  /** Must have ended before the replicator creates a group. Throws StartRefused. */
+  /** Must complete before the replicator creates a group. Throws StartRefused. */
   prepareBootstrap(): Promise<void>;
 }
 
@@ -58,7 +58,8 @@ export async function openCore(
 
   const unset = defaultStoragePolicy(config);
   const policyOf: PolicyOf = (owner) => {
-    // While a remote store is away, a block is repaired as if its file had no policy. The mover can correct that.
+    // While a remote store is unavailable, a block is repaired as if its file had no policy. The mover can correct the
+    // placement later.
     const inode = machine.misses.orMiss(() => machine.tree.byId(owner));
     return storagePolicyById(inode === undefined || inode instanceof RowMiss ? 0 : storagePolicyOf(inode), unset);
   };
@@ -88,14 +89,14 @@ export async function openCore(
   const { machine } = state;
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
-  const { further } = nodeConfig;
+  const { additional } = nodeConfig;
   let fetched: ClusterIdentity | undefined;
   const base = {
     directories,
     ...state.replication,
     observer: nodeMetrics,
     bootstraps,
-    bootstrap: () => bootstrapCommand(config, env, further?.name, fetched),
+    bootstrap: () => bootstrapCommand(config, env, additional?.name, fetched),
     stateClusterId: () => machine.groupId,
     versions: {
       known: NEWEST_VERSION,
@@ -108,7 +109,7 @@ export async function openCore(
   const replicatedLog = state.attach(member);
   directories.start();
   const prepareBootstrap = async (): Promise<void> => {
-    fetched = further && (await fetchIdentity(further, member.secret, env));
+    fetched = additional && (await fetchIdentity(additional, member.secret, env));
   };
   return {
     ...member,

@@ -3,7 +3,7 @@ import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
 import type { Credentials } from '@rfs/protocol/rpc';
-import type { NextTurn } from '../consensus/replicator/index.js';
+import type { Defer } from '../consensus/replicator/index.js';
 import type { StoreDriver } from '../store/index.js';
 
 /** The environment of a namenode: clock, disk and the rest of the outside world. */
@@ -14,8 +14,8 @@ export interface NamenodeEnv {
   readonly log: Logger;
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
-  readonly defer: NextTurn;
-  /** Superuser and owner of the root: the user of this process or, from the start on, of its Kerberos principal. */
+  readonly defer: Defer;
+  /** The superuser and owner of the root: the user of this process or, after login, of its Kerberos principal. */
   readonly user: string;
   /** Set at the start, from the keytab and the certificate. */
   readonly credentials?: Credentials | undefined;
@@ -24,9 +24,9 @@ export interface NamenodeEnv {
    * invalid.
    */
   readonly reread: () => Config;
-  /** Called when this node has begun or stopped to lead. */
+  /** Called when this node becomes the leader or steps down. */
   readonly roleChanged?: () => void;
-  /** Called when the node cannot go on; the process must end. */
+  /** Called when the node cannot continue and the process must exit. */
   readonly fatal: (error: Error) => void;
   /** The settings of optional features, for the pages that show the configuration. */
   readonly featureSettings?: OptionTable;

@@ -1,4 +1,4 @@
-// What a namenode offers to optional features (features/README.md). None of it is on the path of a call.
+// What a namenode offers to optional features (features/README.md). None of these hooks runs in the request path.
 
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
@@ -15,7 +15,7 @@ import type { CooperativeScheduler, Proposer, ScanScheduler } from '../runtime/i
 import type { StoreLocation } from '../store/index.js';
 import type { NamenodeEnv } from './env.js';
 
-/** The part of a feature that runs in each namenode. */
+/** The component of a feature that runs in each namenode. */
 export interface NamenodeFeature {
   /** Who may call each HTTP route of the feature. A route that is not listed prevents the start. */
   readonly routeAccess?: RouteAccess;
@@ -53,7 +53,7 @@ export interface ServingNamenode extends OpenedNamenode {
 
 /** Access to a pinned state of the namespace. */
 export interface StateAccess {
-  /** The argument of `openView`, with which another thread reads what is durable. */
+  /** The argument of `openView`, with which another thread reads the durable state of the store. */
   readonly location: () => StoreLocation;
   /** Calls back when everything that has been applied is durable. */
   readonly whenDurable: (done: (error: Error | null) => void) => void;

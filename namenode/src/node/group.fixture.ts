@@ -27,7 +27,7 @@ import { HostManager } from '../datanodes/hosts/host-manager.js';
 import { NO_HOSTS } from '../datanodes/hosts/hosts.js';
 import { SnapshotReader } from '../federation/backup/state-reader.js';
 import type { ControlDeps, FederationLinks, Refreshed } from '../federation/index.js';
-import type { ForwardedAnswerProto } from '../generated/forward.js';
+import type { ForwardedResponseProto } from '../generated/forward.js';
 import {
   COMMAND_ENTRY,
   CommandEncoder,
@@ -46,7 +46,7 @@ import { MemoryStore } from '../store/index.js';
 import { callQueueSettings } from './call-queue-config.js';
 import { Services } from './services.js';
 
-/** The answer that a client gets. */
+/** The response that a client gets. */
 export interface Answer<Response> {
   response?: Response;
   stateId?: number | undefined;
@@ -232,7 +232,7 @@ export class TestNode implements Group, LeaderForwarder {
   lags = false;
   hasLease = true;
   isMember = true;
-  /** The newest version of the log's rules that its program knows; undefined while it does not answer. */
+  /** The newest version of the log's rules that its program knows; undefined while it does not respond. */
   known: number | undefined;
   /** The index of the first entry in its term. */
   servesFrom = 0;
@@ -395,10 +395,10 @@ export class TestNode implements Group, LeaderForwarder {
   forward(leader: Member, call: RoutedCall, done: ForwardCallback): void {
     const target = this.cluster.node(leader.id);
     this.inFlight++;
-    const once: ForwardCallback = (answer, stateId) => {
+    const once: ForwardCallback = (response, stateId) => {
       if (!this.underWay.delete(once)) return;
       this.inFlight--;
-      done(answer, stateId);
+      done(response, stateId);
     };
     this.underWay.set(once, leader.id);
     const writer = new ByteWriter(64);
@@ -413,7 +413,7 @@ export class TestNode implements Group, LeaderForwarder {
       request: writer.copy(),
       stateId: stateId < 0 ? undefined : stateId,
     };
-    const answers: ReplySink<ForwardedAnswerProto> = {
+    const responses: ReplySink<ForwardedResponseProto> = {
       reply: ({ response }, seen) => {
         if (!target.deaf) once(new Uint8Array(response), seen ?? target.machine.appliedIndex);
       },
@@ -421,7 +421,7 @@ export class TestNode implements Group, LeaderForwarder {
         if (!target.deaf) once(refusal as HdfsFailure, target.machine.appliedIndex);
       },
     };
-    target.forwarded.forward(message, answers);
+    target.forwarded.forward(message, responses);
   }
 
   setLeader(leader: Member | undefined): void {
@@ -440,7 +440,7 @@ export class TestNode implements Group, LeaderForwarder {
     request: RequestOf<M>,
     context: Partial<CallContext> = {},
   ): Answer<ResponseOf<M>> {
-    const answer: Answer<ResponseOf<M>> = {};
+    const reply: Answer<ResponseOf<M>> = {};
     const whole: CallContext = {
       user: 'alice',
       realUser: undefined,
@@ -456,15 +456,15 @@ export class TestNode implements Group, LeaderForwarder {
     };
     this.service.call(method, request, whole, {
       reply: (response, stateId) => {
-        answer.response = response;
-        answer.stateId = stateId ?? this.machine.appliedIndex;
+        reply.response = response;
+        reply.stateId = stateId ?? this.machine.appliedIndex;
       },
       fail: (refusal, stateId) => {
-        answer.refusal = refusal;
-        answer.stateId = stateId ?? this.machine.appliedIndex;
+        reply.refusal = refusal;
+        reply.stateId = stateId ?? this.machine.appliedIndex;
       },
     });
-    return answer;
+    return reply;
   }
 
   private touchLeader(inodeIds: number[]): void {

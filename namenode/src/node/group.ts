@@ -7,7 +7,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
-  checkRivalGroups,
+  checkConflictingGroups,
   GroupJoiner,
   HaTransitions,
   JournalNodeTransfer,
@@ -30,11 +30,11 @@ import { SnapshotFetcher, SnapshotSource, type StateEngine } from '../consensus/
 import type { AssignmentProto } from '../generated/load.js';
 import type { NamenodeEnv } from './env.js';
 import { type BoundPorts, electionClock, type NodeConfig, nodeOf } from './node-config.js';
-import { openSecret, staysClosed } from './secret.js';
+import { checkStaysSecure, openSecret } from './secret.js';
 import type { NameDirectories } from './storage/directories/name-directories.js';
 import { settled } from './storage/storage.js';
 
-/** A node's part in its group. */
+/** A node's membership in its Raft group. */
 export interface RaftMember {
   readonly nodeConfig: NodeConfig;
   readonly replicator: Replicator;
@@ -44,13 +44,13 @@ export interface RaftMember {
   readonly takeover: HaTransitions;
   /** Empty while the id is not known yet. */
   readonly clusterId: () => string;
-  /** The name of this node, if it was told to create a cluster. */
+  /** The name of this node, if it was configured to create a cluster. */
   readonly bootstrapsAs: string | undefined;
   readonly versions: LogVersions;
   readonly secret: ClusterSecret;
   /** Raft snapshots for other members; undefined without a store on this machine. */
   readonly source: SnapshotSource | undefined;
-  /** The fetched share of another member's state, from 0 to 1; undefined while no state is being fetched. */
+  /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
   readonly fetched: () => number | undefined;
 }
 
@@ -59,10 +59,13 @@ export interface RaftMemberDeps {
   readonly applier: Applier;
   /** The store; absent on a journal node, and with a remote store. */
   readonly engine?: StateEngine;
-  /** Without an engine: the journal restarts after `index`. It must call `done` when the applier has got there. */
+  /**
+   * Used without an engine: called when the journal restarts after `index`. Must call `done` when the applier has
+   * reached that index.
+   */
   readonly onReset?: (index: LogIndex, done: () => void) => void;
   readonly observer: ReplicationObserver;
-  /** An empty directory becomes a new cluster. */
+  /** True if this node creates a new cluster when its directory is empty. */
   readonly bootstraps: boolean;
   /** Creates a new cluster: its id, and the first entry of its log. */
   readonly bootstrap: () => { readonly clusterId: string; readonly entry: Uint8Array };
@@ -87,12 +90,12 @@ export async function openGroup(
   const { engine, directories, versions } = base;
   const { disk, first: directory } = directories;
   const clusterId = (): string => group.roster.clusterId || base.stateClusterId();
-  staysClosed(config, directory);
-  const secret = openSecret(config, directory, base.bootstraps && nodeConfig.further === undefined);
-  const callerFor = (part: string): MemberCaller => ({
+  checkStaysSecure(config, directory);
+  const secret = openSecret(config, directory, base.bootstraps && nodeConfig.additional === undefined);
+  const callerFor = (component: string): MemberCaller => ({
     user,
     secret,
-    identity: new ClientIdentity(random.fork(part)),
+    identity: new ClientIdentity(random.fork(component)),
     clock,
   });
   const links: PeerLinks = await lifecycle.open(
@@ -152,14 +155,17 @@ export async function openGroup(
           }),
         fatal: env.fatal,
         onJournalGrowth: (bytes, maxBytes) =>
-          log.warn('the journal keeps growing because a namenode still needs its entries; changes stop at the limit', {
-            bytes,
-            maxBytes,
-          }),
+          log.warn(
+            'the journal keeps growing because a namenode still needs its entries; writes are blocked at the limit',
+            {
+              bytes,
+              maxBytes,
+            },
+          ),
         hung: (hung) => {
           if (hung === undefined) log.info('the disks respond again');
           else
-            log.error('a disk does not respond; changes wait for it unless another namenode can lead', {
+            log.error('a disk does not respond; writes are blocked unless another namenode can become the leader', {
               hung,
             });
         },
@@ -215,8 +221,9 @@ export async function openGroup(
 }
 
 /**
- * Throws StartRefused for the journal of another member. HDFS's standbys may begin with a copy of the active's directory, but
- * here two nodes would then have one Raft id, and both could lead. A member may still get a new name or a new address.
+ * Throws StartRefused if the journal belongs to another member. HDFS's standbys may begin with a copy of the active's
+ * directory, but in rfs two nodes would then have one Raft id, and both could lead. A member may still get a new name
+ * or a new address.
  */
 function checkOwnJournal({ self, storedRoster }: Replicator, { node, contacts }: NodeConfig, directory: string): void {
   const storedMembers = storedRoster.members;
@@ -244,26 +251,24 @@ export async function mustRejoin(
   const caller = { user, secret, identity: new ClientIdentity(random.fork('rivals')), clock };
   const own = { clusterId, incarnation, lastIndex: replicator.lastIndex };
   const addresses = [...new Set([...nodeConfig.contacts, ...others])];
-  return (await checkRivalGroups(caller, own, addresses, replicator.isSoleVoter)) === 'rejoin';
+  return (await checkConflictingGroups(caller, own, addresses, replicator.isSoleVoter)) === 'rejoin';
 }
 
-/** Logs the leader each time that it changes, and tells when this node's own role does. */
+/** Logs each change of the leader, and calls `roleChanged` when this node's own role changes. */
 function leaderLogger(replicator: Replicator, log: Logger, roleChanged: (() => void) | undefined): () => void {
-  let told = 0;
+  let reportedLeader = 0;
   let led = false;
   return () => {
     const { leader, term, self, leading } = replicator;
     if (leading !== led) roleChanged?.();
     led = leading;
-    if (leader === told) return;
-    told = leader;
+    if (leader === reportedLeader) return;
+    reportedLeader = leader;
     log.info(leader === 0 ? 'the group has no leader' : 'the group has a leader', { leader, term, self });
   };
 }
 
-/**
- * A leader that is told to stop waits this long for a successor. Otherwise clients would have to wait for an election.
- */
+/** A leader that is shutting down waits this long for a successor, so that clients need not wait for an election. */
 const TRANSFER_MS = 400;
 
 /** Transfers leadership if another member can take it. Resolves after a short time limit in any case. */
@@ -278,7 +283,7 @@ export function transferLeadership({ group, membershipManager }: RaftMember, clo
   });
 }
 
-/** Called when the ports are open. Tells the group about this node if the node must join it or has a new address. */
+/** Called when the ports are open. Announces this node to the group if the node must join it or has a new address. */
 export function openJoining(
   config: Config,
   env: NamenodeEnv,

@@ -26,8 +26,8 @@ import { settled } from './storage/storage.js';
 
 /**
  * Builds a journal node: a member that votes and keeps the journal but has no namespace. If it is elected, it leads
- * only until it has transferred leadership. Its parts close in reverse order. Resolves when its ports are open. Throws
- * StartRefused if no other members are configured.
+ * only until it has transferred leadership. Its components close in reverse order. Resolves when its ports are open.
+ * Throws StartRefused if no other members are configured.
  */
 export async function startJournalNode(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
   const { clock, log } = system;
@@ -125,7 +125,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
     (opened) => opened.close(),
   );
   const joining = openJoining(config, env, deps, { rpc: server.port, http: httpServer.port, member }, lifecycle);
-  // No restore runs on a journal node, so it can only be refused.
+  // A journal node is never restored, so this check can only refuse the start.
   await mustRejoin(env, deps).catch(async (refusal) => {
     await lifecycle.close();
     throw refusal;

@@ -12,10 +12,10 @@ export function openKeyProvider(config: Config, env: NamenodeEnv, lifecycle: Lif
   if (uri === undefined) return undefined;
   const kms = new KmsClient({ uri, config, user: env.user, credentials: env.credentials, clock: env.clock });
   lifecycle.add('KmsClient', () => kms.close());
-  const settle = <T>(answer: Promise<T>, done: (result: T | Failure) => void): void => {
+  const settle = <T>(response: Promise<T>, done: (result: T | Failure) => void): void => {
     const asFailure = (error: unknown): Failure =>
       error instanceof FailureError ? error.failure : failure('IOException', String(error));
-    void answer.catch(asFailure).then(done);
+    void response.catch(asFailure).then(done);
   };
   return {
     uri,

@@ -40,7 +40,7 @@ import {
   startupRefusal,
   TokenSigner,
 } from '../clients/index.js';
-import type { Group, NextTurn } from '../consensus/replicator/index.js';
+import type { Defer, Group } from '../consensus/replicator/index.js';
 import {
   BlockChanges,
   BlockTicker,
@@ -69,7 +69,7 @@ import type { ServiceConfig } from './config.js';
 export interface ServiceDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  /** The simulator slows down the rebuild of the block map with this. */
+  /** Lets the simulator slow down the rebuild of the block map. */
   readonly loaderPace?: LoaderPace;
   readonly group: Group;
   readonly log: ReplicatedLog;
@@ -78,26 +78,26 @@ export interface ServiceDeps {
   readonly clock: Clock;
   /** For the ids of S3 keys and of the federation's procedures. */
   readonly random: Random;
-  readonly defer: NextTurn;
+  readonly defer: Defer;
   readonly config: ServiceConfig;
   /** The limits that this node puts into the log when it becomes the leader. */
   readonly limits: Limits;
   /** The host in this namenode's RPC address, for messages. */
   readonly hostName: string;
   readonly callers: Callers;
-  /** The keys of tokens follow from it. */
+  /** The secret from which token keys are derived. */
   readonly secret: ClusterSecret;
   /** The short name of a Kerberos principal. */
   readonly shortName: (principal: string) => string;
   readonly hosts: HostManager;
-  /** Without it there is no audit log. */
+  /** Undefined if there is no audit log. */
   readonly audit?: AuditLog | undefined;
-  /** Without it, no files can be created in encryption zones. */
+  /** Undefined without a KMS. Files then cannot be created in encryption zones. */
   readonly keyProvider?: KeyProvider | undefined;
-  /** Without them there are no block tokens. */
+  /** Undefined if block tokens are disabled. */
   readonly blockTokens?: BlockTokenSettings | undefined;
   readonly metaFiles: MetaFiles;
-  /** Carries out `dfsadmin -saveNamespace`. */
+  /** Implements `dfsadmin -saveNamespace`. */
   readonly saveNamespace: (done: (error: Error | null) => void) => void;
   /** Reads the store for a backup. */
   readonly openReader: () => StateReader;
@@ -106,20 +106,20 @@ export interface ServiceDeps {
   readonly clusterId: () => string;
   readonly links: FederationLinks;
   readonly refresh: Refresh;
-  /** Without it there are no load reports and no controller. */
+  /** If undefined, there are no load reports and no federation controller. */
   readonly control?: ControlDeps | undefined;
   readonly sendAccessTimes: SendAccessTimes;
-  /** The disk with the store. Without it, no space is reserved. */
+  /** The disk that holds the store. If undefined, no space is reserved. */
   readonly disk?: { readonly totalBytes: number; readonly refusal: Failure | undefined } | undefined;
-  /** This node's disk is full, so other members of its group should serve. */
+  /** True if this node's disk is full, so that other members of its group should serve. */
   readonly isSteppingDown: () => boolean;
-  /** While this is false, no call is answered from the state because of its state id. */
+  /** While this is false, no call is served from the local state on the basis of its state id. */
   readonly isStateVerified?: (() => boolean) | undefined;
   /** Called each time this node has become the leader and the log has its limits. */
   readonly onActive?: () => void;
 }
 
-/** The dependencies that every layer uses, and the named ones. */
+/** The dependencies that every layer uses, plus those selected by `Names`. */
 type LayerDeps<Names extends keyof ServiceDeps> = Pick<ServiceDeps, 'machine' | 'blocks' | 'group' | 'clock' | Names>;
 type Runtime = ReturnType<typeof runtimeLayer>;
 type Clients = ReturnType<typeof clientsLayer>;
@@ -139,7 +139,7 @@ export function runtimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 'disk'
   };
 }
 
-/** The dependencies and the in-memory state of the handlers in `clients`. `service` is asked only after the start. */
+/** The dependencies and the in-memory state of the handlers in `clients`. `service` is called only after startup. */
 export function clientsLayer(
   deps: LayerDeps<
     | 'config'
@@ -202,7 +202,7 @@ export function clientsLayer(
   };
 }
 
-/** DatanodeProtocol. */
+/** Builds the service that implements DatanodeProtocol. */
 export function datanodesLayer(
   deps: LayerDeps<'hosts' | 'logger'>,
   { proposer, wakeBlocks }: Runtime,
@@ -218,7 +218,7 @@ export function datanodesLayer(
   };
 }
 
-/** What only the leader runs. */
+/** Builds the services that run only on the leader. */
 export function activeLayer(
   deps: LayerDeps<'logger' | 'config' | 'disk' | 'limits' | 'onActive'>,
   { proposer, scans, wakeBlocks }: Runtime,
@@ -255,7 +255,7 @@ export function activeLayer(
   return { leaseMonitor, purger, retention, trial, reencrypter, lostIds, services };
 }
 
-/** The record of what happens, and the dispatcher with the handlers of all calls. */
+/** The activity recorder, and the dispatcher with the handlers of all calls. */
 export function adminLayer(
   deps: LayerDeps<'config' | 'callers' | 'audit' | 'hosts' | 'metaFiles' | 'saveNamespace' | 'hostName'>,
   { proposer, scheduler, wakeBlocks }: Runtime,
@@ -291,7 +291,7 @@ export function adminLayer(
   return { activity, dispatcher };
 }
 
-/** ClientProtocol for this nameservice. `serve` answers from this node's own state. */
+/** ClientProtocol for this nameservice. `serve` responds from this node's own state. */
 export function routingLayer(
   deps: LayerDeps<
     | 'forwarder'
@@ -331,7 +331,7 @@ export function routingLayer(
   };
 }
 
-/** What this namenode does for a federation. */
+/** Builds this namenode's federation services. */
 export function federationLayer(
   deps: LayerDeps<
     'random' | 'logger' | 'config' | 'callers' | 'audit' | 'clusterId' | 'links' | 'refresh' | 'control' | 'openReader'
@@ -373,7 +373,8 @@ export function federationLayer(
 }
 
 /**
- * Uses the leader's lease. Otherwise datanodes would obey a leader without a quorum until the next leader's heartbeat.
+ * The leadership that is reported to datanodes. It requires the leader lease: otherwise datanodes would obey a leader
+ * without a quorum until the next leader's heartbeat.
  */
 function leadershipOf({ group, machine }: Pick<ServiceDeps, 'group' | 'machine'>): Leadership {
   return {

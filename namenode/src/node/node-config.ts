@@ -3,19 +3,19 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { ownNameservice } from '@rfs/client/namenodes';
 import type { ElectionTiming } from '../consensus/peers/index.js';
 import { type Member, peerAddress } from '../consensus/replicator/index.js';
-import { type FurtherGroup, furtherGroupOf } from './federation/root-group.js';
+import { type AdditionalGroup, additionalGroupOf } from './federation/root-group.js';
 import { httpAddress, memberAddress, rpcAddress } from './ports/addresses.js';
 
 /** What the configuration says about this node and the other members of its group. */
 export interface NodeConfig {
-  /** The node's addresses for others, with the ports as configured. */
+  /** The node's advertised addresses, with the ports as configured. */
   readonly node: Omit<Member, 'id'>;
   /** The member addresses (host:port) of the other members; empty for a single namenode and for a spare. */
   readonly contacts: readonly string[];
   /** True for a single namenode. */
   readonly isAlone: boolean;
-  /** Undefined unless the group is a further nameservice of a federation. */
-  readonly further: FurtherGroup | undefined;
+  /** Undefined unless the group is an additional nameservice of a federation. */
+  readonly additional: AdditionalGroup | undefined;
 }
 
 /**
@@ -29,9 +29,9 @@ const CACHE_BYTES = 2 << 20;
  */
 const TICKS_PER_HEARTBEAT = 8;
 /**
- * A lease lasts a little longer than the time until the next heartbeat is answered, so that a leader always holds one.
- * It is not longer than that, because when the leader's process ends, the others wait for the lease to expire before
- * they elect a new leader.
+ * The leader lease lasts slightly longer than the time until the next heartbeat is acknowledged, so that a leader
+ * always holds one. It is no longer than that, because after the leader's process exits, the other members wait for the
+ * lease to expire before they elect a new leader.
  */
 const LEASE_TICKS = TICKS_PER_HEARTBEAT + 5;
 
@@ -42,13 +42,13 @@ export function nodeConfigOf(config: Config): NodeConfig {
   const members =
     config.get(options.peers)?.map((address) => ({ rpc: formatAddress(address) })) ?? namenodesOfService(config);
   const node = nodeOf(config, { rpc: rpc.port, http: httpAddress(config).port, member: memberAddress(config).port });
-  if (config.get(options.isSpare)) return { node, contacts: [], isAlone: false, further: undefined };
+  if (config.get(options.isSpare)) return { node, contacts: [], isAlone: false, additional: undefined };
   const contacts = members.filter((member) => member.rpc !== own).map(peerAddress);
-  const further = furtherGroupOf(
+  const additional = additionalGroupOf(
     config,
     members.map((member) => member.rpc),
   );
-  return { node, contacts, isAlone: contacts.length === 0, further };
+  return { node, contacts, isAlone: contacts.length === 0, additional };
 }
 
 /** The port numbers that the node really listens on. */
@@ -58,7 +58,7 @@ export interface BoundPorts {
   readonly member: number;
 }
 
-/** This node's addresses for others. */
+/** This node's advertised addresses. */
 export function nodeOf(config: Config, ports: BoundPorts): Omit<Member, 'id'> {
   const { host } = rpcAddress(config);
   const http = httpAddress(config);

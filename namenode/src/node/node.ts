@@ -26,10 +26,10 @@ export interface RunningNamenode {
 }
 
 /**
- * Builds a namenode from its configuration, from the store up to the ports. Its parts close in reverse order. Resolves
- * once the namenode serves calls. A single namenode serves calls after it has replayed its log. A member of a group
- * serves them as soon as its ports are open, because the group contacts it there, and client calls may wait for the
- * leader.
+ * Builds a namenode from its configuration, from the store up to the ports. Its components close in reverse order.
+ * Resolves once the namenode serves calls. A single namenode serves calls after it has replayed its log. A member of a
+ * group serves them as soon as its ports are open, because the group contacts it there, and client calls may wait for
+ * the leader.
  * @param bootstrap an empty directory becomes a new filesystem even though other members are configured
  */
 export function startNamenode(

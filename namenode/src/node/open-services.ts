@@ -160,8 +160,8 @@ export async function openServices(
     },
     isSteppingDown: () => (replicator.spaceGuard.isFull || replicator.disks.shouldStepDown) && group.members.length > 1,
   });
-  for (const part of services.background) lifecycle.add(part.constructor.name, () => part.close());
-  // The trash is looked after for the whole tree, so in a federation only by the root group.
+  for (const component of services.background) lifecycle.add(component.constructor.name, () => component.close());
+  // The trash is managed for the whole namespace, so in a federation only the root group does it.
   const leadership = {
     get leading() {
       return group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP;
@@ -171,7 +171,7 @@ export async function openServices(
   const trashDeps = { service: services.service, group: leadership, machine, clock, defer, log, user };
   const trash: { start(): void; close(): void }[] = [new TrashEmptier(trashDeps, trashSettings(config))];
   if (config.get(options.snapshotTrash)) trash.push(new TrashProvisioner(trashDeps));
-  for (const part of trash) lifecycle.add(part.constructor.name, () => part.close());
+  for (const component of trash) lifecycle.add(component.constructor.name, () => component.close());
   lifecycle.add('JournalTrimmer', () => trimmer.close());
 
   return {
@@ -194,7 +194,7 @@ export async function openServices(
     begin: async () => {
       services.start();
       trimmer.start();
-      for (const part of trash) part.start();
+      for (const component of trash) component.start();
       await active;
     },
   };
@@ -241,7 +241,7 @@ function loadSourcesOf({ replicator, membershipManager }: NamenodeCore): Namenod
     term: () => replicator.term,
     standingOf: (id) => ({
       votes: replicator.membership?.voters.includes(id) === true,
-      answers: replicator.progressOf(id)?.reachable === true,
+      isResponsive: replicator.progressOf(id)?.reachable === true,
     }),
     release: (name, done) => membershipManager.release(name, done),
   };

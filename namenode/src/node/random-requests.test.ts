@@ -18,30 +18,30 @@ import { type Answer, TestGroup } from './group.fixture.js';
 /** metaSave is left out, because it writes a file for operators on the real disk. */
 const methods = (Object.keys(calls) as ClientMethod[]).filter((method) => method !== 'metaSave');
 const REQUESTS = 400;
-/** A call that has no answer after this time will never get one. */
+/** A call that has no response after this time will never get one. */
 const TIMEOUT_MS = 60_000;
 /** A datanode with other ports may be refused. */
 const PORTS = { xferPort: 9866, infoPort: 9864, ipcPort: 9867, infoSecurePort: 0 };
 
-test('every random request of a client gets an answer without internal errors, and later calls work', async () => {
+test('every random request of a client gets a response without internal errors, and later calls work', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), async (seed) => {
       const random = seededRandom(seed);
       const requests = new RandomRequests(protocols.client, random);
       const group = new TestGroup();
       const node = group.node(1 + random.below(3));
-      const waiting: { method: string; answer: Answer<unknown> }[] = [];
+      const waiting: { method: string; outcome: Answer<unknown> }[] = [];
       for (let i = 0; i < REQUESTS; i++) {
         const method = methods[random.below(methods.length)] as (typeof methods)[number];
         const user = random.below(3) === 0 ? 'alice' : 'root';
-        const answer = node.call(method, requests.next(method) as RequestOf<typeof method>, { user });
-        waiting.push({ method, answer });
+        const outcome = node.call(method, requests.next(method) as RequestOf<typeof method>, { user });
+        waiting.push({ method, outcome });
         if (random.below(20) === 0) group.clock.advance(random.below(5000));
       }
       group.clock.advance(TIMEOUT_MS);
       // The lists of hosts are read at the same time.
       await new Promise(setImmediate);
-      const silent = waiting.filter(({ answer }) => answer.response === undefined && answer.refusal === undefined);
+      const silent = waiting.filter(({ outcome }) => outcome.response === undefined && outcome.refusal === undefined);
       assert.deepEqual([...new Set(silent.map(({ method }) => method))], []);
       node.call('setSafeMode', { action: 1, checked: false }, { user: 'root' });
       const listed = node.call(

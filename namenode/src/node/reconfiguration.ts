@@ -5,14 +5,14 @@ import { limitsFrom } from './config.js';
 import type { NamenodeEnv } from './env.js';
 import type { Services } from './services.js';
 
-/** Carries out `dfsadmin -reconfig namenode`. */
+/** Implements `dfsadmin -reconfig namenode`. */
 export function reconfigurationOf(
   config: Config,
   { reread, clock, log }: NamenodeEnv,
   services: Services,
 ): Reconfiguration {
   const active = services.active.services;
-  // All replicas take the protected directories from the log. A new leader puts its own setting there.
+  // All members take the protected directories from the log. A new leader writes its own setting to the log.
   const protect = async (newer: Config): Promise<boolean> => {
     const { protectedDirectories } = limitsFrom(newer);
     if (protectedDirectories === active.limits.protectedDirectories) return false;
@@ -20,7 +20,7 @@ export function reconfigurationOf(
     return true;
   };
   const steps = { [options.protectedDirectories.key]: protect };
-  // HDFS changes only backoff.enable in this way. The call queue takes all its settings together.
+  // HDFS can reconfigure only backoff.enable. rfs reapplies all settings of the call queue together.
   for (const option of Object.values(options).filter(({ key }) => key.includes(PORT_IN_KEY))) {
     const key = keyWithPort(config, option);
     steps[key] = async (newer) => {
@@ -28,7 +28,8 @@ export function reconfigurationOf(
       return false;
     };
   }
-  // Keys with a port are not checked when the files are read. A wrong one must refuse the whole reconfiguration too.
+  // Keys that contain a port are not validated when the files are read. An invalid one must also fail the whole
+  // reconfiguration.
   const checked = (): Config => {
     const newer = reread();
     callQueueSettings(newer);

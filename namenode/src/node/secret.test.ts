@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { loadConfig, namenodeOptions, securityOptions } from '@rfs/base/config';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
-import { openSecret, secretPath, staysClosed } from './secret.js';
+import { checkStaysSecure, openSecret, secretPath } from './secret.js';
 
 function scratch(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-secret-'));
@@ -51,7 +51,10 @@ test('a node that has run closed starts open only on purpose', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-closed-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const start = (value: string): void =>
-    staysClosed(loadConfig(securityOptions, { properties: { 'hadoop.security.authentication': value } }), directory);
+    checkStaysSecure(
+      loadConfig(securityOptions, { properties: { 'hadoop.security.authentication': value } }),
+      directory,
+    );
   for (const value of ['simple', 'token', 'kerberos']) start(value);
   assert.throws(() => start('simple'), /belongs to a secure cluster.*delete .*closed/);
   rmSync(join(directory, 'closed'));

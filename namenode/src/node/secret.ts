@@ -5,7 +5,7 @@ import { StartRefused } from '@rfs/base/failure';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { NODE_FILES } from './storage/directories/files.js';
 
-/** The shortest secret that is accepted. Secrets that are made here have twice as many characters. */
+/** The minimum length of a secret. Generated secrets have twice as many characters. */
 const MIN_CHARACTERS = 32;
 
 /** The file that holds the secret of this node's cluster. */
@@ -28,7 +28,7 @@ export function openSecret(config: Config, directory: string, bootstraps: boolea
         `this node does not know the secret of its cluster: ${path} is missing or incomplete. Copy the file ` +
           `of another member to this path, for example\n  scp MEMBER:${path} ${path}\nand start again. ` +
           (config.get(options.federationRoot) === undefined
-            ? 'If there is no cluster yet, create it on one namenode: start that one with --bootstrap, or with --adopt to take over from Apache HDFS.'
+            ? 'If there is no cluster yet, create it on one namenode: start that one with --bootstrap, or with --adopt to migrate from Apache HDFS.'
             : 'All nameservices of a federation have the secret of its root group.'),
       );
     }
@@ -38,20 +38,24 @@ export function openSecret(config: Config, directory: string, bootstraps: boolea
   return new ClusterSecret(text, { encrypts: isSecure(config) });
 }
 
-/** Throws StartRefused when a node of a secure cluster would start open, for example with a forgotten variable. */
-export function staysClosed(config: Config, directory: string): void {
+/**
+ * Throws StartRefused if a node of a secure cluster would start without authentication, for example because of a
+ * missing variable.
+ */
+export function checkStaysSecure(config: Config, directory: string): void {
   const path = join(directory, NODE_FILES.secure);
   const wasClosed = readPrivateText(path) !== undefined;
   if (wasClosed && !isSecure(config)) {
     throw new StartRefused(
-      `this node belongs to a secure cluster, but ${options.authentication.key} is simple, so it would believe ` +
-        `everybody. Correct the configuration. To open the cluster on purpose, delete ${path} on all members`,
+      `this node belongs to a secure cluster, but ${options.authentication.key} is simple, so it would accept ` +
+        `unauthenticated clients. Correct the configuration. To disable security deliberately, delete ${path} on all ` +
+        'members',
     );
   }
   if (!wasClosed && isSecure(config)) markSecure(directory);
 }
 
-/** From now on, `staysClosed` refuses settings without authentication. */
+/** From now on, `checkStaysSecure` refuses settings without authentication. */
 export function markSecure(directory: string): void {
   writePrivateFile(join(directory, NODE_FILES.secure), 'This node does not start without authentication.\n');
 }

@@ -85,7 +85,8 @@ export class Services {
       queue.onWork = (user, ms) => routing.callQueue.charge(user, ms);
     const federation = federationLayer(deps, runtime, clients, admin, routing);
 
-    // A call passes the federation only if there is a mount table, and the hedging only if there is another namenode.
+    // Calls pass through the federation layer only if there is a mount table, and through hedged-call detection only if
+    // there is another namenode.
     const { router, callQueue, hedgedCalls, service: local } = routing;
     const route: Proceed = (method, request, context, sink) =>
       (machine.federation === undefined ? local : federation.service).call(method, request as never, context, sink);
@@ -162,7 +163,7 @@ export class Services {
     this.active.trial.start();
   }
 
-  /** More of the log was applied. */
+  /** Called after log entries were applied. */
   applied(): void {
     this.noteFederation();
     this.blocks.observeStamp(this.machine.state.lastStamp as GenerationStamp);

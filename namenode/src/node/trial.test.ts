@@ -98,13 +98,13 @@ test('compression and deduplication are refused until a superuser finalizes the 
     const xAttr = { ...STORAGE_XATTR, value: Buffer.from(JSON.stringify(settings)) };
     return node.call('setXAttr', { src: '/', xAttr, flag: 3 }, ROOT).refusal?.message;
   };
-  assert.match(set({ compression: 'lz4' }) ?? '', /on trial.*rfs adopt --finalize/);
-  assert.match(set({ dedup: true }) ?? '', /on trial/);
+  assert.match(set({ compression: 'lz4' }) ?? '', /trial period.*rfs adopt --finalize/);
+  assert.match(set({ dedup: true }) ?? '', /trial period/);
   assert.equal(set({ compression: 'none' }), undefined);
   assert.equal(node.call('rfsFinalizeTrial', {}).refusal?.code, 'AccessControlException');
   assert.notEqual(node.call('rfsFinalizeTrial', {}, ROOT).response?.trial?.finalizedMs, undefined);
   assert.equal(set({ compression: 'lz4' }), undefined);
-  assert.match(new TestGroup().node(1).call('rfsFinalizeTrial', {}, ROOT).refusal?.message ?? '', /has not moved in/);
+  assert.match(new TestGroup().node(1).call('rfsFinalizeTrial', {}, ROOT).refusal?.message ?? '', /was not migrated/);
 });
 
 test('the space of deleted replicas is counted once, and outlasts a failover', () => {
@@ -117,7 +117,7 @@ test('the space of deleted replicas is counted once, and outlasts a failover', (
   const added = leader.call('addBlock', { ...file, excludeNodes: [], favoredNodes: [], flags: [] }).response?.block.b;
   assert.ok(added);
   const block = { id: added.blockId as BlockId, stamp: added.generationStamp as GenerationStamp, lengthBytes: 700 };
-  const received = { block, status: 'RECEIVED', deleteHint: '', print: undefined, verified: false } as const;
+  const received = { block, status: 'RECEIVED', deleteHint: '', fingerprint: undefined, verified: false } as const;
   leader.blocks.datanodeHandler.incrementalReport(uuid, storage, [received], group.clock.monotonicMs());
   leader.call('complete', { ...file, last: { ...added, numBytes: 700 } });
   leader.call('delete', { src: '/f', recursive: false });
@@ -136,7 +136,7 @@ test('a datanode of Apache that has missed the end of the trial is first told to
   assert.deepEqual(told({ pulls: true }), [true, true]);
 });
 
-test("a further nameservice is refused during the trial, and while Apache's key signs a valid token", () => {
+test("an additional nameservice is refused during the trial, and while Apache's key signs a valid token", () => {
   const federation = new TestFederation(1);
   const write = (rows: (writer: StoreWriter) => unknown): void => {
     for (const { machine } of federation.root.nodes) (machine.tree.store as MemoryStore).write(rows);
@@ -149,7 +149,7 @@ test("a further nameservice is refused during the trial, and while Apache's key 
     putMasterKey(writer, { id: 3, expiryMs: nowMs, key: KEY });
     putApacheToken(writer, token, token.maxDateMs, shortName);
   });
-  assert.throws(() => federation.add(), /on trial/);
+  assert.throws(() => federation.add(), /trial period/);
   federation.root.node(1).call('rfsFinalizeTrial', {}, ROOT);
   assert.throws(() => federation.add(), /still valid \(1\)/);
   write((writer) => cancelApacheToken(writer, token));
@@ -163,6 +163,6 @@ test("a leader whose lease has lapsed stays the active one, since Apache's datan
   const datanodeID = { ipAddr: '10.0.0.1', hostName: 'dn', datanodeUuid: 'dn', ...ports };
   const lists = { reports: [], slowPeers: [], slowDisks: [], rfsDigests: [], rfsFailedPulls: [] };
   const registration = { datanodeID, storageInfo: {} } as DatanodeRegistrationProto;
-  const answer = leader.services.datanodes.heartbeat({ registration, ...lists }, '10.0.0.1');
-  assert.equal(isFailure(answer) ? answer : answer.haStatus.state, NNHAStatusHeartbeatProto_State.ACTIVE);
+  const response = leader.services.datanodes.heartbeat({ registration, ...lists }, '10.0.0.1');
+  assert.equal(isFailure(response) ? response : response.haStatus.state, NNHAStatusHeartbeatProto_State.ACTIVE);
 });

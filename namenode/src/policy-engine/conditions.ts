@@ -4,11 +4,11 @@ import type { AccessRequest } from './request.js';
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
-/** Undefined when rfs cannot tell. */
+/** The result of a condition; undefined if rfs cannot evaluate it. */
 export type Truth = boolean | undefined;
 
 /** What conditions may depend on. */
-export interface Circumstances {
+export interface ConditionContext {
   readonly request: AccessRequest;
   readonly utcOffsetMs: number;
   /** All tags of the path. */
@@ -18,17 +18,20 @@ export interface Circumstances {
 }
 
 /** Whether all conditions hold. */
-export function allHold(conditions: readonly Condition[], circumstances: Circumstances): Truth {
+export function allHold(conditions: readonly Condition[], context: ConditionContext): Truth {
   let all: Truth = true;
   for (const condition of conditions) {
-    const truth = holds(condition, circumstances);
+    const truth = holds(condition, context);
     if (truth === false) return false;
     all &&= truth;
   }
   return all;
 }
 
-function holds(condition: Condition, { request: { address, timeMs }, utcOffsetMs, tags, tag }: Circumstances): Truth {
+function holds(
+  condition: Condition,
+  { request: { address, timeMs }, utcOffsetMs, tags, tag }: ConditionContext,
+): Truth {
   const localMs = timeMs + utcOffsetMs;
   const isTimeKnown = Number.isNaN(timeMs) ? undefined : true;
   switch (condition.kind) {
@@ -65,7 +68,10 @@ function holds(condition: Condition, { request: { address, timeMs }, utcOffsetMs
   }
 }
 
-/** Java writes the zeros of an IPv6 address that Node.js leaves out, and policies were written for Java. */
+/**
+ * The textual forms of an IP address. Java writes the zeros of an IPv6 address that Node.js omits, and policies were
+ * written for Java.
+ */
 function spellingsOf(address: string): string[] {
   if (!address.includes('::')) return [address];
   const [head = [], tail = []] = address.split('::').map((part) => part.split(':').filter((group) => group !== ''));

@@ -1,4 +1,4 @@
-import { allHold, type Circumstances } from './conditions.js';
+import { allHold, type ConditionContext } from './conditions.js';
 import {
   ACCESS_BITS,
   type Item,
@@ -28,8 +28,8 @@ interface Candidate {
 }
 
 /**
- * Answers questions as Ranger 2.9's RangerPolicyEngineImpl does, but fails closed: what rfs cannot evaluate counts in
- * favour of a denial. An answer depends only on the policies and the question.
+ * Evaluates access requests as Ranger 2.9's RangerPolicyEngineImpl does, but fails closed: whatever rfs cannot evaluate
+ * counts as a denial. The result depends only on the policies and the request.
  */
 export class PolicyEngine {
   readonly set: PolicySet;
@@ -57,8 +57,8 @@ export class PolicyEngine {
   }
 
   /**
-   * Undefined when no policy decides. Each access type must be allowed, perhaps by another policy. Beside other types,
-   * `execute` only must not be denied.
+   * Evaluates a request; undefined if no policy decides. Each access type must be allowed, possibly by different
+   * policies. If requested together with other types, `execute` only needs to be not denied.
    */
   decide(request: AccessRequest): Verdict | undefined {
     if (this.includes(this.set.privileged, request)) return PRIVILEGED;
@@ -70,7 +70,7 @@ export class PolicyEngine {
     let isUndecided = false;
     for (const bit of BITS) {
       if ((request.access & bit) === 0) continue;
-      // Ranger lets an override policy on a path lift a tag's denial or not, as the order of its evaluation happens to be.
+      // In Ranger, whether an override policy on a path lifts a tag's denial depends on the order of evaluation.
       const byTags = ofTags && this.decideOne(ofTags, request, tags, bit);
       const verdict = byTags?.allowed === false ? byTags : this.decideOne(candidates, request, tags, bit);
       if (verdict?.allowed === false) return verdict;
@@ -80,7 +80,7 @@ export class PolicyEngine {
     return isUndecided ? undefined : allowing;
   }
 
-  /** The security zone of the path. A path in several zones is in none. */
+  /** The security zone of the path. A path that matches several zones is treated as being in none. */
   zoneOf(request: AccessRequest): Zone | undefined {
     const zones = this.zones.find(request);
     return zones.every((zone) => zone === zones[0]) ? zones[0] : undefined;
@@ -90,8 +90,8 @@ export class PolicyEngine {
   tagsOf(request: AccessRequest): readonly Tag[] {
     const found = this.tags.find(request);
     if (found.length === 0) return [];
-    const circumstances = { request, utcOffsetMs: this.set.utcOffsetMs, tags: [], tag: undefined };
-    return found.flat().filter(({ conditions }) => allHold(conditions, circumstances) !== false);
+    const context = { request, utcOffsetMs: this.set.utcOffsetMs, tags: [], tag: undefined };
+    return found.flat().filter(({ conditions }) => allHold(conditions, context) !== false);
   }
 
   /** Whether the user of a request is among the principals. */
@@ -126,7 +126,9 @@ export class PolicyEngine {
     return candidates;
   }
 
-  /** The highest priority with an answer wins, and there a denial. */
+  /**
+   * Decides one access type. The highest priority at which a policy decides wins; within that priority, a denial wins.
+   */
   private decideOne(
     candidates: readonly Candidate[],
     request: AccessRequest,
@@ -137,10 +139,10 @@ export class PolicyEngine {
     let allowed = false;
     for (const { policy, tag } of candidates) {
       if (best !== undefined && policy.priority < best.priority) continue;
-      const answer = this.answerOf(policy, { request, utcOffsetMs: this.set.utcOffsetMs, tags, tag }, bit);
-      if (answer === undefined || (policy.priority === best?.priority && (answer || !allowed))) continue;
+      const response = this.decisionOf(policy, { request, utcOffsetMs: this.set.utcOffsetMs, tags, tag }, bit);
+      if (response === undefined || (policy.priority === best?.priority && (response || !allowed))) continue;
       best = policy;
-      allowed = answer;
+      allowed = response;
     }
     if (best === undefined) return undefined;
     return {
@@ -153,19 +155,19 @@ export class PolicyEngine {
   }
 
   /** True if the policy allows one access type, and false if it denies it. */
-  private answerOf(policy: Policy, circumstances: Circumstances, bit: number): boolean | undefined {
-    const applies = allHold(policy.conditions, circumstances);
+  private decisionOf(policy: Policy, context: ConditionContext, bit: number): boolean | undefined {
+    const applies = allHold(policy.conditions, context);
     if (applies === false) return undefined;
     const matches = (items: readonly Item[], ifUnknown: boolean): boolean =>
       items.some(
         (item) =>
           (item.access & bit) !== 0 &&
-          this.includes(item, circumstances.request) &&
-          (allHold(item.conditions, circumstances) ?? ifUnknown),
+          this.includes(item, context.request) &&
+          (allHold(item.conditions, context) ?? ifUnknown),
       );
     if (matches(policy.deny, true) && !matches(policy.denyExceptions, false)) return false;
     if (matches(policy.allow, false) && !matches(policy.allowExceptions, true)) {
-      return applies && allHold(circumstances.tag?.conditions ?? [], circumstances);
+      return applies && allHold(context.tag?.conditions ?? [], context);
     }
     return policy.deniesAllElse ? false : undefined;
   }

@@ -2,9 +2,9 @@ import type { Resource } from './policy-set.js';
 import type { AccessRequest } from './request.js';
 
 const SLASH = 0x2f;
-/** In a compiled pattern, these stand among the UTF-16 units. */
+/** The codes of the wildcards in a compiled pattern, whose other elements are UTF-16 code units. */
 const ANY_TEXT = -1;
-const ANY_UNIT = -2;
+const ANY_CHARACTER = -2;
 const MACRO = /\{\w+\}/;
 
 type Matcher = (request: AccessRequest) => boolean;
@@ -24,7 +24,8 @@ export function prefixesOf({ values, isExcludes }: Resource): string[] {
 }
 
 function valueMatcher(value: string, isRecursive: boolean): Matcher {
-  // PERF: the index tells patterns apart only up to their first wildcard or macro. Most of the others lack this text.
+  // PERF: a quick prefilter. The index distinguishes patterns only up to their first wildcard or macro, and most
+  // remaining non-matching paths lack this literal.
   const literal = value.split(/\\.?|\{\w+\}|[*?]/s).findLast((text) => text !== '') ?? '';
   if (MACRO.test(value)) {
     const parts = value.split(/(\\.|\{\w+\})/s);
@@ -32,7 +33,7 @@ function valueMatcher(value: string, isRecursive: boolean): Matcher {
       request.path.includes(literal) && matchesPattern(expand(parts, request), request.path, isRecursive);
   }
   if (/[*?]/.test(value)) {
-    const pattern = unitsOf(value, true);
+    const pattern = codeUnitsOf(value, true);
     return ({ path }) => path.includes(literal) && matchesPattern(pattern, path, isRecursive);
   }
   return ({ path }) =>
@@ -40,12 +41,15 @@ function valueMatcher(value: string, isRecursive: boolean): Matcher {
     (path.length === value.length || (isRecursive && path.charCodeAt(value.length) === SLASH));
 }
 
-/** `parts` has macros and escaped characters at its odd places. Their text has no wildcards, whatever a user names a file. */
+/**
+ * Expands the macros of a pattern. `parts` has macros and escaped characters at its odd indexes. Their text is never
+ * treated as a wildcard, whatever a user names a file.
+ */
 function expand(parts: readonly string[], request: AccessRequest): number[] {
   const pattern: number[] = [];
   parts.forEach((part, at) => {
-    if (at % 2 === 0) unitsOf(part, true, pattern);
-    else unitsOf(part.startsWith('\\') ? part.slice(1) : (macroValue(part, request) ?? part), false, pattern);
+    if (at % 2 === 0) codeUnitsOf(part, true, pattern);
+    else codeUnitsOf(part.startsWith('\\') ? part.slice(1) : (macroValue(part, request) ?? part), false, pattern);
   });
   return pattern;
 }
@@ -59,15 +63,18 @@ function macroValue(macro: string, { user, owner, path, isFile }: AccessRequest)
   return macro === '{BASE_FILENAME}' && name.includes('.') ? name.slice(0, name.lastIndexOf('.')) : undefined;
 }
 
-function unitsOf(text: string, hasWildcards: boolean, units: number[] = []): number[] {
+function codeUnitsOf(text: string, hasWildcards: boolean, units: number[] = []): number[] {
   for (let i = 0; i < text.length; i++) {
     if (hasWildcards && text[i] === '*') units.push(ANY_TEXT);
-    else units.push(hasWildcards && text[i] === '?' ? ANY_UNIT : text.charCodeAt(i));
+    else units.push(hasWildcards && text[i] === '?' ? ANY_CHARACTER : text.charCodeAt(i));
   }
   return units;
 }
 
-/** Goes back only to the last `*`, so the time is at most the product of the lengths. A RegExp could take far longer. */
+/**
+ * Matches a wildcard pattern. It backtracks only to the last `*`, so the time is at most the product of the lengths. A
+ * RegExp could take far longer.
+ */
 function matchesPattern(pattern: readonly number[], path: string, orAncestor: boolean): boolean {
   let star = -1;
   let resumeAt = 0;
@@ -78,7 +85,7 @@ function matchesPattern(pattern: readonly number[], path: string, orAncestor: bo
       star = next++;
       if (next === pattern.length) return true;
       resumeAt = at;
-    } else if (at < path.length && (unit === ANY_UNIT || unit === path.charCodeAt(at))) {
+    } else if (at < path.length && (unit === ANY_CHARACTER || unit === path.charCodeAt(at))) {
       next++;
       at++;
     } else if (star >= 0 && resumeAt < path.length) {

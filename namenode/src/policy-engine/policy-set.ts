@@ -1,5 +1,5 @@
-// What decisions need of Ranger's documents. It is plain JSON, and goes into the namenodes' log as it is. It names no time
-// zone and no script, so that every replica decides alike.
+// The subset of Ranger's documents that decisions need. It is plain JSON and is written to the namenodes' log
+// unchanged. It refers to no time zone or script, so that all namenodes reach the same decision.
 
 /** The access types of HDFS, with the bits that they have in a mode. */
 export const ACCESS_BITS = { read: 4, write: 2, execute: 1 } as const;
@@ -34,7 +34,7 @@ export interface Recurrence {
 export interface Schedule {
   /** Ms since the epoch. */
   readonly period: Range;
-  /** Without any, the whole period counts. */
+  /** If empty, the whole period is valid. */
   readonly recurrences: readonly Recurrence[];
 }
 
@@ -81,20 +81,20 @@ export interface Zone {
 
 export interface Tag {
   readonly type: string;
-  /** Its attribute `expiry_date`, in ms since the epoch; null if it has no valid one. */
+  /** The tag's attribute `expiry_date`, in ms since the epoch; null if it is missing or invalid. */
   readonly expiryMs: number | null;
-  /** Its validity periods. */
+  /** The tag's validity periods. */
   readonly conditions: readonly Condition[];
 }
 
-/** A role with all its members, also those of the roles in it. */
+/** A role with all its members, including the members of nested roles. */
 export interface Role {
   readonly name: string;
   readonly users: readonly string[];
   readonly groups: readonly string[];
 }
 
-/** Says whether the decisions that it matches are audited. What is empty or null matches all. */
+/** Determines whether matching decisions are audited. An empty or null field matches everything. */
 export interface AuditFilter extends Principals {
   readonly result: string;
   readonly actions: readonly string[];
@@ -107,11 +107,11 @@ export interface PolicySet {
   readonly service: string;
   /** Ranger's `policyVersion`. */
   readonly version: number;
-  /** Whether HDFS's permissions decide what no policy does. */
+  /** Whether HDFS's permissions apply when no policy decides. */
   readonly fallsBack: boolean;
   /** Local time minus UTC, for recurrences and times of day. */
   readonly utcOffsetMs: number;
-  /** Every access is allowed to these. They are not superusers of HDFS. */
+  /** The principals to whom every access is allowed. They are not HDFS superusers. */
   readonly privileged: Principals;
   readonly policies: readonly Policy[];
   readonly tagPolicies: readonly Policy[];
@@ -121,7 +121,7 @@ export interface PolicySet {
   /** The groups that users have in Ranger. */
   readonly userGroups: readonly (readonly [user: string, groups: readonly string[]])[];
   readonly usesOnlyRangerGroups: boolean;
-  /** The first one that matches decides. */
+  /** The first matching filter applies. */
   readonly auditFilters: readonly AuditFilter[];
   /** The parts of the documents that have no effect, for `rfs doctor`. Absent without any. */
   readonly warnings?: readonly string[];
@@ -131,7 +131,7 @@ export function itemsOf({ allow, allowExceptions, deny, denyExceptions }: Policy
   return [...allow, ...allowExceptions, ...deny, ...denyExceptions];
 }
 
-/** For each policy with something that rfs cannot evaluate, its id, its name and what that is. */
+/** For each policy that rfs cannot fully evaluate: its id, its name and the unsupported element. */
 export function undecidablePolicies({ policies, tagPolicies }: PolicySet): string[] {
   return [...policies, ...tagPolicies].flatMap((policy) => {
     const found = [policy, ...itemsOf(policy)]

@@ -1,4 +1,4 @@
-/** One question to the policies (RangerHdfsAccessRequest). */
+/** One access request that the policies decide (RangerHdfsAccessRequest). */
 export interface AccessRequest {
   readonly user: string;
   readonly groups: readonly string[];
@@ -14,7 +14,7 @@ export interface AccessRequest {
   readonly access: number;
 }
 
-/** The answer of a policy. */
+/** The decision of a policy. */
 export interface Verdict {
   readonly allowed: boolean;
   /** -1 if a built-in rule decides, such as that for Ranger's super users. `policyName` then describes the rule. */

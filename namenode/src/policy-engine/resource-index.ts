@@ -10,7 +10,7 @@ interface Entry<T> {
 interface Node<T> {
   /** The text between the parent and this node. */
   label: string;
-  /** By the first UTF-16 unit of their labels. */
+  /** The child nodes, keyed by the first UTF-16 code unit of their labels. */
   readonly children: Map<number, Node<T>>;
   readonly entries: Entry<T>[];
 }

@@ -22,7 +22,7 @@ export const adminCalls = {
 /** The declarations of all calls. A method of ClientProtocol that is missing here does not compile. */
 export const calls = { ...clientCalls, ...adminCalls } satisfies Record<ClientMethod, unknown>;
 
-/** The methods that every nameservice of a federation answers for its part. */
+/** The methods for which every nameservice of a federation returns a partial result. */
 export type GatheredMethod = {
   [M in ClientMethod]: (typeof calls)[M]['target'] extends 'ALL' ? M : never;
 }[ClientMethod];
@@ -35,12 +35,12 @@ export function callOf(method: ClientMethod): CallTraits {
   return byMethod.get(method) as CallTraits;
 }
 
-/** True for the routes of the calls that only a leader accepts in HDFS, and that change something. */
+/** True for the routes of mutating calls, which in HDFS only the active namenode accepts. */
 export function isChange(route: Route): boolean {
   return route === 'CHANGE' || route === 'AT_MOST_ONCE';
 }
 
-/** True for the routes that lead to the leader, whatever the state of another namenode is. */
+/** True for the routes of calls that only the leader serves, however current a follower is. */
 export function needsLeader(route: Route): boolean {
   return route === 'LEADER' || isChange(route);
 }

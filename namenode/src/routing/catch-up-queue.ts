@@ -3,9 +3,9 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { type RoutedCall, Stage } from './routed-call.js';
 
 /**
- * The wait queue of calls that need a newer state than this replica has: observer reads and ReadIndex reads. All of
- * them wait equally long, so their time ends in the order in which they arrived, and one timer is enough. `onTimeout`
- * is called for those that still wait at the end.
+ * The queue of calls that need a newer state than this member has: observer reads and ReadIndex reads. All calls have
+ * the same timeout, so they expire in arrival order and one timer suffices. `onTimeout` is called for each call that
+ * expires.
  */
 export class CatchUpQueue {
   private readonly clock: Clock;
@@ -23,12 +23,12 @@ export class CatchUpQueue {
     this.onTimeout = onTimeout;
   }
 
-  /** The number of waiting calls, including some that were answered recently. */
+  /** The number of waiting calls, including some that completed recently. */
   get count(): number {
     return this.queue.length;
   }
 
-  /** Makes the call wait from now on, in its present stage. */
+  /** Enqueues the call in its current stage, and starts its timeout. */
   add(call: RoutedCall): void {
     call.catchUpDeadlineMs = this.clock.monotonicMs() + this.waitMs;
     this.queue.push(call);
@@ -38,7 +38,7 @@ export class CatchUpQueue {
     if (call.context.stateId < this.lowest) this.lowest = call.context.stateId;
   }
 
-  /** Calls `ready` for the calls that need no more than `applied`. */
+  /** Calls `ready` for the calls whose required index is at most `applied`. */
   applied(applied: number, ready: (call: RoutedCall) => void): void {
     if (applied < this.lowest) return;
     const waiting = this.behind;
@@ -84,7 +84,7 @@ export class CatchUpQueue {
   }
 }
 
-/** The call no longer waits here. */
+/** True if the call no longer waits in this queue. */
 function isOver(call: RoutedCall): boolean {
   return call.stage !== Stage.BEHIND && call.stage !== Stage.READ_INDEX;
 }

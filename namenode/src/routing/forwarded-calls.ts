@@ -12,7 +12,7 @@ import {
   type ReplySink,
 } from '@rfs/protocol/service';
 import type { Group } from '../consensus/replicator/index.js';
-import type { ForwardedAccessesProto, ForwardedAnswerProto, ForwardedCallProto } from '../generated/forward.js';
+import type { ForwardedAccessesProto, ForwardedCallProto, ForwardedResponseProto } from '../generated/forward.js';
 import { type HedgedCalls, type Proceed, receiverOf } from './hedging/index.js';
 import { NO_MEMBER } from './protocol.js';
 
@@ -30,7 +30,7 @@ export class ForwardedCalls {
   private readonly clusterId: () => string;
   private readonly writer = new ByteWriter(1024);
 
-  /** @param proceed takes the calls, which must not be forwarded again */
+  /** @param proceed receives the calls, which must not be forwarded again */
   constructor(
     group: Pick<Group, 'members'>,
     proceed: Proceed,
@@ -49,14 +49,14 @@ export class ForwardedCalls {
    * Handles the call as if its client had called this namenode.
    * @param span undefined when the call is not traced
    */
-  forward(forwarded: ForwardedCallProto, sink: ReplySink<ForwardedAnswerProto>, span?: Span): void {
+  forward(forwarded: ForwardedCallProto, sink: ReplySink<ForwardedResponseProto>, span?: Span): void {
     const rejection = this.refusalOf(forwarded);
     if (rejection === undefined) this.accept(forwarded, sink, span);
     else sink.fail(rejection);
   }
 
-  /** The same for a sender that the caller has checked. */
-  accept(forwarded: ForwardedCallProto, sink: ReplySink<ForwardedAnswerProto>, span?: Span): void {
+  /** Like `forward`, for a sender that the caller has already verified. */
+  accept(forwarded: ForwardedCallProto, sink: ReplySink<ForwardedResponseProto>, span?: Span): void {
     const { methods } = protocols.client;
     if (!Object.hasOwn(methods, forwarded.method)) {
       sink.fail(failure('RpcNoSuchMethodException', `A namenode forwarded the unknown method ${forwarded.method}`));
@@ -92,9 +92,9 @@ export class ForwardedCalls {
       requestBytes: forwarded.request.length,
       span: span?.set('rfs.method', method),
     };
-    const answers = new AnswerInBytes(sink, codec.response as Codec<unknown>, this.writer);
+    const replies = new EncodedResponse(sink, codec.response as Codec<unknown>, this.writer);
     const receiver = receiverOf(forwarded.member, forwarded.nameservice);
-    this.hedgedCalls.admit(receiver, method, request, context, answers, this.proceed);
+    this.hedgedCalls.admit(receiver, method, request, context, replies, this.proceed);
   }
 
   touchAccessTimes(message: ForwardedAccessesProto): Failure | undefined {
@@ -104,8 +104,8 @@ export class ForwardedCalls {
   }
 
   /**
-   * Only members may say who the caller is. Every sender here has proved that it knows the cluster's secret. A member
-   * that was removed and does not know it yet gets a separate refusal, so that its clients go to another namenode.
+   * Only members may assert a caller's identity. Every sender has authenticated with the cluster's secret. A member
+   * that does not yet know that it was removed gets a distinct refusal, so that its clients fail over.
    */
   private refusalOf({ clusterId, member }: { clusterId: string; member: number }): Failure | undefined {
     if (clusterId !== this.clusterId()) {
@@ -119,19 +119,19 @@ export class ForwardedCalls {
   }
 }
 
-/** Returns an answer as encoded bytes, with the state id that it was read from. */
-class AnswerInBytes implements ReplySink<unknown> {
-  private readonly sink: ReplySink<ForwardedAnswerProto>;
+/** Returns a response as encoded bytes, with the state id that it was read from. */
+class EncodedResponse implements ReplySink<unknown> {
+  private readonly sink: ReplySink<ForwardedResponseProto>;
   private readonly codec: Codec<unknown>;
   private readonly writer: ByteWriter;
 
-  constructor(sink: ReplySink<ForwardedAnswerProto>, codec: Codec<unknown>, writer: ByteWriter) {
+  constructor(sink: ReplySink<ForwardedResponseProto>, codec: Codec<unknown>, writer: ByteWriter) {
     this.sink = sink;
     this.codec = codec;
     this.writer = writer;
   }
 
-  /** The caller encodes the answer before this returns, so one writer is enough for all answers. */
+  /** The caller encodes the response before this returns, so one writer is enough for all responses. */
   reply(response: unknown, stateId?: number): void {
     this.writer.reset();
     this.codec.encode(this.writer, response);

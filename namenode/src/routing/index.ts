@@ -1,4 +1,4 @@
-// Decides where a call is answered: here, here after waiting for a state id, or at the leader.
+// Decides where a call is served: locally, locally after waiting for a state id, or at the leader.
 
 export { type CallQueueSettings, FairCallQueue, throttlesIn } from './call-queue/index.js';
 export { adminCalls, callOf, calls, type GatheredMethod, isChange } from './calls.js';

@@ -8,11 +8,11 @@ import type { Route } from '../clients/index.js';
 import type { ReadSink } from '../consensus/replicator/index.js';
 import { callOf, needsLeader } from './calls.js';
 
-/** The stages of a call that was not answered at once. */
+/** The stages of a call that was not served immediately. */
 export const Stage = {
   /** Only the router has the call. */
   ARRIVED: 0,
-  /** The call waits until this replica has applied what the client has seen. */
+  /** The call waits until this member has applied the client's state id. */
   BEHIND: 1,
   /** The call waits for a read index, and until that index is applied. */
   READ_INDEX: 2,
@@ -30,7 +30,7 @@ export type Stage = (typeof Stage)[keyof typeof Stage];
 export interface Rerouting {
   /** The read index is known and applied. */
   readable(call: RoutedCall): void;
-  /** The group cannot tell the newest index. */
+  /** Called when the group cannot provide a read index. */
   unreadable(call: RoutedCall): void;
   /**
    * This node's handler refused the call, because the node does not lead, no longer leads, has no locations, or is not
@@ -40,18 +40,21 @@ export interface Rerouting {
 }
 
 /**
- * A call on its way to the namenode that can serve it, with everything that is needed to send it again. It is answered
- * exactly once.
+ * A call on its way to the namenode that can serve it, with everything that is needed to send it again. It gets exactly
+ * one response.
  */
 export class RoutedCall implements ReplySink<unknown>, ReadSink {
   readonly method: ClientMethod;
   readonly request: unknown;
   context: CallContext;
   readonly route: Route;
-  /** Another namenode has forwarded the call. It gets the call back when this one cannot serve it. */
+  /**
+   * True if another namenode has forwarded the call. The call is returned to the sender if this namenode cannot serve
+   * it.
+   */
   readonly forwarded: boolean;
   stage: Stage = Stage.ARRIVED;
-  /** When the call stops waiting here for a newer state, in monotonic ms. */
+  /** When the call stops waiting for this member to catch up, in monotonic ms. */
   catchUpDeadlineMs = 0;
   /** Why this node cannot serve the call yet, although it leads. */
   notReadyReason: Failure | undefined = undefined;
@@ -79,14 +82,16 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
   }
 
   /**
-   * True when the call may be repeated even if it is unknown whether it was already done. The retry cache in the log
-   * recognizes repetitions.
+   * True if the call may be retried even when its outcome is unknown. The replicated retry cache detects duplicates.
    */
   get repeatable(): boolean {
     return isRepeatable(this.method, this.context);
   }
 
-  /** The leader has not answered. It may still get the call, so the next attempt must be known as a later one. */
+  /**
+   * Records that the leader has not responded. It may still receive the call, so the next attempt is marked as a
+   * resend.
+   */
   unanswered(): void {
     this.context = { ...this.context, resendCount: (this.context.resendCount ?? 0) + 1 };
   }
@@ -109,21 +114,23 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
     else this.refuse(refusal);
   }
 
-  /** Sends the final refusal. `stateId` is the state that it was read from if another namenode has answered. */
+  /** Sends the final refusal. `stateId` is the state that it was read from if another namenode has served the call. */
   refuse(refusal: Failure, stateId?: number): void {
     this.stage = Stage.DONE;
     this.sink.fail(refusal, stateId);
   }
 
-  /** Sends the leader's answer, which was read from a state at least as new as `stateId`. */
-  answer(response: Uint8Array, stateId: number): void {
+  /** Sends the leader's response, which was read from a state at least as new as `stateId`. */
+  respond(response: Uint8Array, stateId: number): void {
     const codec = protocols.client.methods[this.method].response as Codec<unknown>;
     let message: unknown;
     try {
       message = codec.decode(new ByteReader(response), response.length);
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
-      this.refuse(failure('IOException', `The active namenode's answer to ${this.method}: ${error.message}`));
+      this.refuse(
+        failure('IOException', `Invalid response to ${this.method} from the active namenode: ${error.message}`),
+      );
       return;
     }
     this.reply(message, stateId);
@@ -148,9 +155,9 @@ function isTransient({ code }: Failure): boolean {
   return code === 'StandbyException' || code === 'ObserverRetryOnActiveException' || code === 'RetriableException';
 }
 
-/** A call whose receiver can forward answers as encoded bytes. */
+/** A call whose receiver can forward responses as encoded bytes. */
 export class RoutedBytesCall extends RoutedCall {
-  override answer(response: Uint8Array, stateId: number): void {
+  override respond(response: Uint8Array, stateId: number): void {
     this.replyBytes(response, stateId);
   }
 

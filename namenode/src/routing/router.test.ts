@@ -22,7 +22,7 @@ function exists(node: TestNode, src: string, stateId = -1): Answer<{ fs?: unknow
   return node.call('getFileInfo', { src }, { stateId });
 }
 
-test('the leader makes a change that a follower received, for the same caller, and the answer has its state id', () => {
+test('the leader makes a change that a follower received, for the same caller, and the response has its state id', () => {
   const group = new TestGroup();
   const follower = group.node(2);
   follower.lags = true;
@@ -67,7 +67,7 @@ test('a follower that is behind waits until its apply loop has caught up', () =>
   group.clock.advance(1000);
 });
 
-test('and lets the leader answer when that takes too long', () => {
+test('and lets the leader serve the read when that takes too long', () => {
   const group = new TestGroup();
   const follower = group.node(2);
   follower.lags = true;
@@ -79,7 +79,7 @@ test('and lets the leader answer when that takes too long', () => {
   assert.equal(follower.router.counts.readsForwarded, 1);
 });
 
-test('a client without a state id reads, at any replica, everything that any client was told before', () => {
+test('a client without a state id reads, at any replica, everything that any client has seen before', () => {
   const group = new TestGroup();
   const follower = group.node(3);
   follower.lags = true;
@@ -91,7 +91,7 @@ test('a client without a state id reads, at any replica, everything that any cli
   assert.equal(follower.router.counts.readIndexes, 1);
 });
 
-test('msync is answered by any replica once it has the newest index', () => {
+test('msync is served by any replica once it has the newest index', () => {
   const group = new TestGroup();
   const follower = group.node(2);
   follower.lags = true;
@@ -130,7 +130,7 @@ test('when no leader is found, the client is told to look for one, with HDFS’s
   assert.equal(group.node(2).router.counts.withoutLeader, 2);
 });
 
-test('a change whose answer was lost with the leader gets the same answer from the next leader', () => {
+test('a change whose response was lost with the leader gets the same response from the next leader', () => {
   const group = new TestGroup();
   group.node(1).deaf = true;
   const heard = group.node(2).call('create', create('/f'), { callId: 9 });
@@ -182,7 +182,7 @@ test('a call that the retry cache could not recognize is not repeated', () => {
   assert.equal(heard.refusal?.code, 'StandbyException');
 });
 
-test('a leader whose lease has expired gives no answers that may be outdated by another leader', () => {
+test('a leader whose lease has expired gives no responses that may be outdated by another leader', () => {
   const group = new TestGroup();
   const paused = group.node(1);
   paused.lags = true;
@@ -198,7 +198,7 @@ test('a leader whose lease has expired gives no answers that may be outdated by 
   assert.deepEqual(reads[2]?.response, { result: true });
 });
 
-test('as a follower it gives no such answers either, before it has the changes of the next leader', () => {
+test('as a follower it gives no such responses either, before it has the changes of the next leader', () => {
   const group = new TestGroup();
   const paused = group.node(1);
   paused.lags = true;
@@ -214,7 +214,7 @@ test('as a follower it gives no such answers either, before it has the changes o
   assert.equal(exists(paused, '/newer', 1).response?.fs, undefined);
 });
 
-test('if a follower knows no replica of a block, the leader answers', () => {
+test('if a follower knows no replica of a block, the leader serves the call', () => {
   const group = new TestGroup();
   const leader = group.node(1);
   for (const node of [leader, group.node(2)]) registerDatanode(node);
@@ -251,7 +251,7 @@ test('a follower keeps reports of blocks that it has not applied yet, and contin
   const wishes = { excludeNodes: [], favoredNodes: [], flags: [] };
   const { b } = leader.call('addBlock', { src: '/f', clientName: 'writer', ...wishes }).response!.block;
   const block = { id: b.blockId as BlockId, stamp: b.generationStamp as GenerationStamp, lengthBytes: 5 };
-  const entry = { block, status: 'RECEIVED', deleteHint: '', print: undefined, verified: false } as const;
+  const entry = { block, status: 'RECEIVED', deleteHint: '', fingerprint: undefined, verified: false } as const;
   for (const { blocks } of [leader, next]) {
     blocks.datanodeHandler.incrementalReport('dn', storage, [entry], group.clock.monotonicMs());
   }
@@ -294,8 +294,8 @@ test('a leader whose lease has expired sends no orders to datanodes, but keeps t
   const sender = registerDatanode({ blocks, cluster });
   const datanode = blocks.datanodes.get('dn')!;
   datanode.invalidates.push(7 as BlockId, 1001 as GenerationStamp);
-  const ordersOf = (withholdOrders: boolean): string[] =>
-    sender.beat({ withholdOrders }).commands.map(({ kind }) => kind);
+  const ordersOf = (withholdCommands: boolean): string[] =>
+    sender.beat({ withholdCommands }).commands.map(({ kind }) => kind);
   assert.deepEqual(ordersOf(true), []);
   assert.deepEqual(ordersOf(false), ['invalidate']);
 });
@@ -346,7 +346,7 @@ test('the number of waiting calls is limited', () => {
   );
 });
 
-test('one user has at most half of the calls that wait for the answer of the leader', () => {
+test('one user has at most half of the calls that wait for the response of the leader', () => {
   const group = new TestGroup();
   group.node(1).deaf = true;
   const refusalOf = (user: string) => group.node(2).call('mkdirs', mkdirs('/a'), { user }).refusal?.code;

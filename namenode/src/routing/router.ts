@@ -9,8 +9,8 @@ import { NO_MEMBER } from './protocol.js';
 import { type Rerouting, RoutedBytesCall, RoutedCall, Stage } from './routed-call.js';
 import { SlowFollower } from './slow-follower.js';
 
-/** Receives the leader's answer as encoded bytes with the state id that it was read from, or a refusal. */
-export type ForwardCallback = (answer: Uint8Array | HdfsFailure, stateId: number) => void;
+/** Receives the leader's response as encoded bytes with the state id that it was read from, or a refusal. */
+export type ForwardCallback = (response: Uint8Array | HdfsFailure, stateId: number) => void;
 
 /** The connection to the leader. */
 export interface LeaderForwarder {
@@ -19,34 +19,34 @@ export interface LeaderForwarder {
    * SocketTimeoutException means that it is unknown whether the call was done.
    */
   forward(leader: Member, call: RoutedCall, done: ForwardCallback): void;
-  /**
-   * `leader` is the leader now; undefined when none is known. Calls that other namenodes still have end with
-   * EOFException.
-   */
+  /** Sets the current leader; undefined if none is known. Calls in flight to other namenodes fail with EOFException. */
   setLeader(leader: Member | undefined): void;
-  /** The number of calls that wait for the leader's answer. */
+  /** The number of calls that wait for the leader's response. */
   readonly inFlight: number;
   close(): void;
 }
 
 /** The limits for the time and the number of waiting calls. */
 export interface RoutingLimits {
-  /** How long a read waits for this replica to catch up before the leader is asked (rfs.observer.wait). */
+  /** How long a read waits for this member to catch up before it is forwarded to the leader (rfs.observer.wait). */
   readonly observerWaitMs: number;
   /** How long a call waits for a leader (rfs.namenode.held-call.timeout). */
   readonly heldCallMs: number;
-  /** The delay behind the leader from which a follower redirects its clients; 0 for never (rfs.namenode.slow-follower.threshold). */
+  /**
+   * The lag behind the leader at which a follower redirects its clients; 0 for never
+   * (rfs.namenode.slow-follower.threshold).
+   */
   readonly slowFollowerMs: number;
   /**
-   * The maximum number of calls that may wait for a leader or for its answer. Further ones are refused.
-   * One user may have half of those at the leader.
+   * The maximum number of calls that may wait for a leader or for its response. Additional calls are refused. One user
+   * may have at most half of this number in flight to the leader.
    */
   readonly maxWaiting: number;
 }
 
-/** What happened to calls since the start, in a group with several members. */
+/** The routing statistics since startup, in a group with several members. */
 export interface RoutingCounts {
-  /** Reads and changes that this node answered itself. */
+  /** Reads and changes that this node served itself. */
   readsServed: number;
   changesServed: number;
   /** Reads and changes that were forwarded to the leader. */
@@ -54,7 +54,7 @@ export interface RoutingCounts {
   changesForwarded: number;
   /** Calls that had to wait for a leader. */
   held: number;
-  /** Reads that waited until this replica had applied what the client has seen. */
+  /** Reads that waited until this member had applied the client's state id. */
   readsBehind: number;
   /** Reads for which the newest index was requested. */
   readIndexes: number;
@@ -70,10 +70,10 @@ export interface RouterDeps {
   readonly clock: Clock;
   /** What this node has applied. */
   readonly state: { readonly appliedIndex: number };
-  /** Answers from this node's own state. */
+  /** Serves a call from this node's own state. */
   readonly serve: (method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>) => void;
   /**
-   * True while this node cannot serve calls for a reason that ends by itself: startup safe mode, or it is transferring
+   * True while this node cannot serve calls for a reason that is temporary: startup safe mode, or it is transferring
    * leadership because its disk is full.
    */
   readonly notReady: () => boolean;
@@ -82,7 +82,7 @@ export interface RouterDeps {
 
 /** How often held calls are tried again when nothing else wakes them. */
 const HELD_PERIOD_MS = 25;
-/** After this long, a node that could not learn the newest index asks again. */
+/** The retry delay after a node has failed to get a read index. */
 const FRESHNESS_RETRY_MS = 100;
 const REDIRECTION = failure(
   'StandbyException',
@@ -91,9 +91,10 @@ const REDIRECTION = failure(
 );
 
 /**
- * Every namenode accepts every call. The call is served here if this node may do so. Otherwise it is forwarded to the
- * leader, or held while there is none. Calls that a deposed leader has refused go the same way, if they can be repeated
- * safely: the retry cache, which is part of the replicated state, recognizes calls that must be done at most once.
+ * Every namenode accepts every call. The call is served locally if this node may serve it. Otherwise it is forwarded to
+ * the leader, or held while there is none. Calls that a deposed leader has refused are routed the same way, if they can
+ * be repeated safely: the retry cache, which is part of the replicated state, recognizes calls that must be done at
+ * most once.
  */
 export class Router implements Rerouting {
   readonly counts: RoutingCounts = {
@@ -114,16 +115,16 @@ export class Router implements Rerouting {
   private readonly catchUpQueue: CatchUpQueue;
   private readonly slowFollower: SlowFollower;
   /**
-   * The state of this node may be older than its clients expect. It has just started, or it was the leader and does not
-   * know yet that it no longer is. Until it has caught up with the newest state once, it must not answer clients only
-   * because it has applied what they have seen.
+   * True if this node's state may be older than its clients expect, because it has just started or was the leader and
+   * does not yet know that it was deposed. Until it has caught up once, having applied a client's state id is not
+   * enough to serve that client.
    */
   private mayBeStale = true;
   private wasLeader = false;
   private freshnessEpoch = 0;
   private freshnessTimer: Timer | null = null;
   private held = new Set<RoutedCall>();
-  /** The number of calls that wait for the leader's answer, by user. */
+  /** The number of calls that wait for the leader's response, by user. */
   private readonly forwardedBy = new Map<string, number>();
   private timer: Timer | null = null;
   private readonly unwatch: () => void;
@@ -138,7 +139,7 @@ export class Router implements Rerouting {
     this.groupChanged();
   }
 
-  /** The number of calls that wait here for a leader, or for this replica to catch up. */
+  /** The number of calls that wait on this namenode for a leader, or for this member to catch up. */
   get waitingCount(): number {
     return this.held.size + this.catchUpQueue.count;
   }
@@ -177,7 +178,7 @@ export class Router implements Rerouting {
   readonly admitForwarded: RouterDeps['serve'] = (method, request, context, sink) =>
     this.admit(method, request, context, sink, true);
 
-  /** More of the log was applied. */
+  /** Called after log entries were applied. */
   applied(): void {
     this.catchUpQueue.applied(this.deps.state.appliedIndex, this.serveRouted);
   }
@@ -217,8 +218,8 @@ export class Router implements Rerouting {
   }
 
   /**
-   * A leader that has just started waits for block reports, and a leader with a full disk transfers leadership. Their
-   * clients did not have to wait before, and some of them (hdfs-native) never repeat a call. So their calls are held.
+   * Holds a call while the leader is not ready: after startup it waits for block reports, and with a full disk it
+   * transfers leadership. The call is held instead of refused, because some clients (hdfs-native) never retry.
    */
   private holdUntilReady(call: RoutedCall, refusal: Failure): void {
     if (!this.deps.notReady()) {
@@ -240,7 +241,7 @@ export class Router implements Rerouting {
     else this.waitToApply(call);
   }
 
-  /** The client has sent a state id, and comparing it with the applied index is enough. */
+  /** True if the client has sent a state id, and comparing it with the applied index suffices for a consistent read. */
   private hasStateId(call: RoutedCall): boolean {
     return !this.mayBeStale && call.route !== 'NEWEST' && call.context.stateId !== NO_STATE_ID;
   }
@@ -249,7 +250,7 @@ export class Router implements Rerouting {
     return stateId !== NO_STATE_ID && stateId <= this.deps.state.appliedIndex;
   }
 
-  /** A read that was forwarded stays with the leader, because another namenode could not answer it. */
+  /** A read that was forwarded stays with the leader, because another namenode could not serve it. */
   private isForLeader(call: RoutedCall): boolean {
     return !call.reads || call.forwarded;
   }
@@ -278,7 +279,9 @@ export class Router implements Rerouting {
     this.catchUpQueue.add(call);
   }
 
-  /** A leader keeps asking, because no other member knows better. Other members forward the call to the leader. */
+  /**
+   * A leader keeps retrying, because no other member has a newer state. Other members forward the call to the leader.
+   */
   private catchUpTimedOut(call: RoutedCall): void {
     const { leader, self } = this.group;
     if (leader !== undefined && leader.id !== self) this.toLeader(call);
@@ -297,27 +300,27 @@ export class Router implements Rerouting {
     const { user } = call.context;
     const own = this.forwardedBy.get(user) ?? 0;
     if (forwarder.inFlight >= limits.maxWaiting || own >= limits.maxWaiting / 2) {
-      call.refuse(failure('RetriableException', 'Too many calls are waiting for the active namenode'));
+      call.refuse(failure('RetriableException', 'Too many calls forwarded to the active namenode are in progress'));
       return;
     }
     call.stage = Stage.FORWARDED;
     this.forwardedBy.set(user, own + 1);
-    forwarder.forward(leader, call, (answer, stateId) => {
+    forwarder.forward(leader, call, (response, stateId) => {
       const left = (this.forwardedBy.get(user) as number) - 1;
       if (left === 0) this.forwardedBy.delete(user);
       else this.forwardedBy.set(user, left);
-      this.answered(call, answer, stateId);
+      this.answered(call, response, stateId);
     });
   }
 
-  private answered(call: RoutedCall, answer: Uint8Array | HdfsFailure, stateId: number): void {
-    if (answer instanceof Uint8Array) {
+  private answered(call: RoutedCall, response: Uint8Array | HdfsFailure, stateId: number): void {
+    if (response instanceof Uint8Array) {
       if (call.reads) this.counts.readsForwarded++;
       else this.counts.changesForwarded++;
-      call.answer(answer, stateId);
+      call.respond(response, stateId);
       return;
     }
-    switch (answer.code) {
+    switch (response.code) {
       case 'ConnectException':
       case 'StandbyException':
         this.hold(call);
@@ -333,7 +336,7 @@ export class Router implements Rerouting {
         return;
       default:
         // The refusal may depend on changes of other clients. With its state id, the client's next read sees them too.
-        call.refuse(answer, stateId === NO_STATE_ID ? undefined : stateId);
+        call.refuse(response, stateId === NO_STATE_ID ? undefined : stateId);
     }
   }
 

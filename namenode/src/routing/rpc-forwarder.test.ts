@@ -24,16 +24,16 @@ after(async () => {
 });
 
 /**
- * A namenode that records the calls forwarded to it, and answers with the result of `answer`; undefined means no
- * answer.
+ * A namenode that records the calls forwarded to it, and answers with the result of `respond`; undefined means no
+ * response.
  */
-async function leaderThat(answer: (call: ForwardedCallProto) => Uint8Array | HdfsFailure | undefined) {
+async function leaderThat(respond: (call: ForwardedCallProto) => Uint8Array | HdfsFailure | undefined) {
   const calls: ForwardedCallProto[] = [];
   const accesses: ForwardedAccessesProto[] = [];
   const table = new ProtocolTable().add(forwardProtocol, {
     forward: (call, request) => {
       calls.push(request);
-      const found = answer(request);
+      const found = respond(request);
       if (found === undefined) return;
       if (isFailure(found)) call.fail(found);
       else call.reply({ response: found }, 77);
@@ -87,8 +87,8 @@ function mkdirs(src: string): RoutedCall {
 }
 
 function forward(by: RpcForwarder, leader: Member, call: RoutedCall) {
-  return new Promise<{ answer: Uint8Array | HdfsFailure; stateId: number }>((resolve) => {
-    by.forward(leader, call, (answer, stateId) => resolve({ answer, stateId }));
+  return new Promise<{ response: Uint8Array | HdfsFailure; stateId: number }>((resolve) => {
+    by.forward(leader, call, (response, stateId) => resolve({ response, stateId }));
   });
 }
 
@@ -98,12 +98,12 @@ function yes(): Uint8Array {
   return writer.copy();
 }
 
-test('the leader gets the complete call, and its answer has the id of the state that it was read from', async () => {
+test('the leader gets the complete call, and its response has the id of the state that it was read from', async () => {
   const { calls, member } = await leaderThat(yes);
   const way = link();
   const heard = await Promise.all(['/a', '/b'].map((src) => forward(way, member, mkdirs(src))));
-  for (const { answer, stateId } of heard) {
-    assert.deepEqual([...(answer as Uint8Array)], [...yes()]);
+  for (const { response, stateId } of heard) {
+    assert.deepEqual([...(response as Uint8Array)], [...yes()]);
     assert.equal(stateId, 77);
   }
   const [first, second] = calls;
@@ -139,8 +139,8 @@ test('the leader gets the complete call, and its answer has the id of the state 
 
 test('a refusal keeps its code', async () => {
   const { member } = await leaderThat(() => failure('AccessControlException', 'no'));
-  const { answer } = await forward(link(), member, mkdirs('/a'));
-  assert.equal((answer as HdfsFailure).code, 'AccessControlException');
+  const { response } = await forward(link(), member, mkdirs('/a'));
+  assert.equal((response as HdfsFailure).code, 'AccessControlException');
 });
 
 test('calls at a former leader end when another one leads', async () => {
@@ -152,8 +152,8 @@ test('calls at a former leader end when another one leads', async () => {
   way.setLeader(silent.member);
   assert.equal(way.inFlight > 0, true);
   way.setLeader(next.member);
-  assert.equal(((await lost).answer as HdfsFailure).code, 'EOFException');
-  assert.ok((await forward(way, next.member, mkdirs('/c'))).answer instanceof Uint8Array);
+  assert.equal(((await lost).response as HdfsFailure).code, 'EOFException');
+  assert.ok((await forward(way, next.member, mkdirs('/c'))).response instanceof Uint8Array);
 });
 
 test('calls at a leader end when there is no known leader any more', async () => {
@@ -162,7 +162,7 @@ test('calls at a leader end when there is no known leader any more', async () =>
   const lost = forward(way, silent.member, mkdirs('/a'));
   while (silent.calls.length < 1) await new Promise((done) => setImmediate(done));
   way.setLeader(undefined);
-  assert.equal(((await lost).answer as HdfsFailure).code, 'EOFException');
+  assert.equal(((await lost).response as HdfsFailure).code, 'EOFException');
 });
 
 test('nothing is sent without a filesystem or after closing, and a closed port is reported', async () => {
@@ -175,11 +175,11 @@ test('nothing is sent without a filesystem or after closing, and a closed port i
     await forward(closed, member, mkdirs('/a')),
     await forward(link(), gone, mkdirs('/a')),
   ];
-  for (const { answer } of heard) assert.equal((answer as HdfsFailure).code, 'ConnectException');
+  for (const { response } of heard) assert.equal((response as HdfsFailure).code, 'ConnectException');
   assert.equal(calls.length, 0);
 });
 
-test('the leader is told about files that were read on other namenodes', async () => {
+test('the leader is notified of files that were read on other namenodes', async () => {
   const { accesses, member } = await leaderThat(yes);
   const way = link();
   way.touchAccessTimes(member, [16_386, 2 ** 40]);

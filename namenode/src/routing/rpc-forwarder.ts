@@ -8,18 +8,18 @@ import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type ClientIdentity, type ClusterSecret, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import { type Group, type Member, peerAddress } from '../consensus/replicator/index.js';
-import type { ForwardedAnswerProto } from '../generated/forward.js';
+import type { ForwardedResponseProto } from '../generated/forward.js';
 import { forwardedCall, forwardProtocol } from './protocol.js';
 import type { RoutedCall } from './routed-call.js';
 import type { ForwardCallback, LeaderForwarder } from './router.js';
 
 const CONNECT_TIMEOUT_MS = 2000;
 /**
- * A call may wait for replicas or scan a large tree, so the timeout is long. When the leader changes, its calls end
- * earlier.
+ * A call may wait for replicas or scan a large tree, so the timeout is long. When the leader changes, the calls to the
+ * old leader fail earlier.
  */
 const CALL_TIMEOUT_MS = 60_000;
-/** While calls are held, the leader is searched all the time, so the pause between two attempts is short. */
+/** While calls are held, the leader is sought continuously, so the delay between attempts is short. */
 const BACKOFF = { firstMs: 20, maxMs: 200 };
 
 export interface RpcForwarderDeps {
@@ -66,15 +66,18 @@ export class RpcForwarder implements LeaderForwarder {
       forwardProtocol,
       'forward',
       forwardedCall(clusterId, this.deps.group.self, call.method, request, call.context),
-      (answer: ForwardedAnswerProto | HdfsFailure, seen) => {
+      (response: ForwardedResponseProto | HdfsFailure, seen) => {
         this.inFlight--;
-        done(isFailure(answer) ? answer : answer.response, seen);
+        done(isFailure(response) ? response : response.response, seen);
       },
       span && { span },
     );
   }
 
-  /** Sends the leader the files that were read here. No caller waits for this. */
+  /**
+   * Sends the leader the files that were read on this namenode, to update their access times. No caller waits for the
+   * result.
+   */
   touchAccessTimes(leader: Member, inodeIds: number[]): void {
     const clusterId = this.deps.clusterId();
     const client = this.clientOf(leader);

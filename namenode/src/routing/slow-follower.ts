@@ -18,22 +18,25 @@ interface Client {
 }
 
 /**
- * Decides when a follower that is far behind the leader redirects a client. Failover proxies stay at the namenode that has
- * answered last, so only a StandbyException moves them. No field of Hadoop's RPC says whether a client knows other namenodes.
- * So each client is refused at most once, and is served from then on.
+ * Decides when a follower that is far behind the leader redirects a client. Failover proxies stay at the namenode that
+ * responded last, so only a StandbyException moves them. No field of Hadoop's RPC says whether a client knows other
+ * namenodes. So each client is refused at most once, and is served from then on.
  */
 export class SlowFollower {
   private readonly group: Pick<Group, 'readIndex'>;
   private readonly clock: Clock;
   private readonly thresholdMs: number;
   private readonly clients = new LruCache<string, Client>(MAX_CLIENTS);
-  /** True while each probe takes at least the threshold. One fast probe ends it, so a pause of the leader redirects nobody. */
+  /**
+   * True while every probe takes at least the threshold. One fast probe resets it, so a pause of the leader does not
+   * redirect clients.
+   */
   private isSlow = false;
   private period = 0;
-  /** Infinity while a probe is under way. */
+  /** The time of the next probe; Infinity while a probe is in flight. */
   private nextProbeMs = 0;
 
-  /** @param thresholdMs the time of a ReadIndex request from which the follower is slow; 0 for never */
+  /** @param thresholdMs the ReadIndex latency from which the follower counts as slow; 0 disables redirection */
   constructor(group: Pick<Group, 'readIndex'>, clock: Clock, thresholdMs: number) {
     this.group = group;
     this.clock = clock;

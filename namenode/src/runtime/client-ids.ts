@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { CallContext } from '@rfs/protocol/service';
 
-/** PERF: the calls of a connection share the array with their client id. */
+/** PERF: a cache keyed by the client id's byte array, which all calls of a connection share. */
 const known = new WeakMap<Uint8Array, { readonly user: string; readonly id: Uint8Array }>();
 
 /**
- * The id under which the retry cache keeps the answers of a client. It depends on the user, if they are proven. So who
- * learns the id of another user's client can neither read its answers nor plant any. HDFS uses the id alone.
+ * The id under which the retry cache keeps a client's responses. For an authenticated user, the id also depends on the
+ * user name. So an attacker who learns the client id of another user can neither read nor forge that client's cached
+ * responses. HDFS uses the client id alone.
  */
 export function retryIdOf({ clientId, user, authMethod }: CallContext): Uint8Array {
   if (authMethod === 'SIMPLE') return clientId;

@@ -26,7 +26,7 @@ export interface ReplicatedLog {
   /** True while this node leads its group and may propose. */
   readonly leading: boolean;
   propose(data: Uint8Array, sink: ProposalSink): void;
-  /** Applies the log. It tells when it began with its newest batch, in monotonic ms. */
+  /** The apply loop, with the start time of its newest batch in monotonic ms. */
   readonly loop: { readonly batchSinceMs: number };
 }
 
@@ -43,7 +43,10 @@ interface DiskState {
 
 const NO_CALL = -1;
 const MAX_RESENDS = 1023;
-/** The retry cache keeps a record for each attempt that has failed, so all attempts from this one on count as one. */
+/**
+ * The cap on the attempt number. The retry cache keeps a record for each failed attempt, so all later attempts share
+ * one record.
+ */
 const MAX_RETRIES = 127;
 
 /** A number that grows with each attempt of a call, whether the client or a namenode makes it; undefined for the first. */
@@ -54,7 +57,7 @@ function attemptOf({ retryCount, resendCount = 0 }: CallContext): number | undef
 }
 
 /**
- * Turns calls into commands and gives them to the log. A command contains everything that cannot be derived from the
+ * Turns calls into commands and proposes them to the log. A command contains everything that cannot be derived from the
  * log.
  */
 export class Proposer {
@@ -66,7 +69,7 @@ export class Proposer {
   private arrivalMs: number | undefined;
   private arrivalTimeMs = 0;
 
-  /** @param machine its state says which version of the rules the log has now */
+  /** @param machine its state holds the current version of the log */
   constructor(log: ReplicatedLog, machine: VersionedState, clock: Clock, disk?: DiskState) {
     this.disk = disk;
     this.log = log;
@@ -112,7 +115,7 @@ export class Proposer {
     this.log.propose(this.encoder.encode(kind, header, message), traced);
   }
 
-  /** Passes on what the authorizer has decided while the command was applied. */
+  /** Wraps a sink so that `observe` receives the authorizer's decisions from applying the command. */
   private withDecisions(sink: ProposalSink, observe: (decision: Decision) => void): ProposalSink {
     return {
       applied: (result, index) => {
@@ -133,7 +136,7 @@ export class Proposer {
     return this.arrivalTimeMs;
   }
 
-  /** Refuses what the log may not have. */
+  /** The refusal for a command that must not be written to the log; undefined if it may be proposed. */
   private refusalFor<K extends CommandKind>(kind: K, message: CommandMessage<K>): Refusal | undefined {
     return checkRanges(kind, message) ?? checkSince(kind, this.machine.state.version, this.machine.release);
   }
@@ -159,7 +162,7 @@ export class Proposer {
   }
 }
 
-/** Turns the result of a command into the answer for the call that requested it. */
+/** Turns the result of a command into the response for the call that requested it. */
 export class ReplyingSink<Response> implements ProposalSink {
   private readonly sink: ReplySink<Response>;
   private readonly respond: (result: never) => Response;
@@ -180,8 +183,8 @@ export class ReplyingSink<Response> implements ProposalSink {
 }
 
 /**
- * A change of a traced call. Its span gets two parts: the time until a majority of the journals had the change on disk,
- * and the time in which the store got it, together with the other changes of its batch.
+ * A change of a traced call. Its span gets two parts: the time until the change is durable in a majority of the
+ * journals, and the time to apply its batch to the store.
  */
 class TracedChange implements ProposalSink {
   private readonly sink: ProposalSink;

@@ -34,7 +34,7 @@ function start(t: TestContext) {
     error: (text) => logged.push(text),
   });
   const step = (): void => turns.shift()!();
-  const answers: string[] = [];
+  const responses: string[] = [];
   /** Reads the row in each of two steps. */
   const readTwice = (user?: string) =>
     scans.addSnapshotScan(
@@ -43,19 +43,19 @@ function start(t: TestContext) {
         return {
           step: () => {
             seen.push(Buffer.from(rows.get(KEY)!).toString());
-            if (seen.length === 2) answers.push(seen.join(' '));
+            if (seen.length === 2) responses.push(seen.join(' '));
             return seen.length === 2;
           },
         };
       },
-      ({ message }) => answers.push(message),
+      ({ message }) => responses.push(message),
       user,
     );
-  return { logged, directory, store, machine, answers, readTwice, step, scans };
+  return { logged, directory, store, machine, responses, readTwice, step, scans };
 }
 
 test('more work may wait than LMDB has places for readers, and each piece sees one state', async (t) => {
-  const { store, answers, readTwice, step } = start(t);
+  const { store, responses, readTwice, step } = start(t);
   const texts = Array.from({ length: 100 }, (_, i) => `${i}`);
   for (const _ of texts) {
     await put(store, 'early');
@@ -68,13 +68,13 @@ test('more work may wait than LMDB has places for readers, and each piece sees o
     step();
   }
   assert.deepEqual(
-    answers,
+    responses,
     texts.map((text) => `${text} ${text}`),
   );
 });
 
 test('work begins again when the content of the store was replaced', async (t) => {
-  const { directory, store, machine, answers, readTwice, step } = start(t);
+  const { directory, store, machine, responses, readTwice, step } = start(t);
   const other = openLmdbStore(join(directory, 'other'));
   await Promise.all([put(store, 'old'), put(other, 'new')]);
   readTwice();
@@ -83,11 +83,11 @@ test('work begins again when the content of the store was replaced', async (t) =
   await promisify(store.exchange).call(store, other);
   step();
   step();
-  assert.deepEqual(answers, ['new new']);
+  assert.deepEqual(responses, ['new new']);
 });
 
 test('a bug in one read refuses that call, and the next one is served', async (t) => {
-  const { store, answers, logged, readTwice, step } = start(t);
+  const { store, responses, logged, readTwice, step } = start(t);
   // The row does not exist yet, which the read does not expect.
   readTwice();
   readTwice();
@@ -95,17 +95,17 @@ test('a bug in one read refuses that call, and the next one is served', async (t
   await put(store, 'there');
   step();
   step();
-  assert.match(answers.join(), /^This server could not answer because of a bug: .*,there there$/);
+  assert.match(responses.join(), /^The request failed because of an internal server error: .*,there there$/);
   assert.equal(logged.length, 1);
 });
 
 test("a read does not wait for the end of another user's, and more users may read than LMDB has places", async (t) => {
-  const { store, answers, readTwice, step, scans } = start(t);
+  const { store, responses, readTwice, step, scans } = start(t);
   scans.addForClient({ step: () => false }, ({ message }) => assert.fail(message), 'eve');
   for (let i = 0; i < 70; i++) readTwice(`user${i}`);
   for (let i = 0; i < 250; i++) {
     if (i < 70) await put(store, 'row');
     step();
   }
-  assert.deepEqual(answers, Array(70).fill('row row'));
+  assert.deepEqual(responses, Array(70).fill('row row'));
 });

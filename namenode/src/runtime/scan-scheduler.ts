@@ -9,8 +9,9 @@ import { CooperativeScheduler, type SlicedWork } from './scheduler.js';
 export const SCAN_ENTRIES = 200;
 
 /**
- * The slice is that of the call queue, so all long reads together get as much time as all other calls. The reads of
- * several users take turns, so that a short one does not wait for the end of a long one. Each may hold a store snapshot.
+ * The time slice equals that of the call queue, so all long reads together get as much time as all other calls. The
+ * reads of different users are interleaved, so that a short read does not wait for a long one. Each running read may
+ * hold a store snapshot.
  */
 const SLICING = { sliceMs: 1, concurrency: 8 };
 
@@ -18,12 +19,12 @@ const SLICING = { sliceMs: 1, concurrency: 8 };
 export type ClientScans = Pick<ScanScheduler, 'addForClient' | 'addSnapshotScan'>;
 
 type Source = Pick<StateMachine, 'snapshot' | 'reloads' | 'misses'>;
-/** Is called while `store` has the same rows as the machine's tree. */
+/** Creates the work of a snapshot scan. Called while `store` has the same rows as the machine's tree. */
 type Begin = (store: StoreReader) => SlicedWork;
 
 /**
- * The queue for long reads of the namespace. The work on blocks has another one. So block reports do not delay these reads,
- * and a user's `du` does not delay the repair of blocks.
+ * The queue for long reads of the namespace. Block work has a separate queue, so block reports do not delay these
+ * reads, and a user's `du` does not delay the repair of blocks.
  */
 export class ScanScheduler extends CooperativeScheduler {
   private readonly machine: Source;
@@ -34,10 +35,10 @@ export class ScanScheduler extends CooperativeScheduler {
   }
 
   /**
-   * Adds work that reads one state of the namespace, while changes go on. It gets that store snapshot when it reaches
-   * the head of the queue, because each open state needs memory and one of LMDB's few reader slots. If the namespace is
-   * replaced by a Raft snapshot from the leader, the work begins again.
-   * `refuse` and `user` are those of `addForClient`.
+   * Adds work that reads one state of the namespace, while changes continue. The work gets its store snapshot when it
+   * reaches the head of the queue, because each open snapshot needs memory and one of LMDB's few reader slots. If the
+   * namespace is replaced by a Raft snapshot from the leader, the work begins again. `refuse` and `user` are those of
+   * `addForClient`.
    */
   addSnapshotScan(begin: Begin, refuse: (refusal: Failure) => void, user?: string): void {
     const work = new SnapshotScan(this.machine, begin);

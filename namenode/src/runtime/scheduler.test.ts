@@ -4,7 +4,7 @@ import { MissScope } from '@rfs/base/store';
 import { VirtualClock } from '@rfs/base/system';
 import { CooperativeScheduler } from './scheduler.js';
 
-test('work that takes longer than a slice is continued in later turns, in order', () => {
+test('work that takes longer than a slice is continued in later iterations, in order', () => {
   const clock = new VirtualClock();
   const turns: (() => void)[] = [];
   const slices = new CooperativeScheduler(new MissScope(), clock, (action) => turns.push(action), {
@@ -45,7 +45,7 @@ test('work for a client is refused when too much waits, and a bug in it affects 
   assert.deepEqual([refusals, done, logged.length], [['RetriableException', 'IOException'], 9999, 1]);
 });
 
-test('users take turns, also when one of them has as much waiting as they may', () => {
+test('users are served round-robin, also when one of them has as much waiting as they may', () => {
   const turns: (() => void)[] = [];
   const slices = new CooperativeScheduler(new MissScope(), new VirtualClock(), (action) => turns.push(action), {
     error: assert.fail,

@@ -7,35 +7,35 @@ import { storeUnavailable } from './with-rows.js';
 
 /** Long work that is divided into steps of well under a millisecond. */
 export interface SlicedWork {
-  /** Does one step. Returns true when the work is finished, or a miss if it is to go on after a pause. */
+  /** Runs one step. Returns true when the work is finished, or a RowMiss if the work must be resumed after a pause. */
   step(): boolean | RowMiss;
 }
 
 /** How the work in a queue shares the event loop. */
 interface Slicing {
-  /** The longest time that it may use the event loop before other work runs. */
+  /** The longest time that a task may use the event loop before other work runs. */
   readonly sliceMs: number;
-  /** So many tasks at the head of the queue take turns, slice by slice. No more than these have begun. */
+  /** This many tasks at the head of the queue run round-robin, one time slice each. The others have not begun. */
   readonly concurrency: number;
 }
 
 const ONE_AFTER_ANOTHER: Slicing = { sliceMs: 5, concurrency: 1 };
 const MISS_PAUSE_MS = 200;
-/** While so much work waits, only users who have none waiting may add some, up to twice as much in total. */
+/** The queue limit. Beyond it, only users without queued work may add work, up to twice the limit in total. */
 const MAX_WAITING = 10_000;
 
-/** A queue as the handlers of calls see it. They cannot add work without the guard. */
+/** The scheduler interface for call handlers. It exposes only `addForClient`, which isolates errors. */
 export type ClientScheduler = Pick<CooperativeScheduler, 'addForClient' | 'length'>;
 
 /**
  * Runs long work (full block reports, rebuilding the block map, fsck) one after another. This is cooperative
- * scheduling: it uses a few ms in each iteration of the event loop, so that calls are answered in between.
+ * scheduling: it uses a few ms in each iteration of the event loop, so that calls are served in between.
  */
 export class CooperativeScheduler {
-  /** Is told the time of each step of a user's work, in ms. */
+  /** Receives the duration of each step of a user's work, in ms. */
   onWork: ((user: string, ms: number) => void) | undefined;
   private readonly queue: SlicedWork[] = [];
-  /** For each user with work in the queue: their further work. So users take turns. */
+  /** For each user with work in the queue, that user's additional work. Users are therefore served round-robin. */
   private readonly behind = new Map<string, SlicedWork[]>();
   private behindCount = 0;
   private readonly misses: MissScope;
@@ -43,7 +43,7 @@ export class CooperativeScheduler {
   private readonly defer: (action: () => void) => void;
   private readonly logger: Pick<Logger, 'error'>;
   private readonly slicing: Slicing;
-  private readonly turn = (): void => this.run();
+  private readonly runIteration = (): void => this.run();
   private scheduled = false;
   private closed = false;
 
@@ -67,10 +67,11 @@ export class CooperativeScheduler {
   }
 
   /**
-   * Adds work that a client has asked for. This is the one guard for all such work: whatever goes wrong in it because of a
-   * bug affects only that client.
-   * @param refuse is called, at most once, when too much work waits, or a step meets a bug or a store that is away. The work ends then
-   * @param user who has asked. Work that needs a superuser, or has a limit of its own, counts as that of one user
+   * Adds work that a client has requested. Errors are caught, so a bug in the work affects only that client.
+   * @param refuse called at most once, when too much work is queued, or a step hits a bug or an unavailable store. The
+   * work then ends
+   * @param user the requesting user. Work that needs a superuser, or has its own limit, is attributed to a single
+   * shared user
    */
   addForClient(work: SlicedWork, refuse: (refusal: Failure) => void, user = ''): void {
     const own = this.behind.get(user);
@@ -116,7 +117,9 @@ export class CooperativeScheduler {
     }
   }
 
-  /** Adds work of the namenode itself. An error in it stops the namenode, whose state could be wrong afterwards. */
+  /**
+   * Adds the namenode's own work. An error in the work stops the namenode, because its state could be wrong afterwards.
+   */
   add(work: SlicedWork): void {
     this.queue.push(work);
     this.schedule();
@@ -133,7 +136,7 @@ export class CooperativeScheduler {
   private schedule(): void {
     if (this.scheduled || this.closed) return;
     this.scheduled = true;
-    this.defer(this.turn);
+    this.defer(this.runIteration);
   }
 
   private run(): void {

@@ -1,11 +1,9 @@
 import type { Clock } from '@rfs/base/env';
 
-/**
- * The largest correction of the clock that is accepted at once, and an additional amount for each ms that has passed.
- */
+/** The largest change of the wall clock that is accepted at once, and the additional tolerance per elapsed ms. */
 const STEP_MS = 1000;
 const DRIFT = 0.001;
-/** A clock that shows a different time for this long counts as right. */
+/** A jump of the wall clock is accepted once it has persisted for this long. */
 const ACCEPT_JUMP_AFTER_MS = 60_000;
 
 /**
@@ -18,7 +16,7 @@ export class SteadyClock {
   /** The accepted difference between wall-clock time and monotonic time, and when it was last confirmed. */
   private offsetMs: number;
   private confirmedMs: number;
-  /** The time since when the wall clock shows a different time. */
+  /** When the current, not yet accepted jump of the wall clock was first seen. */
   private jumpedMs: number | undefined;
 
   constructor(clock: Clock) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { run, type Task, wait } from './tasks.js';
 
-test('a second answer to a step does not become the answer to the next one', () => {
+test('a second response to a step does not become the response to the next one', () => {
   const steps: ((value: string) => void)[] = [];
   function* twoSteps(): Task<string> {
     const first = yield* wait<string>((done) => steps.push(done));

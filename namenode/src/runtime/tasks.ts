@@ -6,26 +6,28 @@ import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 
 /**
  * Work with several steps that wait for callbacks, written like an async function with `yield*` for `await`. Unlike a
- * promise it goes on inside the callback, so the simulator, which has no microtasks, can run it. It throws FailureError
- * for a refusal.
+ * promise, a task resumes synchronously inside the callback, so the simulator, which has no microtasks, can run it. A
+ * task throws FailureError for a refusal.
  */
 export type Task<T> = Generator<(resume: (value: unknown) => void) => void, T, unknown>;
 
-const CLOSED = failure('StandbyException', 'This namenode stops, or no longer leads');
+const CLOSED = failure('StandbyException', 'This namenode is stopping, or is no longer the leader');
 
 /** Waits until `start` has called its callback, which it may do at once. A second call throws AssertionFailure. */
 export function* wait<T>(start: (done: (value: T) => void) => void): Task<T> {
-  let isAnswered = false;
+  let hasResponse = false;
   return (yield (resume) =>
     start((value) => {
-      // A later step would take it for its own answer.
-      assert(!isAnswered, 'a step of a task is answered once');
-      isAnswered = true;
+      // A second callback would be mistaken for the result of a later step.
+      assert(!hasResponse, 'a step of a task is answered once');
+      hasResponse = true;
       resume(value);
     })) as T;
 }
 
-/** Starts a task. `done` gets its result or the refusal that it has thrown. A bug in it becomes a refusal too. */
+/**
+ * Starts a task. `done` receives its result or the refusal that it throws. An unexpected error also becomes a refusal.
+ */
 export function run<T>(task: Task<T>, done: (result: T | Failure) => void): void {
   let isRunning = false;
   const inputs: unknown[] = [];
@@ -69,7 +71,7 @@ export function settle<T>(task: Task<T>): Task<T | Failure> {
   return wait((done) => run(task, done));
 }
 
-/** Runs tasks side by side, and waits for all of them. */
+/** Runs tasks concurrently, and waits for all of them. */
 export function settleAll<T>(tasks: readonly Task<T>[]): Task<(T | Failure)[]> {
   return wait((done) => {
     const results: (T | Failure)[] = [];
@@ -84,7 +86,7 @@ export function settleAll<T>(tasks: readonly Task<T>[]): Task<(T | Failure)[]> {
   });
 }
 
-/** The same for tasks that must all succeed. Throws the first refusal, when all have ended. */
+/** Runs tasks concurrently, all of which must succeed. Throws the first refusal after all tasks have finished. */
 export function* runAll<T>(tasks: readonly Task<T>[]): Task<T[]> {
   return (yield* settleAll(tasks)).map((result) => orThrow(result));
 }
@@ -103,7 +105,7 @@ export class Sleepers {
     return this.sleeping.size;
   }
 
-  /** Throws StandbyException once this is closed. */
+  /** Sleeps for `delayMs` or until woken. Throws StandbyException once the `Sleepers` are closed. */
   *sleep(delayMs: number): Task<void> {
     if (!this.closed) {
       yield* wait<void>((done) => {

@@ -2,20 +2,25 @@ import { type Failure, FailureError, isDefect } from '@rfs/base/failure';
 import { type MissScope, RowMiss } from '@rfs/base/store';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 
-/** After so many misses a call blocks on some further ones. Otherwise a small cache could lose its first rows for ever. */
+/**
+ * After this many misses, a call blocks on some of its later misses. Otherwise a small cache could keep evicting the
+ * call's first rows.
+ */
 const FREE_MISSES = 16;
-/** Then it has waited for far more rows than a call reads, or the store is slow. */
+/**
+ * A call fails after this many misses: by then it has waited for far more rows than a call reads, or the store is slow.
+ */
 const MAX_MISSES = 80;
 
-/** The refusal of a call that needs a remote store which does not answer. */
+/** The refusal of a call that needs a remote store which does not respond. */
 export function storeUnavailable(): Failure {
   return failure('RetriableException', 'The store of the namespace (rfs.store) is not available; try again later');
 }
 
 /**
- * Runs the part of a call that reads the namespace. When it misses a row of a remote store, other calls go on, and it
- * runs again from its start once the row is there. So it must not answer or propose before its last read.
- * @param sink is told if the store does not answer
+ * Runs the step of a call that reads the namespace. When the step misses a row of a remote store, other calls continue,
+ * and the step is restarted once the row is cached. It must therefore not respond or propose before its last read.
+ * @param sink receives a failure if the store does not respond
  */
 export function withRows(scope: MissScope, work: () => void, sink: { fail(refusal: Failure): void }, misses = 0): void {
   const miss = scope.orMiss(work, misses < FREE_MISSES ? 'THROW' : 'WAIT_BRIEFLY', misses - FREE_MISSES);
@@ -25,14 +30,17 @@ export function withRows(scope: MissScope, work: () => void, sink: { fail(refusa
       if (isFetched && misses < MAX_MISSES) withRows(scope, work, sink, misses + 1);
       else sink.fail(storeUnavailable());
     } catch (error) {
-      // The first run has the guard of the RPC server around it.
+      // Only the first run is covered by the RPC server's error handler, so restarted runs catch unexpected errors
+      // themselves.
       if (!isDefect(error)) throw error;
       sink.fail(defectRefusal(error));
     }
   });
 }
 
-/** For a read in a task that cannot start again. Throws RetriableException if a remote store does not answer quickly. */
+/**
+ * Runs a read in a task that cannot be restarted. Throws RetriableException if a remote store does not respond quickly.
+ */
 export function rowsOrRefusal<T>(scope: MissScope, read: () => T): T {
   const result = scope.orMiss(read);
   if (result instanceof RowMiss) throw new FailureError(storeUnavailable());

@@ -172,7 +172,7 @@ export function storeSuite(name: string, engine: Engine): void {
       const other = engine.fresh().store;
       for (let turn = 0; !isDurable && turn < 100_000; turn++) {
         store.write((writer) => writer.put(bytes(`k${turn % 50}`), bytes(`${turn}`)));
-        // The answer of the other store comes in a later event loop iteration.
+        // The other store's callback runs in a later event loop iteration.
         other.write((writer) => writer.put(bytes('turn'), bytes(`${turn}`)));
         await durable(other);
       }
@@ -247,7 +247,7 @@ export interface LocalEngine extends Engine<LocalStore> {
   fresh(): { store: LocalStore; copyDirectory: string; reopen(store: Store, directory?: string): Promise<LocalStore> };
 }
 
-/** The same, and hot copies. */
+/** The store contract suite, plus tests of hot copies. */
 export function localStoreSuite(name: string, engine: LocalEngine): void {
   describe(`hot copies: ${name}`, () => {
     test('a hot copy is consistent, opens as a store and refuses to overwrite', async () => {

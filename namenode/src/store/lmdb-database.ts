@@ -9,7 +9,7 @@ import { nativeAddon, open, type RootDatabase, type Transaction } from 'lmdb';
  * memory, so that nothing has to be allocated.
  */
 class RangeCodecs {
-  /** A visitor may begin another visit, whose rows have other memory. */
+  /** The row buffers. A visitor may start a nested visit, which needs a buffer of its own. */
   private readonly rows: ReusedRow[] = [];
   private depth = 0;
   private row = new ReusedRow();
@@ -24,7 +24,7 @@ class RangeCodecs {
     this.row = this.rows[this.depth] as ReusedRow;
   }
 
-  /** A loop copies the key, because for most keys a call of a copy function would take longer. */
+  /** Copies the key in a loop, which for most keys is faster than calling a copy function. */
   readonly writeKey = (key: Uint8Array, target: Uint8Array, position: number): number => {
     let end = position;
     for (let at = 0; at < key.length; at++) target[end++] = key[at]!;
@@ -43,7 +43,7 @@ class ReusedRow {
   readonly value = new ReusedBytes();
 }
 
-// Parts that are missing in lmdb's type definitions.
+// Members that are missing in lmdb's type definitions.
 declare module 'lmdb' {
   const nativeAddon: {
     getBufferAddress(bytes: Uint8Array): number;
@@ -52,7 +52,7 @@ declare module 'lmdb' {
   };
 }
 
-/** Parts of the database that are missing in lmdb's type definitions. */
+/** Members of the database that are missing in lmdb's type definitions. */
 export interface NativeDatabase extends RootDatabase<Uint8Array, Uint8Array> {
   readonly encoder: RangeCodecs;
   readonly env: {
@@ -97,11 +97,12 @@ export function errorOf(status: number): Error | null {
 const MAP_BYTES = 64 * 1024 * 1024;
 
 /**
- * Opens the database in `directory`, which is created if it does not exist. The threads of one process share the database.
+ * Opens the database in `directory`, which is created if it does not exist. The threads of one process share the
+ * database.
  *
  * About lmdb's options: lmdb's default is `overlappingSync`, which is not used here. Without it, a commit first syncs
  * its pages, and then the meta page that refers to them. So after a power loss the store may be a little old, but never
- * damaged. With it, a crash in the first transaction of a store would end all syncing: lmdb would go back to
+ * damaged. With it, a crash in the first transaction of a store would disable all later syncing: lmdb would go back to
  * transaction 0, give the other meta page the number -1, and treat everything later as already synced. `noMemInit` does
  * not clear pages that are written anyway.
  */
@@ -121,7 +122,7 @@ export function openDatabase(directory: string): NativeDatabase {
     maxReaders: 64,
     mapSize: MAP_BYTES,
   } as Parameters<typeof open>[0]) as unknown as NativeDatabase;
-  // LMDB leaves this descriptor to child processes, such as the one that runs a user's SQL.
+  // LMDB would let child processes inherit this descriptor, such as the process that runs a user's SQL.
   closeOnExec(`${directory}/data.mdb`);
   return database;
 }

@@ -14,7 +14,7 @@ export class LmdbSnapshot implements StoreSnapshot {
   private readonly open: Set<StoreSnapshot>;
   private closed = false;
 
-  /** @param open contains this snapshot until it is closed */
+  /** @param open the set of open snapshots, which contains this one until it is closed */
   constructor(database: NativeDatabase, buffer: WriteBuffer, open: Set<StoreSnapshot>) {
     this.database = database;
     this.buffer = buffer;

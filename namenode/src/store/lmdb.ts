@@ -22,16 +22,17 @@ export interface FlushOptions {
 }
 
 /**
- * Opens the ordered store in `directory`, which is created if it does not exist. Without `flushOptions`, rows only wait for
- * earlier rows.
+ * Opens the ordered store in `directory`, which is created if it does not exist. Without `flushOptions`, rows are
+ * flushed as soon as the previous flush has completed.
  */
 export function openLmdbStore(directory: string, flushOptions?: FlushOptions): ExchangeableStore {
   return new LmdbStore(directory, flushOptions);
 }
 
 /**
- * Opens what is on disk of the store in `directory`, for reads in another thread of the process that writes it. It does not
- * change, and it contains everything that was durable before. Undefined when the directory has no store.
+ * Opens a read-only view of the on-disk state of the store in `directory`, for another thread of the writing process.
+ * The view is immutable and contains everything that was durable when it was opened. Undefined if the directory has no
+ * store.
  */
 export function openLmdbView(directory: string): StoreSnapshot | undefined {
   if (!existsSync(join(directory, LMDB_FILE))) return undefined;
@@ -62,21 +63,23 @@ export const LMDB_FILE = 'data.mdb';
 /** The pause before a write is repeated after the disk was full. */
 const FULL_RETRY_MS = 1000;
 /**
- * While an export, a backup or a scan holds a read transaction, LMDB reuses no pages, and each flush enlarges the file by all the
- * pages that it changes. So flushes are this much rarer then, and each changes a page only once for many rows.
+ * The factor by which flushes are delayed while an export, a backup or a scan holds a read transaction. LMDB then
+ * reuses no pages, so each flush grows the file by all the pages that it changes. Rarer flushes change each page only
+ * once for many rows.
  */
 const LONG_READER_DELAY_FACTOR = 20;
 
 /** A store whose content can be replaced, during use, by the content of another directory. */
 export interface ExchangeableStore extends LocalStore {
-  /** The directory with its present content. */
+  /** The directory that holds the store's current content. */
   readonly directory: string;
   /**
-   * The last write found the disk full. Its rows stay in memory, where reads find them, and the write is repeated until it
-   * succeeds. Meanwhile `whenDurable` reports the error at once. Without `flushOptions`, which has the clock, the error is final.
+   * True if the last write found the disk full. Its rows stay readable in memory, and the write is retried until it
+   * succeeds. Meanwhile `whenDurable` reports the error at once. Without `flushOptions`, which supplies the clock for
+   * retries, the error is final.
    */
   readonly isDiskFull: boolean;
-  /** The space of the free pages in its file. New rows use them before the file grows. */
+  /** The size of the free pages in the store's file. New rows reuse them before the file grows. */
   readonly reusableBytes: number;
   /**
    * From now on, all reads and writes use the content of `other`. The old content is dropped. Nothing may have been
@@ -87,9 +90,9 @@ export interface ExchangeableStore extends LocalStore {
 }
 
 /**
- * A commit of lmdb on the calling thread waits for the disk, so no commits happen there. The rows of a transaction go
- * into memory, where every read looks first. The buffered rows go to a thread of the store as one lmdb transaction. It
- * contains only whole transactions of ours, and only the last value of each key.
+ * The store on LMDB. An lmdb commit blocks its thread on the disk, so the calling thread never commits. A transaction's
+ * rows go into a write buffer, which every read checks first. A background thread writes the buffer as one lmdb
+ * transaction, which contains only whole store transactions and only the last value of each key.
  */
 class LmdbStore implements ExchangeableStore {
   directory: string;
@@ -105,7 +108,7 @@ class LmdbStore implements ExchangeableStore {
   private timer: Timer | null = null;
   private waiting: Waiting[] = [];
   private failure: Error | null = null;
-  /** The error of the last write, while it is to be repeated. */
+  /** The error of the last write, while that write awaits a retry. */
   private diskFullError: Error | null = null;
   private closing = false;
   private oldestReader: number | undefined;
@@ -137,7 +140,7 @@ class LmdbStore implements ExchangeableStore {
     );
   }
 
-  /** Why rows do not reach the disk; null while they do. */
+  /** The error that prevents flushes to disk; null while flushes succeed. */
   private get error(): Error | null {
     return this.failure ?? this.diskFullError;
   }
@@ -304,7 +307,7 @@ class LmdbStore implements ExchangeableStore {
     this.maybeFlush();
   }
 
-  /** A flush has ended. With `all`, no more flushes will follow. */
+  /** Called when a flush has completed. With `all`, no more flushes will follow. */
   private notifyWaiters(all: boolean): void {
     const { waiting } = this;
     this.waiting = [];

@@ -130,7 +130,7 @@ export class MemoryStore implements LocalStore {
     chunk.keys.splice(index, 0, text);
     chunk.values.splice(index, 0, kept);
     if (chunk.keys.length > CHUNK_ROWS) {
-      // When keys are appended in order, full chunks are left behind, and not half-full ones.
+      // When keys are appended in order, the split leaves full chunks behind instead of half-full ones.
       const half = index === chunk.keys.length - 1 ? CHUNK_ROWS : CHUNK_ROWS >> 1;
       const rest: Chunk = { keys: chunk.keys.splice(half), values: chunk.values.splice(half), epoch: this.epoch };
       this.chunks.splice(at + 1, 0, rest);

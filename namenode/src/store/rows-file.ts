@@ -25,7 +25,7 @@ export function writeRowsFile(store: StoreReader, disk: Disk, path: string, done
   });
 }
 
-/** Adds the rows of such a file to a store. Throws MalformedBytes if the file has another format. */
+/** Adds the rows of a file from `writeRowsFile` to a store. Throws MalformedBytes if the file has another format. */
 export function readRowsFile(disk: Disk, path: string, store: Store): void {
   const file = disk.open(path);
   const bytes = Buffer.alloc(file.size());

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { closeOnExec } from '@rfs/base/system';
 import { open, type RootDatabase } from 'lmdb';
 
-/** Numbers that are not negative. Only the last part of a key may be a string, of at most 1,000 bytes. */
+/** A key of non-negative numbers. Only the last component may be a string, of at most 1,000 bytes. */
 export type ScratchKey = readonly (number | string)[];
 
-/** So many values of an iteration are in memory, and so many items of `forEach` are in one transaction. */
+/** The number of values that an iteration keeps in memory, and the number of `forEach` items per transaction. */
 const BATCH = 1000;
 const NUMBER_BYTES = 8;
 /** Neither a number nor UTF-8 begins with this byte. */
@@ -42,7 +42,10 @@ export class Scratch {
     return new ScratchTable(this.database, ++this.tables);
   }
 
-  /** A loop that writes to tables. PERF: outside of it, each write is a transaction of its own. */
+  /**
+   * Runs a loop that writes to tables, in batched transactions. PERF: outside this loop, each write is its own
+   * transaction.
+   */
   forEach<Item>(items: Iterable<Item>, visit: (item: Item) => void): void {
     const iterator = items[Symbol.iterator]();
     for (let isDone = false; !isDone; ) {
@@ -101,11 +104,12 @@ export class ScratchTable<Value> {
   }
 
   private encode(key: ScratchKey): Buffer {
-    const sizeOf = (part: number | string): number =>
-      typeof part === 'number' ? NUMBER_BYTES : Buffer.byteLength(part);
-    const bytes = Buffer.allocUnsafe(key.reduce((sum: number, part) => sum + sizeOf(part), 1));
+    const sizeOf = (component: number | string): number =>
+      typeof component === 'number' ? NUMBER_BYTES : Buffer.byteLength(component);
+    const bytes = Buffer.allocUnsafe(key.reduce((sum: number, component) => sum + sizeOf(component), 1));
     let at = bytes.writeUInt8(this.id);
-    for (const part of key) at = typeof part === 'number' ? bytes.writeDoubleBE(part, at) : at + bytes.write(part, at);
+    for (const component of key)
+      at = typeof component === 'number' ? bytes.writeDoubleBE(component, at) : at + bytes.write(component, at);
     return bytes;
   }
 }

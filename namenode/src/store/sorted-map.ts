@@ -3,7 +3,7 @@ const CHUNK_KEYS = 256;
 /** A map whose keys are also kept in order, in chunks. */
 export class SortedMap<V> {
   private readonly values = new Map<string, V>();
-  /** None is empty. */
+  /** The keys in sorted chunks. No chunk is empty. */
   private readonly chunks: string[][] = [];
 
   get size(): number {
@@ -80,7 +80,7 @@ export function lowerBound(keys: readonly string[], key: string): number {
   return low;
 }
 
-/** Bytes as Latin-1 text. Such texts are ordered like the bytes, and need far less memory than small buffers. */
+/** Bytes as Latin-1 text. Such strings are ordered like the bytes, and need far less memory than small buffers. */
 export function textOf(bytes: Uint8Array): string {
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return buffer.toString('latin1', 0, buffer.length);

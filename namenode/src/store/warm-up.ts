@@ -6,20 +6,22 @@ import { memoryShare } from '@rfs/base/system';
 const PIECE_BYTES = 1 << 20;
 const PAGE_BYTES = 4096;
 const SAMPLES = 256;
-/** With more samples than this from the disk, the file is read. The system may have dropped a few pages only. */
+/**
+ * The file is warmed up if more sampled pages than this had to be read from disk. A few evicted pages are tolerated.
+ */
 const MAX_FROM_DISK = 3;
-/** The part of the free memory, and of the memory limit, that may be filled. */
+/** The fraction of the free memory, and of the memory limit, that may be filled. */
 const SHARE = 0.5;
 
-/** How much this process has read from disks, in any unit. Reads of what the system has in memory do not count. */
+/** Returns how much this process has read from disk, in any unit. Page cache hits do not count. */
 export type DiskReads = () => number;
 
 const ownReads: DiskReads = () => process.resourceUsage().fsRead;
 
 /**
- * Reads the file of a store once from beginning to end, so that the system keeps it in memory. After a start of the
- * machine, this takes less time than reading thousands of single pages. Does nothing if the file is already in memory or
- * does not exist. Returns how many bytes it has read when it is done or stopped.
+ * Reads a store's file sequentially to load it into the page cache. After a reboot, that is faster than thousands of
+ * random page reads. Does nothing if the file is already cached or does not exist. Returns the number of bytes read,
+ * when done or stopped.
  */
 export async function warmUp(path: string, stop: AbortSignal, diskReads: DiskReads = ownReads): Promise<number> {
   let file: FileHandle;
@@ -42,7 +44,7 @@ export async function warmUp(path: string, stop: AbortSignal, diskReads: DiskRea
   }
 }
 
-/** Reads single pages from all over the file. The system may have dropped any part of it. */
+/** Whether the file is in the page cache. Samples pages from the whole file, because any part may have been evicted. */
 function isInMemory(file: number, bytes: number, diskReads: DiskReads): boolean {
   const page = Buffer.alloc(PAGE_BYTES);
   let before = diskReads();

@@ -14,7 +14,7 @@ export function isDiskFullError(error: Error, directory: string): boolean {
   const { code } = error as { code?: unknown };
   const { ENOSPC, EDQUOT, EIO } = constants.errno;
   if (code !== EIO) return code === ENOSPC || code === EDQUOT;
-  // LMDB reports a write of which only a part fitted as EIO.
+  // LMDB reports a partial write as EIO.
   const { bavail, bsize } = statfsSync(directory);
   return bavail * bsize < MIN_FREE_BYTES;
 }
@@ -25,7 +25,7 @@ export function isDiskFullError(error: Error, directory: string): boolean {
  */
 export class DatabaseWriter {
   private readonly database: NativeDatabase;
-  /** What is being written; it must live until it is. */
+  /** The rows being written. They must stay referenced until the write completes. */
   private rows: RowSet | null = null;
   private closed: (() => void) | null = null;
 

@@ -253,7 +253,7 @@ test('a long upload that ends too early leaves the received data in the file', a
   assert.deepEqual(state, { content: 'he', ended: 'closed' });
 });
 
-/** Sends raw bytes and returns the server's answer, up to the end of the connection. */
+/** Sends raw bytes and returns the server's response, up to the end of the connection. */
 function raw(
   port: number,
   head: string,

@@ -35,7 +35,7 @@ export class DatanodeEndpoint {
     this.validate = new QueryValidator(options.patterns);
   }
 
-  /** Answers a request for a URL below the prefix. Never throws. */
+  /** Serves a request for a URL below the prefix. Never throws. */
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const user = userOf(request, this.options);
     if (isFailure(user)) {
@@ -77,7 +77,7 @@ export class DatanodeEndpoint {
           return answer;
         },
         body: () => {
-          // The namenode has opened the file for the caller.
+          // The namenode has opened the file for the caller, so the caller is authenticated.
           noteLogin(request, user);
           if (request.headers.expect !== undefined) response.writeContinue();
           const long = LongBody.of(request, response);
@@ -94,8 +94,8 @@ export class DatanodeEndpoint {
   }
 
   private failed(error: unknown, request: IncomingMessage, response: ServerResponse): void {
-    // If the client has disconnected while sending its body, there is nobody to answer. `response.destroyed` does not
-    // show this while the answer waits for earlier ones on the same connection.
+    // If the client has disconnected while sending its body, no response can be sent. `response.destroyed` does not
+    // show this while the response waits for earlier ones on the same connection.
     if (response.destroyed || request.errored !== null) return;
     if (!(error instanceof FailureError)) {
       this.options.logger.error('WebHDFS request failed', { url: withoutSecrets(request.url), error });
@@ -105,12 +105,12 @@ export class DatanodeEndpoint {
   }
 }
 
-/** Adds the state id to the answer, unless the answer has already begun. */
+/** Adds the state id to the response, unless the response has already begun. */
 function stamp(response: ServerResponse, stateId: number): void {
   if (stateId >= 0 && !response.headersSent) response.setHeader(STATE_ID_HEADER, stateId);
 }
 
-/** Who a request claims to be. The namenode decides whether that is true, when it gets the first call. */
+/** The identity that a request claims. The namenode verifies it on the first call. */
 function userOf(
   { url = '', headers }: IncomingMessage,
   { isSecure, staticUser }: DatanodeWebOptions,
@@ -121,7 +121,7 @@ function userOf(
   if (text === undefined) {
     return failure(
       'AccessControlException',
-      'A datanode takes only a delegation token. Follow the redirect of a namenode',
+      'A datanode accepts only delegation tokens. Follow the redirect from a namenode',
     );
   }
   const token = tokenFromUrlString(text);

@@ -48,7 +48,7 @@ test('a client is closed when it was not used for a while, and the next one has 
   const fresh = other.clients.acquire('nn:1', ann);
   assert.notEqual(fresh.files, lease.files);
   // The namenode recognizes repeated calls by the client's id. If a second client had the same id, it would get the
-  // answers of the first one.
+  // responses of the first one.
   assert.notEqual(nameOf(fresh.files), nameOf(lease.files));
   other.clients.close();
 });

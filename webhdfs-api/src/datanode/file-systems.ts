@@ -13,7 +13,7 @@ import { UserFiles } from './user-files.js';
 export interface ClientPoolOptions {
   /** Must be loaded with `clientOptions`. */
   readonly config: Config;
-  /** Those of the datanode. They are only shown to a KMS, to act for the owner of a token. */
+  /** The datanode's credentials. They are only presented to a KMS, to act for the owner of a token. */
   readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -37,12 +37,12 @@ const IDLE_MS = 60_000;
  * that was cancelled or has expired stops working.
  */
 const TOKEN_CHECK_MS = 10_000;
-/** With more clients, unused ones are closed at once. Strangers can make up any number of tokens. */
+/** With more clients, unused ones are closed at once. Unauthenticated clients can invent any number of tokens. */
 const MAX_KEPT = 1000;
 
 interface Entry {
   readonly files: UserFiles;
-  /** Monotonic time after which it takes no new requests. */
+  /** The monotonic time after which the client takes no new requests. */
   readonly untilMs: number;
   users: number;
   idle: Timer | undefined;
@@ -55,7 +55,7 @@ interface Entry {
 export class ClientPool implements FileSystems {
   private readonly options: ClientPoolOptions;
   private readonly entries = new Map<string, Entry>();
-  /** Also those that were replaced, but are still in use. */
+  /** All open clients, including replaced ones that are still in use. */
   private readonly all = new Set<Entry>();
   private opened = 0;
 
@@ -97,8 +97,8 @@ export class ClientPool implements FileSystems {
 
   private open(key: string, authority: string, { token, ...user }: WebUser): Entry {
     const { config, clock, random, tracer, localReplicas, callFrom } = this.options;
-    // Each client gets a random stream of its own. If a client id were used twice, the second client would get answers
-    // from the namenode's retry cache.
+    // Each client gets a random stream of its own. If a client id were used twice, the second client would get
+    // responses from the namenode's retry cache.
     const own = random.fork(`client ${this.opened++}`);
     const namenodes = this.options.unlisted?.(authority) ?? namenodesFrom(authority, config);
     const client = new DfsClient({

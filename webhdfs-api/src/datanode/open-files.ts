@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import type { ReadableFile } from '../operations/index.js';
 
-/** How long a list of blocks is used for further requests. If a replica has been removed since, the reader skips it. */
+/** How long a list of blocks is used for later requests. If a replica has been removed since, the reader skips it. */
 const KEPT_MS = 5000;
 const MAX_KEPT = 256;
 

@@ -8,7 +8,7 @@ import type { Patterns } from '../parameters/index.js';
 export interface WebUser {
   readonly user: string;
   readonly realUser: string | undefined;
-  /** In a secure cluster: the only proof with which the datanode calls the namenode for them. */
+  /** In a secure cluster: the only credential with which the datanode calls the namenode for the user. */
   readonly token?: TokenProto;
 }
 
@@ -23,9 +23,9 @@ export interface FileSystems {
 
 export interface FileSystemLease {
   readonly files: DfsFiles;
-  /** The highest state id of the namespace that was seen; -1 before the first answer. */
+  /** The highest state id of the namespace that was seen; -1 before the first response. */
   stateId(): number;
-  /** Reads must return at least this state, because the client has already seen it. */
+  /** Records a state id that the client has seen. Later reads must return at least that state. */
   saw(stateId: number): void;
   release(): void;
 }

@@ -1,6 +1,9 @@
 import type { CreateOptions, DfsFiles, ReadableFile, WritableFile } from '../operations/index.js';
 
-/** The files of a user. Calls `answered` after each answer of the namenode whose state the client must know about. */
+/**
+ * Wraps the files of a user. Calls `answered` after each namenode response whose state id must be reported to the
+ * client.
+ */
 export class StateIdFiles implements DfsFiles {
   private readonly files: DfsFiles;
   private readonly answered: () => void;

@@ -4,7 +4,7 @@ import type { CreateOptions, DfsFiles, ReadableFile, WritableFile } from '../ope
 import { OpenFiles } from './open-files.js';
 
 /**
- * Clients seek often and then drop the rest of an answer. With more read-ahead, data would be read for nothing, and
+ * Clients seek often and then drop the rest of a response. With more read-ahead, data would be read for nothing, and
  * slow readers would hold it in memory.
  */
 const READ_AHEAD_BYTES = 256 * 1024;
@@ -32,7 +32,7 @@ export class UserFiles implements DfsFiles {
   }
 
   fileChecksum(path: string): Promise<{ readonly algorithm: string; readonly bytes: Uint8Array }> {
-    // HDFS's WebHDFS has only this type.
+    // Apache's WebHDFS supports only this checksum type.
     return this.client.fileChecksum(path, { mode: 'MD5MD5CRC' });
   }
 }

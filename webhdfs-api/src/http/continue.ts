@@ -5,8 +5,8 @@ import { isBelow } from './target.js';
 const prepared = new WeakSet<Server>();
 
 /**
- * Lets WebHDFS decide when to answer `Expect: 100-continue`. So a redirect or refusal is sent before the body, and the
- * client need not send the body. For all other URLs, the client is told to continue at once, as usual.
+ * Lets WebHDFS decide when to respond to `Expect: 100-continue`. So a redirect or refusal is sent before the body, and
+ * the client need not send the body. For all other URLs, the client gets status 100 immediately, as usual.
  */
 export function answerContinueFor(server: Server): void {
   if (prepared.has(server)) return;

@@ -2,7 +2,10 @@ import { type IncomingMessage, ServerResponse } from 'node:http';
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import { watchPeer } from '@rfs/base/network';
 
-/** For shorter bodies it is not worth the cost: the connection cannot be used for further requests. */
+/**
+ * The minimum body length for bypassing the HTTP parser. Shorter bodies do not justify losing the keep-alive
+ * connection.
+ */
 const MIN_BYTES = 4 * 1024 * 1024;
 /** The amount that is received at once. It stays in the processor's cache until it is written. */
 export const PIECE_BYTES = 256 * 1024;
@@ -18,7 +21,7 @@ interface WithHandle {
 /**
  * Receives a long body without Node's HTTP parser. The parser copies each 64 KiB into new memory. Copying and
  * allocating cost as much as all other work on the data. After the request, the connection is used only for this body
- * and its answer (docs/explanation/decisions/datanodes/one-pass-uploads.md).
+ * and its response (docs/explanation/decisions/datanodes/data-path.md).
  */
 export class LongBody {
   /** The response for this request. The connection is closed after it. */
@@ -70,7 +73,7 @@ export class LongBody {
         yield this.memory.subarray(0, count);
       }
     } finally {
-      // A client that is still sending would not read an answer. So the rest of the body is read and dropped.
+      // A client that is still sending would not read a response. So the rest of the body is read and dropped.
       this.discarding = true;
       this.socket.resume();
     }
@@ -96,7 +99,7 @@ export class LongBody {
     taken.on('error', () => undefined);
     taken.once('close', () => {
       this.wake?.();
-      // The server counts this socket, and waits for it when it closes.
+      // The HTTP server still tracks the original socket, and would wait for it at shutdown.
       socket.destroy();
     });
     socket.once('close', () => taken.destroy());

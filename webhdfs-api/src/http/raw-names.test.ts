@@ -48,7 +48,7 @@ class Connection {
     this.socket.write(bytes);
   }
 
-  /** The body of the next answer, or its status when it is an error. */
+  /** The body of the next response, or its status when it is an error. */
   async answer(): Promise<string> {
     for (;;) {
       const head = this.received.indexOf('\r\n\r\n');

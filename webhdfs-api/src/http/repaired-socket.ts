@@ -27,7 +27,7 @@ export class RepairedSocket extends Duplex {
     this.receive(refused);
   }
 
-  /** The real connection, for those who ask whether it has TLS. */
+  /** The underlying socket, for callers that check whether the connection uses TLS. */
   get base(): Socket {
     return this.socket;
   }

@@ -5,7 +5,7 @@ import { NO_STATE_ID } from '@rfs/protocol/service';
 import { javaString } from '../replies/index.js';
 
 /**
- * This header has the id of the state from which an answer was read. Clients send it back to get at least that state.
+ * This header has the id of the state from which a response was read. Clients send it back to get at least that state.
  */
 export const STATE_ID_HEADER = 'X-RFS-State-Id';
 
@@ -19,15 +19,15 @@ export const JSON_TYPE = 'application/json';
 export const BYTES_TYPE = 'application/octet-stream';
 
 /**
- * Hadoop's client since 3.5 checks the type of JSON answers with a library that Spark 4.3 does not include. It does not
- * check answers without a type, so Java clients get none.
+ * Hadoop's client since 3.5 checks the type of JSON responses with a library that Spark 4.3 does not include. It does
+ * not check responses without a type, so Java clients get none.
  */
 export function jsonHeaders(request: IncomingMessage, type = JSON_TYPE): OutgoingHttpHeaders {
   const agent = request.headers['user-agent'];
   return agent?.startsWith('Java/') ? {} : { 'Content-Type': type };
 }
 
-/** Sends a complete answer at once. Does nothing when the client has disconnected. */
+/** Sends a complete response immediately. Does nothing when the client has disconnected. */
 export function sendText(response: ServerResponse, status: number, headers: OutgoingHttpHeaders, body: string): void {
   const isHead = response.req.method === 'HEAD';
   response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(body) });

@@ -16,7 +16,7 @@ const ALLOW = [...METHODS, 'OPTIONS'].join(', ');
  * Passes all requests below the prefix to `answer`, which writes to the socket itself, because WebHDFS has its own
  * rules for names, parameters and bodies. If `answer` does not read a body, the server drops it.
  * @param answer must never reject
- * @param answerOthers the same for the methods that WebHDFS has no operations for
+ * @param answerOthers like `answer`, for the methods that WebHDFS has no operations for
  */
 export function addRoutes(
   scope: FastifyInstance,
@@ -45,12 +45,12 @@ export function addRoutes(
   }
 }
 
-/** fastify requires a handler, although every request was already answered. */
+/** fastify requires a handler, although every request was already served. */
 function unreached(): never {
   throw new Error('a request was not answered');
 }
 
-/** Answers OPTIONS with the allowed methods, and refuses all other methods. */
+/** Responds to OPTIONS with the allowed methods, and refuses all other methods. */
 export function refuseMethod(request: IncomingMessage, response: ServerResponse): void {
   const headers = { Allow: ALLOW };
   if (request.method === 'OPTIONS') {

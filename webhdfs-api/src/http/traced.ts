@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { parseTraceParent, type Span, type Tracer } from '@rfs/base/tracing';
 
-/** Answers a request. `span` is undefined when it is not traced. */
+/** Serves a request. `span` is undefined when it is not traced. */
 type Answer = (request: IncomingMessage, response: ServerResponse, span?: Span) => Promise<void>;
 
 /**
@@ -19,14 +19,14 @@ export function traced(tracer: Tracer | undefined, begins: boolean, answer: Answ
 }
 
 /**
- * The text that names the caller's span. It is in the header of W3C Trace Context. In a redirect by a namenode it is in
- * the URL, because clients do not know it.
+ * The trace context of the caller's span, from the W3C Trace Context header. After a namenode's redirect it is in the
+ * URL, because clients do not propagate it.
  */
 function callerText({ headers, url = '' }: IncomingMessage): string {
   return String(headers.traceparent ?? /[?&]traceparent=([0-9a-f-]+)/.exec(url)?.[1] ?? '');
 }
 
-/** The name of the operation, such as `PUT MKDIRS`. Requests can have any text there. */
+/** The span name, such as `PUT MKDIRS`. The `op` parameter is untrusted, so only short alphabetic values are used. */
 function nameOf({ method, url = '' }: IncomingMessage): string {
   const op = /[?&]op=([a-z]{1,32})(?:&|$)/i.exec(url)?.[1] ?? 'request';
   return `${method} ${op.toUpperCase()}`;

@@ -18,7 +18,7 @@ export interface Caller {
   readonly stateId: number;
   /** Undefined when the request is not traced. */
   readonly span: Span | undefined;
-  /** The newest state id of all answers to this request's calls; NO_STATE_ID before the first answer. */
+  /** The newest state id of all responses to this request's calls; NO_STATE_ID before the first response. */
   seenStateId: number;
 }
 
@@ -47,7 +47,7 @@ export class Calls {
       retryCount: 0,
       callerContext: undefined,
       protocol: 'webhdfs',
-      // Later calls of the same request must not be answered from an older state.
+      // Later calls of the same request must not be served from an older state.
       stateId: Math.max(caller.stateId, caller.seenStateId),
       requestBytes: HTTP_REQUEST_BYTES,
       span: caller.span,

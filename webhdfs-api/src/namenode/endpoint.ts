@@ -43,7 +43,7 @@ interface Understood {
   readonly caller: Caller;
 }
 
-/** The namenode's part of WebHDFS. It answers requests for metadata, and redirects requests for data to a datanode. */
+/** The namenode's part of WebHDFS. It serves requests for metadata, and redirects requests for data to a datanode. */
 export class NamenodeEndpoint {
   private readonly options: NamenodeWebOptions;
   private readonly calls: Calls;
@@ -56,7 +56,7 @@ export class NamenodeEndpoint {
   }
 
   /**
-   * Answers a request for a URL below the prefix. Never throws.
+   * Serves a request for a URL below the prefix. Never throws.
    * @param span undefined when the request is not traced
    */
   async answer(request: IncomingMessage, response: ServerResponse, span?: Span): Promise<void> {
@@ -96,7 +96,9 @@ export class NamenodeEndpoint {
     }
   }
 
-  /** Hadoop's client logs in with OPTIONS, and expects a challenge or a cookie in the answer (KerberosAuthenticator). */
+  /**
+   * Hadoop's client logs in with OPTIONS, and expects a challenge or a cookie in the response (KerberosAuthenticator).
+   */
   async answerOtherMethod(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const login = await this.options.authenticator.login(request, response).catch(failureOf);
     if (isFailure(login)) sendDenial(response, login, this.headers(request));
@@ -104,9 +106,10 @@ export class NamenodeEndpoint {
   }
 
   /**
-   * True when the client has closed the connection behind its request. After a timeout, Hadoop's client repeats a change
-   * at another namenode and goes on. It relies on the first one to refuse as a standby when it wakes up, and a request
-   * has no id by which a repetition could be recognized. The end of a connection is read one turn after its last bytes.
+   * True when the client has closed the connection after sending its request. After a timeout, Hadoop's client repeats
+   * a change at another namenode and continues. It relies on the first one to refuse as a standby when it wakes up, and
+   * a request has no id by which a repetition could be recognized. The end of a connection is read one event-loop
+   * iteration after its last bytes.
    */
   private async isAbandoned({ socket }: IncomingMessage): Promise<boolean> {
     const { defer } = this.options;
@@ -192,7 +195,7 @@ export class NamenodeEndpoint {
   }
 
   /**
-   * The common headers of answers. The state id is that of the leader if the leader has answered. When a client sent
+   * The common headers of responses. The state id is that of the leader if the leader has responded. When a client sent
    * `Expect` and is not asked for its body, the connection must not be used again.
    */
   private headers(request: IncomingMessage, caller?: Caller): OutgoingHttpHeaders {
@@ -205,7 +208,7 @@ export class NamenodeEndpoint {
   }
 }
 
-/** The headers of HttpServer2. They tell caches not to store answers, and browsers not to treat them as web pages. */
+/** The headers of HttpServer2. They tell caches not to store responses, and browsers not to treat them as web pages. */
 const COMMON_HEADERS = {
   'Cache-Control': 'no-cache',
   Pragma: 'no-cache',

@@ -10,7 +10,8 @@ export type WebPort = 'infoPort' | 'infoSecurePort';
  * host:port).
  *
  * A client, Hadoop's too, only knows the HTTP port of the redirect, and Apache's namenode never finds a datanode by
- * this port. Here such a datanode is used last: only if the client excludes all others too.
+ * this port. In rfs, a datanode that is excluded by its HTTP port is used last: only if the client excludes all others
+ * too.
  */
 export function candidates(live: Iterable<WebDatanode>, excluded: string | undefined, port: WebPort): WebDatanode[] {
   const found = [...live].filter((node) => node[port] > 0);

@@ -36,7 +36,7 @@ export interface NamenodeWebOptions {
   readonly rpcAddress: () => string;
   readonly random: Random;
   readonly logger: Logger;
-  /** Runs `action` at the end of this turn of the event loop, or of the next one if this one is at its end. */
+  /** Runs `action` at the end of this event-loop iteration, or of the next one if this one is at its end. */
   readonly defer: (action: () => void) => void;
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;

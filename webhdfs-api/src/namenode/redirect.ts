@@ -69,8 +69,8 @@ async function blocksFor(
 }
 
 /**
- * The host name or address by which this client can reach the datanode. What the operator has set wins. The name that a
- * machine gives itself is often unknown to clients, so otherwise the way in which the client came here decides.
+ * The host name or address by which this client can reach the datanode. A configured host name takes precedence. A
+ * machine's own name is often unknown to clients, so otherwise the choice depends on the request's Host header.
  */
 function hostFor(
   { ipAddress, hostName, hostNameConfigured }: WebDatanode,

@@ -108,7 +108,7 @@ function fromDatanodes(operations: readonly DataOperation[]): object {
   };
 }
 
-/** `application/octet-stream` is the type of answers without content. */
+/** `application/octet-stream` is the type of responses without content. */
 function answer(description: string, schema: object): object {
   return { description, content: { 'application/json': { schema }, 'application/octet-stream': {} } };
 }

@@ -5,7 +5,7 @@ import type { Query } from '../http/index.js';
 import type { Method, Parameter, Schema } from '../parameters/index.js';
 import type { Shape } from '../replies/index.js';
 
-/** The facts about an operation. Routing, validation and the OpenAPI document are derived from them. */
+/** The static properties of an operation. Routing, validation and the OpenAPI document are derived from them. */
 interface OperationFacts {
   /** The name as in `op=`, in capital letters. */
   readonly name: string;
@@ -14,11 +14,11 @@ interface OperationFacts {
   readonly parameters: readonly Parameter<unknown>[];
   /** The request is refused when one of these is missing or empty. */
   readonly required?: readonly Parameter<unknown>[];
-  /** The JSON of a successful answer; undefined when the answer has no JSON. */
+  /** The JSON of a successful response; undefined when the response has no JSON. */
   readonly reply: Schema | undefined;
 }
 
-/** A request for metadata that the namenode answers. */
+/** A request for metadata that the namenode serves. */
 export interface Question {
   /** The absolute, decoded path. */
   readonly path: string;
@@ -54,7 +54,7 @@ export interface MetadataOperation extends OperationFacts {
 /** Which datanode a request for data is redirected to, when there is none on the client's own host. */
 export type Nearness = 'anywhere' | 'first block' | 'last block';
 
-/** A request for data that a datanode answers. */
+/** A request for data that a datanode serves. */
 export interface Transfer {
   readonly path: string;
   readonly query: Query;
@@ -62,7 +62,7 @@ export interface Transfer {
   readonly fileSystem: string;
   readonly files: DfsFiles;
   readonly request: IncomingMessage;
-  /** This is a different object after `body` was called. */
+  /** The HTTP response. Calling `body` can replace this object. */
   readonly response: ServerResponse;
   /**
    * The body. If the client sent `Expect`, this tells it to continue. Each piece is valid until the next one is
@@ -89,7 +89,7 @@ export interface ReadableFile {
 }
 
 export interface WritableFile {
-  /** Done when the memory of `bytes` can be reused and the next bytes may follow. */
+  /** Resolves when the memory of `bytes` can be reused and the next bytes may be written. */
   write(bytes: Uint8Array): Promise<void>;
   close(): Promise<void>;
   abort(): void;
@@ -108,7 +108,7 @@ export interface CreateOptions {
   readonly syncBlocks: boolean;
 }
 
-/** The meaning of the HTTP statuses of a datanode's answer. */
+/** The meaning of the HTTP statuses of a datanode's response. */
 export const DATA_STATUSES = {
   200: 'The operation was successful.',
   201: 'The file was created.',
@@ -123,9 +123,9 @@ export interface DataOperation extends OperationFacts {
   readonly carried: readonly Parameter<unknown>[];
   /** Parameters that are written into the redirect even when they were not given. */
   readonly alwaysCarried: readonly Parameter<unknown>[];
-  /** The possible HTTP statuses of the datanode's answer on success. */
+  /** The possible HTTP statuses of the datanode's response on success. */
   readonly statuses: readonly (keyof typeof DATA_STATUSES)[];
-  /** Performs the operation on the datanode. Refusals before the answer has begun are thrown as FailureError. */
+  /** Performs the operation on the datanode. Refusals before the response has begun are thrown as FailureError. */
   serve(transfer: Transfer): Promise<void>;
 }
 
@@ -135,6 +135,6 @@ export function json<T>(shape: Shape<T>, value: T): Answer {
   return { kind: 'json', json: shape.write(value) };
 }
 
-/** An answer without content. Apache adds a character set where its handler does not set a type. */
+/** A response without content. Apache adds a character set where its handler does not set a type. */
 export const DONE: Answer = { kind: 'empty', type: 'application/octet-stream' };
 export const DONE_WITH_CHARSET: Answer = { kind: 'empty', type: 'application/octet-stream; charset=utf-8' };

@@ -45,7 +45,7 @@ const UNCHANGED = MAX_LONG;
 export const parameters = {
   delegation: text('delegation', 'A delegation token.'),
   user: matching(text('user.name', 'The user who sends the request.'), DEFAULT_PATTERNS.user),
-  doAs: text('doas', 'The user for whom user.name sends the request.'),
+  doAs: text('doas', 'The user that user.name impersonates.'),
 
   offset: number('offset', 'The position of the first byte.', { type: 'long', minimum: 0, fallback: 0 }),
   length: number('length', 'The number of bytes. By default all up to the end.', {
@@ -86,12 +86,12 @@ export const parameters = {
   overwrite: boolean('overwrite', 'Whether to replace an existing file.', false),
   replication: number('replication', 'The number of replicas.', { type: 'short', minimum: 1, fallback: undefined }),
   blockSize: number('blocksize', 'The block size in bytes.', { type: 'long', minimum: 1, fallback: undefined }),
-  modificationTime: number('modificationtime', 'Ms since 1970; -1 leaves it unchanged.', {
+  modificationTime: number('modificationtime', 'Milliseconds since the epoch; -1 leaves the time unchanged.', {
     type: 'long',
     minimum: -1,
     fallback: -1,
   }),
-  accessTime: number('accesstime', 'Ms since 1970; -1 leaves it unchanged.', {
+  accessTime: number('accesstime', 'Milliseconds since the epoch; -1 leaves the time unchanged.', {
     type: 'long',
     minimum: -1,
     fallback: -1,
@@ -145,12 +145,12 @@ export const parameters = {
   }),
   storagePolicy: text('storagepolicy', 'The name of a storage policy.'),
   ecPolicy: text('ecpolicy', 'The name of an erasure coding policy.'),
-  namespaceQuota: number('namespacequota', 'The allowed number of names.', {
+  namespaceQuota: number('namespacequota', 'The name quota: the maximum number of files and directories.', {
     type: 'long',
     minimum: -1,
     fallback: UNCHANGED,
   }),
-  storageSpaceQuota: number('storagespacequota', 'The allowed number of bytes.', {
+  storageSpaceQuota: number('storagespacequota', 'The space quota in bytes.', {
     type: 'long',
     minimum: -1,
     fallback: UNCHANGED,

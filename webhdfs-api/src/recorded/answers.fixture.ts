@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 
 /**
- * The answer of Apache HDFS 3.4.1 to one request. apache/record.py recorded it and replaced the values that differ in
+ * The response of Apache HDFS 3.4.1 to one request. apache/record.py recorded it and replaced the values that differ in
  * each run.
  */
 export interface Recorded {
@@ -57,7 +57,7 @@ export interface Asked extends Recorded {
   readonly headers: IncomingMessage['headers'];
 }
 
-/** Sends a request exactly as written and reads the whole answer. */
+/** Sends a request exactly as written and reads the whole response. */
 export function ask(
   port: number,
   method: string,

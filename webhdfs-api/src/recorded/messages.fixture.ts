@@ -89,7 +89,7 @@ function blockFrom(json: Json): LocatedBlockProto {
   };
 }
 
-/** The message from which Apache created the answer to GET_BLOCK_LOCATIONS. */
+/** The message from which Apache created the response to GET_BLOCK_LOCATIONS. */
 export function blocksFrom(json: Json): LocatedBlocksProto {
   const last = json.lastLocatedBlock! as Json | null;
   return {
@@ -101,7 +101,7 @@ export function blocksFrom(json: Json): LocatedBlocksProto {
   };
 }
 
-/** The message from which Apache created the answer to GETFILEBLOCKLOCATIONS. */
+/** The message from which Apache created the response to GETFILEBLOCKLOCATIONS. */
 export function locationsFrom(list: readonly Json[]): LocatedBlocksProto {
   const blocks = list.map((json) => {
     const hosts = json.hosts! as string[];

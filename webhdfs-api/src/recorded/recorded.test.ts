@@ -19,7 +19,7 @@ let datanode: FastifyInstance;
 let current: Recorded | undefined;
 let uploaded = '';
 
-/** Files that give the same answers as Apache's datanode. */
+/** Files that give the same responses as Apache's datanode. */
 const files: DfsFiles = {
   open: async (path) => {
     refuseAsRecorded();
@@ -113,7 +113,7 @@ function portOf(app: FastifyInstance): number {
   return (app.server.address() as AddressInfo).port;
 }
 
-/** The parts of an answer that are compared with Apache's answer. */
+/** The parts of a response that are compared with Apache's response. */
 function compared({ status, type, location, body }: Recorded): Recorded {
   return {
     status,
@@ -136,7 +136,7 @@ async function askNamenode(step: Step): Promise<void> {
   else assert.equal(found.status, wanted.status, wanted.why);
 }
 
-async function askDatanode(step: Step): Promise<void> {
+async function callDatanode(step: Step): Promise<void> {
   const [method] = step.request.split(' ') as [string];
   const expected = step.answers[1]!;
   current = expected;
@@ -150,6 +150,6 @@ async function askDatanode(step: Step): Promise<void> {
 for (const step of steps) {
   test(step.request.slice(0, 200), async () => {
     await askNamenode(step);
-    if (step.answers.length > 1) await askDatanode(step);
+    if (step.answers.length > 1) await callDatanode(step);
   });
 }

@@ -23,7 +23,7 @@ export interface Call {
 }
 
 /**
- * A namenode whose service returns the recorded answers of Apache as messages. WebHDFS must create the same answers
+ * A namenode whose service returns the recorded answers of Apache as messages. WebHDFS must create the same responses
  * from them.
  */
 export class RecordedService implements ClientService {
@@ -102,7 +102,7 @@ function renamed(root: Json): object {
   };
 }
 
-/** A message for HEAD requests, whose answers do not show its content. */
+/** A message for HEAD requests, whose responses do not show its content. */
 function anything(method: ClientMethod): object {
   return method === 'getListing' ? { dirList: { partialListing: [], remainingEntries: 0 } } : { fs: file(1) };
 }

@@ -44,7 +44,7 @@ const policy = record<PolicyJson>({
   systemPolicy: boolean,
 });
 
-/** The policy without a name around it, or `null` where files are replicated. */
+/** The policy without a wrapper object, or `null` for replicated files. */
 export const ecPolicyReply = nullable(policy);
 
 interface PolicyInfoJson {

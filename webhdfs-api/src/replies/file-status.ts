@@ -79,7 +79,7 @@ export const fileStatus = record<FileStatusJson>(
 
 export const fileStatusReply = named('FileStatus', fileStatus);
 
-/** Only the schema of this is used. {@link listingLines} writes the lines. */
+/** Only the schema of this reply is used. {@link listingLines} writes the lines. */
 export const fileStatusesReply = named('FileStatuses', named('FileStatus', array(fileStatus)));
 
 interface DirectoryListing {

@@ -85,7 +85,7 @@ export function map<T>({ schema, write }: Shape<T>): Shape<ReadonlyMap<string, T
   };
 }
 
-/** A value with the name of its Java class, which every answer of WebHDFS has. */
+/** Wraps a value in an object keyed by its Java class name, as WebHDFS responses do. */
 export function named<T>(name: string, { schema, write }: Shape<T>): Shape<T> {
   const head = `{${javaString(name)}:`;
   return {

@@ -27,7 +27,7 @@ const policy = record<StoragePolicyJson>({
 export const storagePolicyReply = named('BlockStoragePolicy', policy);
 export const storagePoliciesReply = named('BlockStoragePolicies', named('BlockStoragePolicy', array(policy)));
 
-/** The only policy that files keep from their creation on. Messages do not contain this fact. */
+/** The only storage policy with copyOnCreateFile set. The protobuf message does not carry that flag. */
 const COPIED = 'LAZY_PERSIST';
 
 export function storagePolicyJson(message: BlockStoragePolicyProto): StoragePolicyJson {

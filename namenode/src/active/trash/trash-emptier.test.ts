@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkpointName } from '@rfs/base/java-text';
+import { trashCheckpointName } from '@rfs/base/java-text';
 import { silentLogger } from '@rfs/base/log';
 import { MIRROR_TARGET_XATTR } from '@rfs/protocol/attributes';
 import { TestGroup, type TestNode } from '../../node/group.fixture.js';
@@ -121,7 +121,7 @@ test('the next leader continues where the last one stopped', async () => {
 
 test('a checkpoint from a client whose clock or time zone is behind is kept as long as the others', async () => {
   const { group, clock } = setUp();
-  const name = checkpointName(clock.nowMs() - 480 * MINUTE_MS);
+  const name = trashCheckpointName(clock.nowMs() - 480 * MINUTE_MS);
   make(group.node(1), `/user/ann/.Trash/${name}/f`);
   for (let i = 0; i < 2; i++) await minute(group);
   assert.deepEqual(names(group.node(1), '/user/ann/.Trash'), [name]);
@@ -133,7 +133,7 @@ test('a second checkpoint in the same second gets a number, and other entries st
   for (const cleansRoots of [false, true]) {
     const { group, clock } = setUp({ cleansRoots });
     const node = group.node(1);
-    const taken = checkpointName(clock.nowMs() + MINUTE_MS);
+    const taken = trashCheckpointName(clock.nowMs() + MINUTE_MS);
     for (const name of ['Current', taken, 'notes']) make(node, `/user/ann/.Trash/${name}`);
     await minute(group);
     assert.deepEqual(names(node, '/user/ann/.Trash'), [taken, `${taken}-1`, ...(cleansRoots ? [] : ['notes'])]);

@@ -1,19 +1,19 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { checkpointName, checkpointTime } from '@rfs/base/java-text';
+import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 import { snapshottablePaths, trashWithin } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { callInternally, type InternalClient } from '../../clients/index.js';
-import type { NextTurn } from '../../consensus/replicator/index.js';
+import type { Defer } from '../../consensus/replicator/index.js';
 import { ageAtLeader, type StateMachine } from '../../namespace/index.js';
 
 export interface TrashSettings {
   /** How long deleted files are kept; 0 means that there is no trash (fs.trash.interval). */
   readonly retentionMs: number;
   /**
-   * The time between two checks. Each one renames `Current` to a checkpoint. 0 means `retentionMs`
+   * The time between two checks. Each one renames `Current` to a trash checkpoint. 0 means `retentionMs`
    * (fs.trash.checkpoint.interval).
    */
   readonly checkpointMs: number;
@@ -29,7 +29,7 @@ export interface TrashEmptierDeps extends InternalClient {
   readonly group: { readonly leading: boolean };
   readonly machine: Pick<StateMachine, 'state'>;
   readonly clock: Clock;
-  readonly defer: NextTurn;
+  readonly defer: Defer;
   readonly log: Logger;
 }
 
@@ -40,17 +40,17 @@ interface Trash {
 }
 
 const CURRENT = 'Current';
-/** The maximum number of checkpoints in one second. They are numbered (TrashPolicyDefault). */
+/** The maximum number of trash checkpoints in one second. They get numbered suffixes (TrashPolicyDefault). */
 const MAX_ATTEMPTS = 1000;
 
 /**
- * The trash emptier, for all users. Only the leader runs it (TrashPolicyDefault.Emptier). At every full interval of the
- * clock it deletes the checkpoints that are old enough, and renames `Current` to a new one. All information that it
- * needs is in the namespace, so the next leader continues where the last one stopped. It uses the same calls as
- * clients, one after another. A delete of any size changes only two rows, and the purger does the rest.
+ * The trash emptier for all users, which only the leader runs (TrashPolicyDefault.Emptier). At each multiple of the
+ * interval, it deletes the expired trash checkpoints and renames `Current` to a new one. All its state is in the
+ * namespace, so the next leader resumes the work. It makes the same calls as a client, sequentially. A delete of any
+ * size changes only two rows, and the purger does the rest.
  *
- * Unlike in HDFS, it deletes and renames as the user of each trash. Whoever may rename a directory can move it into their
- * trash, also if they may not delete what is in it.
+ * Unlike in HDFS, it deletes and renames as the user of each trash, because a user who may rename a directory can move
+ * it into their trash even without permission to delete its contents.
  */
 export class TrashEmptier {
   private readonly deps: TrashEmptierDeps;
@@ -92,24 +92,28 @@ export class TrashEmptier {
     for await (const trash of this.roots()) {
       if (!this.isActive) return;
       const refusal = await this.emptyOne(trash);
-      if (refusal !== undefined) this.deps.log.warn('a trash cannot be emptied', { ...trash, reason: refusal.message });
-      // Calls may be answered at once, and there may be many home directories.
+      if (refusal !== undefined)
+        this.deps.log.warn('a trash directory cannot be emptied', { ...trash, reason: refusal.message });
+      // Yield, because calls may complete synchronously and there may be many home directories.
       await new Promise<void>((resolve) => this.deps.defer(resolve));
     }
   }
 
   private async emptyOne(trash: Trash): Promise<Failure | undefined> {
-    const found = await this.ask('getFileInfo', { src: trash.root });
+    const found = await this.request('getFileInfo', { src: trash.root });
     if (isFailure(found)) return found;
     if (found.fs === undefined) return undefined;
     // The source site empties a mirrored trash.
-    const mirror = await this.ask('rfsIsInMirrorTarget', { src: trash.root });
+    const mirror = await this.request('rfsIsInMirrorTarget', { src: trash.root });
     if (isFailure(mirror)) return mirror;
     if (mirror.result) return undefined;
     // In the shared trash of a zone, anybody can make a directory with the name of a superuser.
     const { owner } = found.fs;
     if (owner !== trash.user && owner !== this.deps.user) {
-      return failure('AccessControlException', `It belongs to ${owner}. Give it to ${trash.user}, or delete it`);
+      return failure(
+        'AccessControlException',
+        `It is owned by ${owner}. Change its owner to ${trash.user}, or delete it`,
+      );
     }
     return (await this.deleteExpired(trash)) ?? (await this.createCheckpoint(trash));
   }
@@ -122,7 +126,7 @@ export class TrashEmptier {
       for await (const user of this.namesIn(trashWithin(zone))) yield { root: `${trashWithin(zone)}/${user}`, user };
     }
     if (!besideSnapshots) return;
-    const listed = await this.ask('getSnapshottableDirListing', {});
+    const listed = await this.request('getSnapshottableDirListing', {});
     if (isFailure(listed)) return;
     for (const trash of snapshottablePaths(listed).map(trashWithin)) {
       for await (const user of this.namesIn(trash)) yield { root: `${trash}/${user}`, user };
@@ -132,7 +136,7 @@ export class TrashEmptier {
   /** The paths of the encryption zones. Each has its own trash, because files cannot be moved out of it. */
   private async *encryptionZones(): AsyncGenerator<string> {
     for (let id = 0, hasMore = true; hasMore; ) {
-      const page = await this.ask('listEncryptionZones', { id });
+      const page = await this.request('listEncryptionZones', { id });
       if (isFailure(page)) {
         this.deps.log.warn('the encryption zones cannot be listed for their trash', { reason: page.message });
         return;
@@ -149,17 +153,17 @@ export class TrashEmptier {
       if (!this.isActive) return undefined;
       if (name === CURRENT) continue;
       const path = `${root}/${name}`;
-      const madeMs = checkpointTime(name);
+      const madeMs = trashCheckpointTime(name);
       if (madeMs === undefined && !this.settings.cleansRoots)
         log.warn('a trash directory contains an entry that is not a checkpoint', { path });
       const isOld = madeMs === undefined ? this.settings.cleansRoots : await this.isExpired(path, madeMs);
       if (!isOld) continue;
-      const deleted = await this.ask('delete', { src: path, recursive: true }, user);
-      if (!isFailure(deleted)) log.info('deleted a checkpoint of a trash', { path });
+      const deleted = await this.request('delete', { src: path, recursive: true }, user);
+      if (!isFailure(deleted)) log.info('deleted a trash checkpoint', { path });
       else if (deleted.code !== 'AccessControlException') return deleted;
       else {
         const text =
-          'a checkpoint stays, because the user of its trash may not delete it. A superuser can move or delete it';
+          'a trash checkpoint was kept because its user lacks permission to delete it. A superuser can move or delete it';
         log.warn(text, { path, reason: deleted.message });
       }
     }
@@ -167,28 +171,29 @@ export class TrashEmptier {
   }
 
   /**
-   * The name of a checkpoint has the clock and the time zone of whoever made it, which may be a client with `-expunge`. So its
-   * modification time must be old too. That is the file system's own, and after the checkpoint before it.
+   * The name of a trash checkpoint uses the clock and time zone of its creator, which may be a client running
+   * `-expunge`. So its modification time, which is set by the file system and is later than the previous trash
+   * checkpoint, must have expired too.
    */
   private async isExpired(path: string, madeMs: number): Promise<boolean> {
     const { machine, clock } = this.deps;
     const isOld = (timeMs: number) => ageAtLeader(machine.state, timeMs, clock.nowMs()) > this.settings.retentionMs;
     if (!isOld(madeMs)) return false;
-    const found = await this.ask('getFileInfo', { src: path });
+    const found = await this.request('getFileInfo', { src: path });
     return !isFailure(found) && found.fs !== undefined && isOld(found.fs.modification_time);
   }
 
   private async createCheckpoint({ root, user }: Trash): Promise<Failure | undefined> {
     const current = `${root}/${CURRENT}`;
-    const found = await this.ask('getFileInfo', { src: current });
+    const found = await this.request('getFileInfo', { src: current });
     if (isFailure(found)) return found;
     if (found.fs === undefined) return undefined;
-    const base = `${root}/${checkpointName(this.deps.clock.nowMs())}`;
+    const base = `${root}/${trashCheckpointName(this.deps.clock.nowMs())}`;
     for (let attempt = 0; ; attempt++) {
       const path = attempt === 0 ? base : `${base}-${attempt}`;
-      const renamed = await this.ask('rename2', { src: current, dst: path, overwriteDest: false }, user);
+      const renamed = await this.request('rename2', { src: current, dst: path, overwriteDest: false }, user);
       if (!isFailure(renamed)) {
-        this.deps.log.info('made a checkpoint of a trash', { path });
+        this.deps.log.info('created a trash checkpoint', { path });
         return undefined;
       }
       if (renamed.code !== 'FileAlreadyExistsException' || attempt === MAX_ATTEMPTS) return renamed;
@@ -198,9 +203,9 @@ export class TrashEmptier {
   /** The names in a directory, page by page. No names when the directory does not exist. */
   private async *namesIn(directory: string): AsyncGenerator<string> {
     for (let startAfter: Uint8Array = new Uint8Array(0), left = 1; left > 0; ) {
-      const page = await this.ask('getListing', { src: directory, startAfter, needLocation: false });
+      const page = await this.request('getListing', { src: directory, startAfter, needLocation: false });
       if (isFailure(page)) {
-        this.deps.log.warn('a directory of trash cannot be listed', { directory, reason: page.message });
+        this.deps.log.warn('a trash directory cannot be listed', { directory, reason: page.message });
         return;
       }
       const entries = page.dirList?.partialListing ?? [];
@@ -210,7 +215,7 @@ export class TrashEmptier {
     }
   }
 
-  private ask<M extends ClientMethod>(
+  private request<M extends ClientMethod>(
     method: M,
     request: RequestOf<M>,
     user = this.deps.user,

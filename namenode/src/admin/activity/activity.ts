@@ -17,7 +17,9 @@ export interface ActivitySources {
 
 /** The activity of this namenode, and the state of the cluster, over time. */
 export class Activity {
-  /** The samples of whichever namenode was the leader. Those of other namenodes are merged in from outside. */
+  /**
+   * The samples taken by whichever namenode was the leader. Samples of other namenodes are added with `History.merge`.
+   */
   readonly history = clusterHistory();
   readonly timeline = new Timeline();
   readonly calls: TopCalls;
@@ -46,7 +48,7 @@ export class Activity {
     this.listeners.clear();
   }
 
-  /** Calls `listener` with each new sample. The returned function stops that. */
+  /** Calls `listener` with each new sample. Returns a function that unsubscribes the listener. */
   watch(listener: (atMs: number, sample: Sample) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -59,7 +61,7 @@ export class Activity {
     const seconds = (nowMs - this.sampledMs) / 1000;
     const now = stats(nowMs);
     const { calls, latencies } = this;
-    // A namenode that has just started knows no datanodes. That is not an empty cluster.
+    // A namenode that has just started knows no datanodes. Its capacity of 0 means unknown, not an empty cluster.
     const isKnown = now.capacityBytes > 0;
     const sample: Sample = {
       operations: (calls.total - this.callsBefore) / seconds,

@@ -4,17 +4,22 @@ import type { ClusterHistory } from './history.js';
 export interface Growth {
   /** Negative when it shrinks. */
   readonly bytesPerDay: number;
-  /** The length of the time that was looked at. */
+  /** The length of the period from which the growth was estimated. */
   readonly basisMs: number;
 }
 
 const DAY_MS = 86_400_000;
-/** A whole week contains the busy and the quiet days. */
+/** The period from which growth is estimated. A whole week includes both busy and quiet days. */
 const BASIS_MS = 7 * DAY_MS;
-/** Fewer hours than this are not used, and fewer minutes give no result. */
+/**
+ * The minimum number of points for an estimate. With fewer hourly points, minutes are used; with fewer minutes, there
+ * is no estimate.
+ */
 const MIN_POINTS = 24;
 
-/** The growth of the last week, or of as much as is known; undefined in the first 24 minutes. */
+/**
+ * The growth of the used space over the last week, or over the available history; undefined in the first 24 minutes.
+ */
 export function growthOf(history: ClusterHistory, nowMs: number): Growth | undefined {
   const { month, day } = history.since(nowMs - BASIS_MS, nowMs);
   return slopeOf(month.series.usedBytes, month.stepMs) ?? slopeOf(day.series.usedBytes, day.stepMs);

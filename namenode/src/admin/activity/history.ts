@@ -1,4 +1,4 @@
-/** How several neighbouring values are joined into one point. */
+/** How adjacent values are aggregated into one point. `most` is the maximum. */
 type Join = 'mean' | 'most' | 'last';
 
 /** The length of a step, and the number of steps that are kept. */
@@ -25,7 +25,7 @@ class Ring<Name extends string> {
   private readonly values: Float64Array;
   /** The number of the newest step: the wall-clock time divided by the step. */
   private newest = 0;
-  /** How many samples were joined for this step. */
+  /** The number of samples aggregated into the newest step. */
   private joined = 0;
 
   constructor(joins: Readonly<Record<Name, Join>>, [stepMs, length]: Resolution) {
@@ -57,7 +57,7 @@ class Ring<Name extends string> {
     return this.last(nowMs, Math.max(0, Math.min(steps, this.length)), 1);
   }
 
-  /** Takes over what another ring returned from `since`. Steps that are too old, or in the future, are left out. */
+  /** Merges the result of another ring's `since`. Steps that are too old or in the future are skipped. */
   merge({ stepMs, startMs, series }: Columns<Name>, nowMs: number, overwrite: boolean): void {
     if (stepMs !== this.stepMs) return;
     this.moveTo(nowMs);
@@ -71,7 +71,7 @@ class Ring<Name extends string> {
     }
   }
 
-  /** `count` points of `each` steps, of which the last one ends now. */
+  /** The newest `count` points, each aggregated from `each` steps. The last point ends at `nowMs`. */
   private last(nowMs: number, count: number, each: number): Columns<Name> {
     const first = Math.floor(nowMs / this.stepMs) + 1 - count * each;
     const series = Object.fromEntries(
@@ -91,7 +91,10 @@ class Ring<Name extends string> {
     return (step % this.length) * this.names.length + column;
   }
 
-  /** Makes the step of this time the newest, and empties those in between, forwards or backwards. */
+  /**
+   * Makes the step that contains `nowMs` the newest, and clears the steps in between. The clock may have moved either
+   * way.
+   */
   private moveTo(nowMs: number): void {
     const step = Math.floor(nowMs / this.stepMs);
     // If the clock was set back only a little, new samples are added to the newest step.
@@ -118,7 +121,7 @@ class Ring<Name extends string> {
   }
 }
 
-/** Joins the value `before`, which stands for `count` values, with one more value. */
+/** Adds one value to `before`, which is the aggregate of `count` values. */
 function joined(how: Join, before: number, count: number, next: number): number {
   if (Number.isNaN(next)) return before;
   if (Number.isNaN(before)) return next;
@@ -151,7 +154,7 @@ export class History<Name extends string, Range extends string> {
     return this.byRange((range) => this.rings[range].since(sinceMs, nowMs));
   }
 
-  /** Takes over the values of another history. Without `overwrite` they only fill gaps. */
+  /** Merges the values of another history. Without `overwrite`, they only fill gaps. */
   merge(other: Readonly<Record<Range, Columns<Name>>>, nowMs: number, overwrite: boolean): void {
     for (const range of this.ranges) this.rings[range].merge(other[range], nowMs, overwrite);
   }
@@ -162,7 +165,7 @@ export class History<Name extends string, Range extends string> {
 }
 
 const CLUSTER_SERIES = {
-  /** Answered calls per second. */
+  /** Completed calls per second. */
   operations: 'mean',
   /** Bytes per second that datanodes sent to readers. */
   bytesRead: 'mean',

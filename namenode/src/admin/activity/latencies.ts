@@ -1,8 +1,8 @@
-/** Each doubling of the time has this many buckets, so the error of a percentile is at most about a tenth. */
-const PARTS = 8;
-const PART_BITS = 3;
+/** Histogram buckets per power of two of the duration. The error of a percentile is thus at most about 10%. */
+const SUB_BUCKETS = 8;
+const SUB_BUCKET_BITS = 3;
 /** Enough buckets for up to nine minutes. */
-const BUCKETS = 29 * PARTS;
+const BUCKETS = 29 * SUB_BUCKETS;
 
 /** The durations of calls since the last reset. PERF: recording a call costs one addition. */
 export class Latencies {
@@ -10,15 +10,15 @@ export class Latencies {
   private count = 0;
 
   record(tookMs: number): void {
-    // The first bits of the number select the doubling, and the next bits select the part of it.
-    const scaled = Math.min(tookMs * 1000 * PARTS + PARTS, 0xffff_ffff) >>> 0;
-    const doubling = 31 - Math.clz32(scaled) - PART_BITS;
-    const bucket = doubling * PARTS + ((scaled >>> doubling) & (PARTS - 1));
+    // The highest set bit selects the power of two, and the following bits select the sub-bucket.
+    const scaled = Math.min(tookMs * 1000 * SUB_BUCKETS + SUB_BUCKETS, 0xffff_ffff) >>> 0;
+    const doubling = 31 - Math.clz32(scaled) - SUB_BUCKET_BITS;
+    const bucket = doubling * SUB_BUCKETS + ((scaled >>> doubling) & (SUB_BUCKETS - 1));
     this.buckets[bucket] = (this.buckets[bucket] as number) + 1;
     this.count++;
   }
 
-  /** The time in ms within which `share` of all calls were answered; NaN when there were no calls. */
+  /** The time in ms within which `share` of all calls completed; NaN when there were no calls. */
   percentile(share: number): number {
     if (this.count === 0) return Number.NaN;
     let left = Math.ceil(this.count * share);
@@ -27,9 +27,9 @@ export class Latencies {
       left -= this.buckets[bucket] as number;
       if (left <= 0) break;
     }
-    const doubling = Math.floor(bucket / PARTS);
-    const upper = (PARTS + (bucket % PARTS) + 1) * 2 ** doubling;
-    return (upper - PARTS) / PARTS / 1000;
+    const doubling = Math.floor(bucket / SUB_BUCKETS);
+    const upper = (SUB_BUCKETS + (bucket % SUB_BUCKETS) + 1) * 2 ** doubling;
+    return (upper - SUB_BUCKETS) / SUB_BUCKETS / 1000;
   }
 
   reset(): void {

@@ -4,16 +4,16 @@ export const EVENT_KINDS = ['namenode', 'datanode', 'disk', 'safe-mode', 'data',
 
 /** Something that happened in the cluster. */
 export interface TimelineEvent {
-  /** Wall clock of the namenode that saw it. */
+  /** Wall-clock time in ms at the namenode that observed the event. */
   readonly atMs: number;
   readonly kind: (typeof EVENT_KINDS)[number];
   readonly level: 'ok' | 'healing' | 'warning' | 'danger';
   readonly text: string;
-  /** The name of the member or datanode that it is about. */
+  /** The name of the group member or datanode that the event concerns. */
   readonly node: string | null;
-  /** The operator who did it. */
+  /** The operator who caused the event. */
   readonly user: string | null;
-  /** What has changed its state, such as the liveness of one datanode; null for an event that begins no state. */
+  /** The key of the state that the event changes, such as the liveness of one datanode; null for a stateless event. */
   readonly subject: string | null;
   readonly state: string | null;
 }
@@ -32,7 +32,9 @@ const MAX_TEXT_LENGTH = 500;
 /** The newest events. They are a set, so the timelines of several namenodes become equal when they are merged. */
 export class Timeline {
   private sorted: readonly TimelineEvent[] = [];
-  /** The newest event of each subject. It outlives the list while the state is not normal. */
+  /**
+   * The newest event of each subject. While the state is not normal, the event is kept even after it has left the list.
+   */
   private readonly states = new Map<string, TimelineEvent>();
   private checksum: number | undefined;
 
@@ -41,7 +43,7 @@ export class Timeline {
     return this.sorted;
   }
 
-  /** Equal for timelines with the same events. */
+  /** A fingerprint that is equal for timelines with the same events. */
   get mark(): string {
     this.checksum ??= crc32c(Buffer.from(this.sorted.map(keyOf).join('\n')));
     return this.checksum.toString(36);

@@ -23,16 +23,20 @@ const MINUTE_MS = 60_000;
 /** The longest period that is recorded, as in HDFS's nntop. */
 const MINUTES = 25;
 /**
- * The first calls of a minute are all counted, then one call out of 32, and later one out of 1024, with that weight.
- * Each of these steps counts 1000 calls.
+ * The sampling factor. In each minute, the first calls are all counted, then 1 in 32, and later 1 in 1024, with the
+ * corresponding weight. Each stage takes 1000 samples.
  */
 const STEP = 32;
 const COUNTED_PER_STEP = 1000;
 /** The number of names that are kept for each minute. Rare ones are dropped. */
 const KEPT = 500;
-/** The number of names in each list of a report. It is more than anybody shows, so that reports can be added up. */
+/**
+ * The number of names in each list of a report. It exceeds the number that is displayed, so that reports can be summed.
+ */
 const REPORTED = 100;
-/** A caller can send a path of many megabytes, and it would stay in memory. */
+/**
+ * Limits the paths that are counted, because a caller can send a path of many megabytes, which would stay in memory.
+ */
 const MAX_COUNTED_PATH_LENGTH = 2000;
 /** The default of hadoop.caller.context.max.size. */
 const MAX_JOB_LENGTH = 128;
@@ -116,18 +120,18 @@ export class TopCalls {
     if (isSampled(number, each)) count(current.counts, method, request, origin, each);
   }
 
-  /** The busiest names of the last `minutes`. Of the minute in which that period begins, a part is counted. */
+  /** The most frequent names of the last `minutes`. The oldest minute of the period is counted in part. */
   of(minutes: number): TopReport {
     const now = this.clock.nowMs() / MINUTE_MS;
     const all = new Counts();
     for (const { number, counts } of this.minutes) {
       const share = number > now ? 0 : Math.min(1, number + 1 - (now - minutes));
       if (share <= 0) continue;
-      const part = (calls: number): number => Math.ceil(calls * share);
-      for (const [job, calls] of counts.jobs) add(all.jobs, job, part(calls));
-      for (const [directory, calls] of counts.directories) add(all.directories, directory, part(calls));
+      const scaled = (calls: number): number => Math.ceil(calls * share);
+      for (const [job, calls] of counts.jobs) add(all.jobs, job, scaled(calls));
+      for (const [directory, calls] of counts.directories) add(all.directories, directory, scaled(calls));
       for (const [user, methods] of counts.users) {
-        for (const [method, calls] of methods) all.addCalls(user, method, part(calls));
+        for (const [method, calls] of methods) all.addCalls(user, method, scaled(calls));
       }
     }
     return all.report();
@@ -148,15 +152,15 @@ export function joinTopReports(reports: readonly TopReport[]): TopReport {
   return all.report(operations);
 }
 
-/** One call out of this many is counted. `number` is how many calls the minute had before. */
+/** The sampling weight: one in this many calls is counted. `number` is the count of earlier calls in the minute. */
 function weightOf(number: number): number {
   if (number < COUNTED_PER_STEP) return 1;
   return number < COUNTED_PER_STEP * STEP ? STEP : STEP * STEP;
 }
 
 /**
- * True for one of each `each` numbers. Its place among them varies (Fibonacci hashing). With a fixed place, a client that
- * repeats four kinds of calls would be seen with only one of them.
+ * True for one in every `each` numbers. The sampled position varies (Fibonacci hashing). With a fixed position, a
+ * client that cycles through four kinds of calls would be sampled on only one kind.
  */
 function isSampled(number: number, each: number): boolean {
   const hash = Math.imul(Math.floor(number / each), 0x9e3779b9) >>> 22;
@@ -174,8 +178,8 @@ function count(counts: Counts, method: string, request: object, { user, callerCo
 }
 
 /**
- * The job of a caller context. MapReduce, Tez and Spark name each task there, so the id of the YARN application or of
- * Spark's own is taken from it. Any other context counts as a whole, without the fields that HDFS's router adds.
+ * The job that a caller context belongs to. MapReduce, Tez and Spark name each task in the context, so the YARN or
+ * Spark application id is extracted. Any other context is used whole, without the fields that HDFS's router adds.
  */
 function jobOf(callerContext: string): string {
   // A copy, because a slice would keep the whole context in memory.

@@ -124,7 +124,7 @@ export class Bench {
     this.cluster.settle();
   }
 
-  /** Runs all turns of the event loop that are waiting now. */
+  /** Runs all event-loop iterations that are waiting now. */
   turn(): void {
     for (let next = this.turns.shift(); next !== undefined; next = this.turns.shift()) next();
   }
@@ -159,8 +159,8 @@ export class Bench {
     );
   }
 
-  /** The whole answer. Dates and durations are replaced by fixed words. */
-  ask(query: string, user: User = 'root'): string {
+  /** The whole response. Dates and durations are replaced by fixed words. */
+  request(query: string, user: User = 'root'): string {
     let text = '';
     let ended = false;
     this.start(query, user, {

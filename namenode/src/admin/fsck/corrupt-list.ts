@@ -12,7 +12,7 @@ import type { FsckDeps } from './deps.js';
 
 /** The number of slots of the block map that one step checks. It takes well under a millisecond. */
 const SLOTS_PER_STEP = 20_000;
-/** The number of missing blocks in one step. Each one needs a look-up in the tree. */
+/** The number of missing blocks handled in one step. Each needs a lookup of its file in the namespace. */
 const OWNERS_AT_ONCE = 100;
 /** The number of snapshots that one step looks into. */
 const SNAPSHOTS_AT_ONCE = 100;
@@ -35,7 +35,7 @@ export class CorruptList {
   private cookie: string;
   private slot: number;
   private atEnd = false;
-  /** Whose snapshots are searched too; undefined when only the present files are listed. */
+  /** The caller on whose behalf snapshots are searched too; undefined if only current files are listed. */
   private readonly searcher: Caller | undefined;
   private readonly places: Place[] = [];
 
@@ -48,7 +48,7 @@ export class CorruptList {
     this.slot = /^[0-9]{1,15}$/.test(this.cookie) ? Number(this.cookie) : 0;
   }
 
-  /** Continues the search a little. Returns true when the page is full or the end was reached. */
+  /** Runs one step of the search. Returns true when the page is full or the search has ended. */
   step(): boolean {
     const { blocks, config } = this.deps;
     if (blocks.missingBlocks === 0) return true;

@@ -4,7 +4,7 @@ import type { AuditLog, ClientsConfig } from '../../clients/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import type { ClientScheduler } from '../../runtime/index.js';
 
-/** What a check needs. */
+/** The dependencies of fsck. */
 export interface FsckDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;

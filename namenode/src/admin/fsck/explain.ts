@@ -9,8 +9,8 @@ import type { BlockHealth, StaleRule } from './replicas.js';
 
 /** The maximum number of datanodes that an explanation names. */
 const NAMED = 5;
-/** A namenode that follows, or has just started, may not know all replicas. */
-const ASK_ACTIVE = 'Ask the active namenode, once it is out of safe mode.';
+/** Advice for a follower or a namenode that has just started, which may not know all replicas. */
+const USE_ACTIVE = 'Run fsck on the active namenode after it has left safe mode.';
 
 /** The information that explanations use. */
 export interface ExplainDeps {
@@ -20,7 +20,7 @@ export interface ExplainDeps {
   readonly rule: StaleRule;
 }
 
-/** A block with a problem. */
+/** A block with a problem, and its file. */
 export interface AffectedFile {
   readonly path: string;
   readonly health: BlockHealth;
@@ -40,8 +40,8 @@ export function explained(name: string, explanation: Explanation | undefined): s
 
 /** Explains the state of the last block of a file that is open for writing. */
 export function explainOpen(blocks: BlockManager, path: string, { id, state }: BlockAtOffset): Explanation {
-  const names = `rfs dfsadmin -listOpenFiles -path ${shellWord(path)} names it.`;
-  const closed = 'the namenode closes the file by itself, at the latest after dfs.namenode.lease-hard-limit-sec.';
+  const names = `rfs dfsadmin -listOpenFiles -path ${shellWord(path)} shows the writer.`;
+  const closed = 'the namenode closes the file automatically, at the latest after dfs.namenode.lease-hard-limit-sec.';
   switch (state) {
     case BlockState.UNDER_RECOVERY:
       return [
@@ -61,58 +61,58 @@ export function explainOpen(blocks: BlockManager, path: string, { id, state }: B
 function awaited({ awaited, dead, gone }: ExpectedLocations): string {
   const silent = [...awaited, ...dead.map(({ datanode }) => datanode.name), ...gone];
   if (silent.length === 0)
-    return 'Nothing: the file is closed after that. All datanodes that it was written to are running.';
+    return 'Nothing: the file is closed after the recovery. All datanodes that it was written to are running.';
   return (
-    `These datanodes may have bytes of it that nobody else has, so start them if they are down: ${silent.join(', ')}. ` +
-    'If they are lost and the file stays open, delete it.'
+    'These datanodes may have data that no other datanode has, so start them if they are down: ' +
+    `${silent.join(', ')}. If they are lost and the file stays open, delete the file.`
   );
 }
 
 /** What happened to a block, when it happened, and what to do next; undefined for a healthy block. */
-export function explain(deps: ExplainDeps, patient: AffectedFile): Explanation | undefined {
-  const { block, health } = patient;
+export function explain(deps: ExplainDeps, waitAdvice: AffectedFile): Explanation | undefined {
+  const { block, health } = waitAdvice;
   const { numbers, total, wanted } = health;
   const replicas = block?.replicas ?? [];
   if (health.isCorrupt)
     return corrupt(
       deps,
-      patient,
+      waitAdvice,
       replicas.filter(({ corrupt }) => corrupt),
     );
-  if (total < health.minimum) return missing(deps, patient);
+  if (total < health.minimum) return missing(deps, waitAdvice);
   if (block?.dispute === 'undecided') return DISPUTE;
-  if (block?.parityMismatch !== undefined) return wrongParity(patient.path, block);
-  if (total < wanted) return tooFew(deps, patient);
+  if (block?.parityMismatch !== undefined) return wrongParity(waitAdvice.path, block);
+  if (total < wanted) return tooFew(deps, waitAdvice);
   if (health.missingRacks > 0) return misplaced(health.missingRacks);
   if (health.dependsOnRack) return RACK_DEPENDENT;
   if (numbers.live > wanted && numbers.stale > 0) return surplus(numbers.live - wanted, replicas);
   return silent(deps, replicas);
 }
 
-function missing(deps: ExplainDeps, patient: AffectedFile): Explanation {
+function missing(deps: ExplainDeps, waitAdvice: AffectedFile): Explanation {
   const dead = names(deps.blocks.datanodeReport('DEAD'));
   const back =
     dead === ''
       ? 'No datanode is known to be dead. If a datanode has not registered since the namenode started, start it.'
-      : `Start the datanodes that are dead, with their old data directories: ${dead}.`;
-  if (!deps.blocks.isPopulatingQueues) return ['no replica of it is known here.', `${back} ${ASK_ACTIVE}`];
+      : `Start the dead datanodes with their original data directories: ${dead}.`;
+  if (!deps.blocks.isPopulatingQueues) return ['no replica of it is known here.', `${back} ${USE_ACTIVE}`];
   return [
-    `${shortage(patient.health) ?? 'no good replica is left'}. ${told(deps, patient)}`,
+    `${shortage(waitAdvice.health) ?? 'no good replica is left'}. ${historyOf(deps, waitAdvice)}`,
     `${back} If that is not possible, the block is lost: restore the file from a copy, or save what is left with ` +
-      salvage(patient.path),
+      salvage(waitAdvice.path),
   ];
 }
 
-function corrupt(deps: ExplainDeps, patient: AffectedFile, replicas: BlockInspection['replicas']): Explanation {
-  const short = shortage(patient.health);
+function corrupt(deps: ExplainDeps, waitAdvice: AffectedFile, replicas: BlockInspection['replicas']): Explanation {
+  const short = shortage(waitAdvice.health);
   const what = short === undefined ? 'every replica is corrupt' : `${short}. These are corrupt`;
-  const happened = `${what}: ${reasons(replicas)}. ${told(deps, patient)}`;
-  if (!deps.blocks.isPopulatingQueues) return [happened, ASK_ACTIVE];
+  const happened = `${what}: ${reasons(replicas)}. ${historyOf(deps, waitAdvice)}`;
+  if (!deps.blocks.isPopulatingQueues) return [happened, USE_ACTIVE];
   return [
     happened,
     'No replica is deleted automatically while no good one is known. Check the disks of these datanodes. If one ' +
       'with a good replica is down, start it. Otherwise restore the file from a copy, or save what can be read with ' +
-      salvage(patient.path),
+      salvage(waitAdvice.path),
   ];
 }
 
@@ -127,33 +127,33 @@ function salvage(path: string): string {
   return `rfs fsck ${shellWord(path)} -salvage.`;
 }
 
-function tooFew(deps: ExplainDeps, patient: AffectedFile): Explanation {
+function tooFew(deps: ExplainDeps, waitAdvice: AffectedFile): Explanation {
   const { blocks } = deps;
-  const { block } = patient;
-  const { redundancy, total, wanted } = patient.health;
+  const { block } = waitAdvice;
+  const { redundancy, total, wanted } = waitAdvice.health;
   const able = blocks.datanodeReport('LIVE').filter((datanode) => datanode.inService).length;
   const dead = names(blocks.datanodeReport('DEAD'));
-  const spoiled = block?.replicas.filter(({ corrupt }) => corrupt) ?? [];
+  const corruptReplicas = block?.replicas.filter(({ corrupt }) => corrupt) ?? [];
   const happened =
     `${total} of ${wanted} ${isStriped(redundancy) ? 'internal blocks' : 'replicas'} are known. ` +
     (dead === '' ? 'No datanode is dead.' : `These datanodes are dead: ${dead}.`) +
-    (spoiled.length === 0 ? '' : ` Corrupt: ${reasons(spoiled)}. ${told(deps, patient)}`);
-  const ordered = block?.ordered.map(({ datanode }) => datanode.name) ?? [];
-  if (ordered.length > 0) return [happened, `Nothing: a copy is on its way to ${ordered.join(', ')}.`];
-  if (!blocks.isPopulatingQueues) return [happened, ASK_ACTIVE];
-  if (isStriped(redundancy) && able - spoiled.length < wanted)
+    (corruptReplicas.length === 0 ? '' : ` Corrupt: ${reasons(corruptReplicas)}. ${historyOf(deps, waitAdvice)}`);
+  const scheduled = block?.scheduled.map(({ datanode }) => datanode.name) ?? [];
+  if (scheduled.length > 0) return [happened, `Nothing: the block is being re-replicated to ${scheduled.join(', ')}.`];
+  if (!blocks.isPopulatingQueues) return [happened, USE_ACTIVE];
+  if (isStriped(redundancy) && able - corruptReplicas.length < wanted)
     return [happened, needsDatanodes(redundancy, able, wanted)];
   if (able < wanted) {
     return [
       happened,
       `Only ${able} datanodes are in service. Start more, or reduce the number of replicas: ` +
-        `rfs fs -setrep ${Math.max(1, able)} ${shellWord(literalGlob(patient.path))}`,
+        `rfs fs -setrep ${Math.max(1, able)} ${shellWord(literalGlob(waitAdvice.path))}`,
     ];
   }
   return [
     happened,
-    'Nothing at first: it is in the queue for copying. If it is still there after some minutes, look for datanodes ' +
-      'that are full or busy with rfs dfsadmin -report.',
+    'Nothing for now: the block is queued for re-replication. If it is still queued after a few minutes, check ' +
+      'for full or busy datanodes with rfs dfsadmin -report.',
   ];
 }
 
@@ -176,12 +176,12 @@ function surplus(count: number, replicas: BlockInspection['replicas']): Explanat
   const stale = replicas.filter(({ storage }) => storage.contentsStale);
   return [
     `it has ${count} replica${count === 1 ? '' : 's'} too many.`,
-    'Nothing: surplus replicas are deleted once these datanodes have reported their blocks again: ' +
+    'Nothing: excess replicas are deleted after these datanodes send their next block report: ' +
       `${names(stale.map(({ storage }) => storage.datanode))}.`,
   ];
 }
 
-/** Explains replicas on datanodes that may be failing. */
+/** Explains a block with replicas on stale datanodes. */
 function silent({ rule }: ExplainDeps, replicas: BlockInspection['replicas']): Explanation | undefined {
   const quiet = replicas
     .filter(({ good, storage }) => good && storage.datanode.isStale(rule.nowMs, rule.staleIntervalMs))
@@ -189,9 +189,10 @@ function silent({ rule }: ExplainDeps, replicas: BlockInspection['replicas']): E
   if (quiet.length === 0) return undefined;
   const longestMs = maxOf(quiet.map(({ lastUpdateMs }) => rule.nowMs - lastUpdateMs));
   return [
-    `no heartbeat has come for ${Math.round(longestMs / 1000)} s from ${names(quiet)}.`,
+    `no heartbeat has been received for ${Math.round(longestMs / 1000)} s from ${names(quiet)}.`,
     'Check these datanodes and the network to them. A datanode that is silent for ten heartbeats and twice ' +
-      'dfs.namenode.heartbeat.recheck-interval counts as dead; then its replicas are copied to others automatically.',
+      'dfs.namenode.heartbeat.recheck-interval is declared dead, and its blocks are then re-replicated ' +
+      'automatically.',
   ];
 }
 
@@ -200,21 +201,21 @@ function reasons(replicas: BlockInspection['replicas']): string {
 }
 
 function wrongParity(path: string, { parityMismatch, replicas }: BlockInspection): Explanation {
-  const suspect = replicas.find(({ unit }) => unit === parityMismatch?.suspect);
+  const suspect = replicas.find(({ blockIndex }) => blockIndex === parityMismatch?.suspect);
   const happened = 'its parity does not match its data, and each internal block matches its own checksums.';
   const restore = `Restore ${shellWord(path)} from a copy`;
   if (suspect === undefined) return [happened, `${restore}. It is not known which internal block is wrong.`];
   return [
-    `${happened} The others agree without blk_${idToText(suspect.id)} on ${suspect.storage.datanode.name}.`,
+    `${happened} The other internal blocks are consistent without blk_${idToText(suspect.id)} on ${suspect.storage.datanode.name}.`,
     `${restore}, or move the files of that internal block out of its datanode's directory. It is then reconstructed ` +
       'from the others, and the group is checked again. Nothing is deleted automatically.',
   ];
 }
 
 const RACK_DEPENDENT: Explanation = [
-  'one rack holds more of its internal blocks than it can lose.',
-  'They move by themselves if another rack has a free datanode. Otherwise add racks or datanodes (rfs ec ' +
-    '-verifyClusterSetup), or convert the file to replicas or another policy (rfs ec -convert).',
+  'one rack holds more of its internal blocks than the block group can afford to lose.',
+  'The internal blocks are moved automatically if another rack has a free datanode. Otherwise add racks or ' +
+    'datanodes (rfs ec -verifyClusterSetup), or convert the file to replicas or another policy (rfs ec -convert).',
 ];
 
 const DISPUTE: Explanation = [
@@ -223,24 +224,24 @@ const DISPUTE: Explanation = [
     'from a copy. Nothing is deleted automatically.',
 ];
 
-function told({ wallMinusMonotonicMs }: ExplainDeps, { block }: AffectedFile): string {
+function historyOf({ wallMinusMonotonicMs }: ExplainDeps, { block }: AffectedFile): string {
   const incidents = block?.incidents ?? [];
   const at = (ms: number): string => new Date(ms + wallMinusMonotonicMs).toISOString().replace(/\.\d+Z$/, 'Z');
-  if (incidents.length === 0) return 'This namenode does not know when it happened: it was before its start.';
+  if (incidents.length === 0) return 'The time is unknown: it happened before this namenode started.';
   return incidents
     .map(({ kind, datanode, atMs, lastHeardMs, by }) => {
       const reporter = by === '' ? '' : ` by ${by}`;
       switch (kind) {
         case 'DIED':
-          return `The last good one was on ${datanode}, declared dead at ${at(atMs)} (last heartbeat at ${at(lastHeardMs)}).`;
+          return `The last good replica was on ${datanode}, declared dead at ${at(atMs)} (last heartbeat at ${at(lastHeardMs)}).`;
         case 'VOLUME_FAILED':
-          return `The last good one was on a volume of ${datanode} that failed at ${at(atMs)}.`;
+          return `The last good replica was on a volume of ${datanode} that failed at ${at(atMs)}.`;
         case 'GONE':
           return `${datanode} reported at ${at(atMs)} that it no longer has its replica.`;
         case 'REPORTED_CORRUPT':
           return `The replica on ${datanode} was reported corrupt${reporter} at ${at(atMs)}.`;
         case 'ODD':
-          return `${datanode} reported a replica with a different length or stamp at ${at(atMs)}.`;
+          return `${datanode} reported a replica with a different length or generation stamp at ${at(atMs)}.`;
         default:
           return unreachable(kind);
       }

@@ -35,7 +35,10 @@ interface Problems {
   explanations: string;
 }
 
-/** The text for one file, and whether it may be given up: it has lost blocks, is not being written, and has no newer replicas. */
+/**
+ * The fsck output for one file. `lost` is true if the file may be moved or deleted: it has lost blocks, is not being
+ * written, and has no newer replicas.
+ */
 export interface CheckedFile {
   readonly text: string;
   readonly lost: boolean;
@@ -102,7 +105,7 @@ function verdict({ files }: FsckOptions, path: string, problems: Problems): stri
   return (missing > 0 ? line(missingText) : '') + (corrupt > 0 ? line(corruptText) : '');
 }
 
-/** This text is ours. */
+/** The fsck line for a file whose replicas are newer than the namespace. HDFS has no such line. */
 function newerText({ blocks }: FileCheckDeps, path: string, found: FileBlocks): string {
   for (const { id, offsetBytes, lengthBytes } of found.blocks) {
     const newer = blocks.newerReplicas(id);
@@ -245,7 +248,10 @@ function misplacedText(
   );
 }
 
-/** This text is ours. HDFS counts the replicas of a datanode as live until it is declared dead, ten minutes later. */
+/**
+ * The fsck line for a block with replicas on stale datanodes. HDFS has no such line: it counts the replicas of a
+ * datanode as live until the datanode is declared dead, ten minutes later.
+ */
 function staleText(
   { options, poolId, tally, rule }: FileCheckDeps,
   path: string,
@@ -263,12 +269,12 @@ function staleText(
   tally.onlyStale++;
   problems.onlyStale++;
   return (
-    `${options.files ? '' : `\n${path}: `} STALE ${fullName({ poolId }, placed)}. ${which} are on datanodes ` +
-    `that do not answer: ${silent.map(({ storage }) => storage.datanode.name).join(', ')}\n`
+    `${options.files ? '' : `\n${path}: `} STALE ${fullName({ poolId }, placed)}. ${which} are on datanodes that ` +
+    `do not respond: ${silent.map(({ storage }) => storage.datanode.name).join(', ')}\n`
   );
 }
 
-/** This text is ours, because HDFS does not compare replicas. */
+/** The fsck line for a block whose replicas differ. HDFS has no such line, because it does not compare replicas. */
 function disputeText(
   { options, poolId, tally }: FileCheckDeps,
   path: string,
@@ -285,7 +291,10 @@ function disputeText(
   return `${options.files ? '' : `\n${path}: `} Replicas of ${fullName({ poolId }, placed)} differ. ${end}\n`;
 }
 
-/** These texts are ours. HDFS does not check parity, and counts only the racks that a block group is on. */
+/**
+ * The fsck lines about the parity and the rack placement of a block group. HDFS has no such lines: it does not check
+ * parity, and only counts the racks that a block group is on.
+ */
 function groupText(
   { options, poolId, tally }: FileCheckDeps,
   path: string,

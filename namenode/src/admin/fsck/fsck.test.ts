@@ -22,7 +22,7 @@ FSCK ended at DATE in N milliseconds
 `;
 
 test('the report about a healthy filesystem equals that of Apache', () => {
-  const text = new Bench([0, 1]).ask('path=/d&files=1&blocks=1&racks=1&replicadetails=1');
+  const text = new Bench([0, 1]).request('path=/d&files=1&blocks=1&racks=1&replicadetails=1');
   assert.equal(
     text,
     `FSCK started by root (auth:SIMPLE) from /10.0.0.9 for path /d at DATE
@@ -62,7 +62,7 @@ The filesystem under path '/d' is HEALTHY`,
 });
 
 test('a file without any replica is named, and the filesystem is CORRUPT', () => {
-  const text = new Bench([]).ask('path=/');
+  const text = new Bench([]).request('path=/');
   assert.match(text, /\n\/d\/a: MISSING 1 blocks of total size 60 B\.\nStatus: CORRUPT\n/);
   assert.match(
     text,
@@ -70,7 +70,7 @@ test('a file without any replica is named, and the filesystem is CORRUPT', () =>
   );
   assert.match(text, /\n\nThe filesystem under path '\/' is CORRUPT$/);
   assert.match(
-    new Bench([]).ask('path=/d&files=1&blocks=1&locations=1'),
+    new Bench([]).request('path=/d&files=1&blocks=1&locations=1'),
     /MISSING 1 blocks of total size 60 B\n0\. BP-1:blk_1073741825_1001 len=60 MISSING!\n/,
   );
 });
@@ -78,17 +78,17 @@ test('a file without any replica is named, and the filesystem is CORRUPT', () =>
 test('a block whose replicas are all corrupt is corrupt, not missing', () => {
   const bench = new Bench([0, 1]);
   bench.spoil(0, 1);
-  const text = bench.ask('path=/');
+  const text = bench.request('path=/');
   assert.match(
     text,
     /\n\/d\/a: CORRUPT blockpool BP-1 block blk_1073741825\n\n\/d\/a: CORRUPT 1 blocks of total size 60 B\./,
   );
   assert.match(text, / Missing blocks:\t\t0\n Corrupt blocks:\t\t1\n/);
-  assert.match(bench.ask('blockId=blk_1073741825'), /host0\/r0 is CORRUPT\t ReasonCode: CORRUPTION_REPORTED\n/);
+  assert.match(bench.request('blockId=blk_1073741825'), /host0\/r0 is CORRUPT\t ReasonCode: CORRUPTION_REPORTED\n/);
 });
 
 test('too few replicas are reported, but the filesystem is still HEALTHY', () => {
-  const text = new Bench([0]).ask('path=/d/a');
+  const text = new Bench([0]).request('path=/d/a');
   assert.match(
     text,
     /\n\/d\/a: {2}Under replicated BP-1:blk_1073741825_1001\. Target Replicas is 2 but found 1 live replica\(s\), 0 decommissioned replica\(s\), 0 decommissioning replica\(s\)\.\n/,
@@ -104,7 +104,7 @@ test('paths in snapshots are checked, and the snapshots below a path when asked 
   bench.harness.run('root', CommandKind.CREATE_SNAPSHOT, { ...root, name: 's' });
   bench.harness.run('alice', CommandKind.DELETE, { path: '/d/a', recursive: true });
   const listed = (query: string, user: 'alice' | 'bob' | 'root' = 'root'): string[] =>
-    bench.ask(query, user).match(/^\/.*/gm) ?? [];
+    bench.request(query, user).match(/^\/.*/gm) ?? [];
   const then = [
     '/d/.snapshot/s <dir>',
     '/d/.snapshot/s/a 60 bytes, replicated: replication=2, 1 block(s):  OK',
@@ -116,11 +116,11 @@ test('paths in snapshots are checked, and the snapshots below a path when asked 
   assert.deepEqual(listed('path=/d/.snapshot/s/a&files=1'), then.slice(1, 2));
   assert.deepEqual(listed('path=/d&files=1'), now);
   assert.deepEqual(listed('path=/d&files=1&includeSnapshots=1'), ['/d/.snapshot <dir>', ...then, ...now]);
-  assert.match(bench.ask('path=/d&includeSnapshots=1'), / Total dirs:\t\t\t5\n/);
+  assert.match(bench.request('path=/d&includeSnapshots=1'), / Total dirs:\t\t\t5\n/);
 });
 
 test('blocks are looked up by name', () => {
-  const text = new Bench([0, 1]).ask('blockId=blk_1073741825%20blk_77%20foo%20');
+  const text = new Bench([0, 1]).request('blockId=blk_1073741825%20blk_77%20foo%20');
   assert.equal(
     text,
     `FSCK started by root (auth:SIMPLE) from /10.0.0.9 at DATE
@@ -145,14 +145,20 @@ Incorrect blockId format: foo
 
 test('files without a good replica are listed page by page', () => {
   const bench = new Bench([]);
-  const first = bench.ask('path=/&listcorruptfileblocks=1');
+  const first = bench.request('path=/&listcorruptfileblocks=1');
   assert.match(
     first,
     /\nCookie:\t(\d+)\nblk_1073741825\t2\t\/d\/a\n\n\nThe filesystem under path '\/' has 1 CORRUPT files\n\n$/,
   );
   const cookie = /Cookie:\t(\d+)/.exec(first)?.[1] as string;
-  assert.match(bench.ask(`path=/&listcorruptfileblocks=1&startblockafter=${cookie}`), /has no more CORRUPT files\n\n$/);
-  assert.match(new Bench([0, 1]).ask('path=/&listcorruptfileblocks=1'), /Cookie:\t0\n\n\nThe .* has no CORRUPT files/);
+  assert.match(
+    bench.request(`path=/&listcorruptfileblocks=1&startblockafter=${cookie}`),
+    /has no more CORRUPT files\n\n$/,
+  );
+  assert.match(
+    new Bench([0, 1]).request('path=/&listcorruptfileblocks=1'),
+    /Cookie:\t0\n\n\nThe .* has no CORRUPT files/,
+  );
 });
 
 test('the list also has files that are only in snapshots, when asked to', () => {
@@ -160,7 +166,8 @@ test('the list also has files that are only in snapshots, when asked to', () => 
   const { harness } = bench;
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
   for (const name of ['s', 't']) harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name });
-  const lines = (query = ''): string[] => bench.ask(`path=/d&listcorruptfileblocks=1${query}`).match(/^blk_.*/gm) ?? [];
+  const lines = (query = ''): string[] =>
+    bench.request(`path=/d&listcorruptfileblocks=1${query}`).match(/^blk_.*/gm) ?? [];
   const block = 'blk_1073741825';
   const then = [`${block}\t/d/.snapshot/s/a`, `${block}\t/d/.snapshot/t/a`];
   assert.deepEqual(lines('&includeSnapshots=1'), [`${block}\t2\t/d/a`, ...then]);
@@ -174,25 +181,25 @@ test('a check that cannot be done ends with FAILED and the reason', () => {
   const bench = new Bench([0, 1]);
   const denied =
     /ended at DATE in N milliseconds\nAccess denied for user carol\. Superuser privilege is required for operation (\w+)\n\n\nFsck on path '\/' FAILED$/;
-  assert.equal(denied.exec(bench.ask('path=/&blockId=blk_1', 'carol'))?.[1], 'fsck');
-  assert.equal(denied.exec(bench.ask('path=/&listcorruptfileblocks=1', 'carol'))?.[1], 'listCorruptFileBlocks');
+  assert.equal(denied.exec(bench.request('path=/&blockId=blk_1', 'carol'))?.[1], 'fsck');
+  assert.equal(denied.exec(bench.request('path=/&listcorruptfileblocks=1', 'carol'))?.[1], 'listCorruptFileBlocks');
   bench.harness.run('alice', CommandKind.SET_PERMISSION, { path: '/d', mode: 0o700 });
   assert.match(
-    bench.ask('path=/', 'carol'),
+    bench.request('path=/', 'carol'),
     /\nPermission denied: user=carol, access=READ_EXECUTE.*\n\n\nFsck on path '\/' FAILED$/,
   );
-  assert.match(bench.ask('path=/nope'), /DATE\n\n\nPath '\/nope' does not exist$/);
+  assert.match(bench.request('path=/nope'), /DATE\n\n\nPath '\/nope' does not exist$/);
 });
 
 test('with delete, only files that lost blocks are deleted; a refusal is reported', () => {
   const sound = new Bench([0, 1]);
-  assert.match(sound.ask('path=/&delete=1'), /HEALTHY$/);
+  assert.match(sound.request('path=/&delete=1'), /HEALTHY$/);
   assert.deepEqual(sound.removed, []);
   const bench = new Bench([]);
-  assert.match(bench.ask('path=/&delete=1'), /is CORRUPT$/);
+  assert.match(bench.request('path=/&delete=1'), /is CORRUPT$/);
   assert.deepEqual(bench.removed, ['/d/a']);
   bench.refusesRemoval = true;
-  assert.match(bench.ask('path=/&delete=1'), /fsck encountered internal errors!\n\n\nFsck on path '\/' FAILED$/);
+  assert.match(bench.request('path=/&delete=1'), /fsck encountered internal errors!\n\n\nFsck on path '\/' FAILED$/);
 });
 
 test('a namenode that may not know all replicas neither deletes nor moves files', () => {
@@ -202,7 +209,7 @@ test('a namenode that may not know all replicas neither deletes nor moves files'
   while (!starting.cluster.blocks.forget(1000));
   for (const bench of [follower, starting]) {
     for (const query of ['path=/&delete=1', 'path=/d/a&move=1']) {
-      assert.match(bench.ask(query), /\/d\/a was not moved or deleted, because .*\n+Fsck on path .* FAILED$/);
+      assert.match(bench.request(query), /\/d\/a was not moved or deleted, because .*\n+Fsck on path .* FAILED$/);
     }
     assert.deepEqual([bench.removed, bench.rescued], [[], []]);
   }
@@ -211,10 +218,10 @@ test('a namenode that may not know all replicas neither deletes nor moves files'
 test('such a namenode gives no advice that removes data, and does not say that no file is corrupt', () => {
   for (const bench of [new Bench([]), new Bench([0], 5)]) {
     bench.cluster.blocks.setLeader(false, bench.cluster.nowMs);
-    const text = bench.ask('path=/&explain=1');
-    assert.match(text, /Ask the active namenode/);
+    const text = bench.request('path=/&explain=1');
+    assert.match(text, /Run fsck on the active namenode/);
     assert.doesNotMatch(text, /-delete|-setrep/);
-    assert.match(bench.ask('path=/&listcorruptfileblocks=1'), /queues have not been initialized/);
+    assert.match(bench.request('path=/&listcorruptfileblocks=1'), /queues have not been initialized/);
   }
 });
 
@@ -246,78 +253,81 @@ test('differing replicas are reported, and the filesystem is CORRUPT when it is 
   const bench = new Bench([0, 1]);
   const replica = { id: 1073741825, stamp: 1001, lengthBytes: 60 };
   for (const i of [0, 1]) bench.cluster.incremental(i, 'RECEIVED', { ...replica, digest: i + 1 });
-  const checking = bench.ask('path=/d');
+  const checking = bench.request('path=/d');
   assert.match(checking, /\n\/d\/a: {2}Replicas of BP-1:blk_1073741825_1001 differ\. They are being checked\.\n/);
   assert.match(checking, /\n Blocks with differing replicas:\t1\n[\s\S]*HEALTHY$/);
   for (const i of [0, 1]) bench.cluster.incremental(i, 'RECEIVED', { ...replica, digest: i + 1 }, '', true);
-  const undecided = bench.ask('path=/d');
+  const undecided = bench.request('path=/d');
   assert.match(undecided, /differ\. Each of them matches its own checksums, so it is unknown which one is wrong/);
   assert.match(undecided, /The filesystem under path '\/d' is CORRUPT$/);
 });
 
 test('-move copies what is left of files with lost blocks, before -delete removes them', () => {
   const sound = new Bench([0, 1]);
-  assert.match(sound.ask('path=/&move=1'), /is HEALTHY$/);
+  assert.match(sound.request('path=/&move=1'), /is HEALTHY$/);
   assert.deepEqual(sound.rescued, []);
   const lost = new Bench([]);
-  assert.match(lost.ask('path=/&move=1'), /is CORRUPT$/);
+  assert.match(lost.request('path=/&move=1'), /is CORRUPT$/);
   assert.deepEqual(lost.removed, []);
   const spoiled = new Bench([0]);
   spoiled.spoil(0);
-  assert.match(spoiled.ask('path=/&move=1&delete=1'), /is CORRUPT$/);
+  assert.match(spoiled.request('path=/&move=1&delete=1'), /is CORRUPT$/);
   assert.deepEqual(spoiled.removed, ['/d/a']);
   const block = { offsetBytes: 0, lengthBytes: 60 };
   assert.deepEqual(lost.rescued, [{ path: '/d/a', mode: 0o644, blocks: [{ ...block, known: false }] }]);
   assert.deepEqual(spoiled.rescued, [{ path: '/d/a', mode: 0o644, blocks: [{ ...block, known: true }] }]);
   spoiled.rescuesAll = false;
-  assert.match(spoiled.ask('path=/&move=1'), /\nfsck encountered internal errors!\n\n\nFsck on path '\/' FAILED$/);
+  assert.match(spoiled.request('path=/&move=1'), /\nfsck encountered internal errors!\n\n\nFsck on path '\/' FAILED$/);
 });
 
 test('-move with -delete keeps a file whose copy has failed', () => {
   const bench = new Bench([]);
   bench.rescuesAll = new Failure('IOException', 'no space');
-  assert.match(bench.ask('path=/&move=1&delete=1'), /\/d\/a was not moved or deleted: no space\n.*FAILED$/s);
+  assert.match(bench.request('path=/&move=1&delete=1'), /\/d\/a was not moved or deleted: no space\n.*FAILED$/s);
   assert.deepEqual(bench.removed, []);
   bench.rescuesAll = false;
-  bench.ask('path=/&move=1&delete=1');
+  bench.request('path=/&move=1&delete=1');
   assert.deepEqual(bench.removed, ['/d/a'], 'an unreadable block is the damage itself');
 });
 
 test('explain: what happened to each block with a problem, when, and what to do next', () => {
   const spoiled = new Bench([0]);
   spoiled.spoil(0);
-  const corrupt = spoiled.ask('path=/d/a&explain=1');
+  const corrupt = spoiled.request('path=/d/a&explain=1');
   assert.match(
     corrupt,
     /CORRUPT 1 blocks of total size 60 B\.\n {4}blk_1073741825 - what happened: every replica is corrupt: 10\.0\.0\.0:9866 \(CORRUPTION_REPORTED\)\. The replica on 10\.0\.0\.0:9866 was reported corrupt at \d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\.\n {4}blk_1073741825 - what to do: No replica is deleted automatically/,
   );
   const few = new Bench([0], 3);
-  const waits = few.ask('path=/d/a&explain=1&files=1');
+  const waits = few.request('path=/d/a&explain=1&files=1');
   assert.match(waits, /what happened: 1 of 3 replicas are known\. No datanode is dead\.\n/);
-  assert.match(waits, /what to do: Nothing: a copy is on its way to |what to do: Nothing at first: it is in the queue/);
-  assert.doesNotMatch(few.ask('path=/d/a'), /what happened/);
+  assert.match(
+    waits,
+    /what to do: Nothing: the block is being re-replicated to |what to do: Nothing for now: the block is queued/,
+  );
+  assert.doesNotMatch(few.request('path=/d/a'), /what happened/);
 
   const lost = new Bench([0], 1);
   lost.cluster.nowMs += 700_000;
   for (const i of [1, 2]) lost.cluster.heartbeat(i);
   lost.cluster.settle();
   assert.match(
-    lost.ask('path=/d/a&explain=1'),
-    /what happened: no good replica is left\. The last good one was on 10\.0\.0\.0:9866, declared dead at \S+ \(last heartbeat at \S+\)\.\n.*what to do: Start the datanodes that are dead, with their old data directories: 10\.0\.0\.0:9866\. If that is not possible/,
+    lost.request('path=/d/a&explain=1'),
+    /what happened: no good replica is left\. The last good replica was on 10\.0\.0\.0:9866, declared dead at \S+ \(last heartbeat at \S+\)\.\n.*what to do: Start the dead datanodes with their original data directories: 10\.0\.0\.0:9866\. If that is not possible/,
   );
   const gone = new Bench([0], 1);
   gone.cluster.incremental(0, 'DELETED', { id: 1073741825, stamp: 1001, lengthBytes: 60 });
-  assert.match(gone.ask('path=/d/a&explain=1'), /10\.0\.0\.0:9866 reported at \S+ that it no longer has its replica\./);
-  const never = new Bench([], 1);
   assert.match(
-    never.ask('path=/d/a&explain=1'),
-    /This namenode does not know when it happened: it was before its start\./,
+    gone.request('path=/d/a&explain=1'),
+    /10\.0\.0\.0:9866 reported at \S+ that it no longer has its replica\./,
   );
+  const never = new Bench([], 1);
+  assert.match(never.request('path=/d/a&explain=1'), /The time is unknown: it happened before this namenode started\./);
   const half = new Bench([0, 1]);
   half.spoil(1);
   half.cluster.nowMs += 60_000;
   assert.match(
-    half.ask('path=/d/a&explain=1'),
+    half.request('path=/d/a&explain=1'),
     /what happened: 1 of 2 replicas are known\. .* Corrupt: 10\.0\.0\.1:9866 \(CORRUPTION_REPORTED\)\. The replica on 10\.0\.0\.1:9866 was reported corrupt/,
   );
 });
@@ -325,30 +335,30 @@ test('explain: what happened to each block with a problem, when, and what to do 
 test('explain: replicas on too few racks', () => {
   const bench = new Bench([0, 2], 2, 2);
   assert.match(
-    bench.ask('path=/d/a&explain=1'),
+    bench.request('path=/d/a&explain=1'),
     /what happened: its replicas are on 1 rack fewer than they should be\.\n.*what to do: Nothing: one replica is copied/,
   );
 });
 
 test('explain: silent datanodes, and open files', () => {
   const bench = new Bench([0, 1]);
-  assert.doesNotMatch(bench.ask('path=/d/a&explain=1'), /what happened/);
+  assert.doesNotMatch(bench.request('path=/d/a&explain=1'), /what happened/);
   bench.pass(40_000);
   bench.cluster.heartbeat(1);
   assert.match(
-    bench.ask('path=/d/a&explain=1'),
-    /what happened: no heartbeat has come for 40 s from 10\.0\.0\.0:9866\.\n.*what to do: Check these datanodes/,
+    bench.request('path=/d/a&explain=1'),
+    /what happened: no heartbeat has been received for 40 s from 10\.0\.0\.0:9866\.\n.*what to do: Check these datanodes/,
   );
   bench.open('/d/open');
-  assert.doesNotMatch(bench.ask('path=/d/open&explain=1'), /what happened/);
-  const open = bench.ask('path=/d/open&explain=1&openforwrite=1');
+  assert.doesNotMatch(bench.request('path=/d/open&explain=1'), /what happened/);
+  const open = bench.request('path=/d/open&explain=1&openforwrite=1');
   assert.match(open, /blk_\d+ - what happened: it is being written\.\n.*rfs dfsadmin -listOpenFiles -path \/d\/open/);
 });
 
 test('a block that is only on stale datanodes is not healthy', () => {
   const bench = new Bench([0, 1]);
   bench.pass(31_000);
-  const text = bench.ask('path=/d&files=1');
+  const text = bench.request('path=/d&files=1');
   assert.match(text, /\n\/d\/a 60 bytes.*: +STALE BP-1:blk_\d+_1001\. All its replicas are on datanodes that do not/);
   assert.match(text, /\nStatus: STALE\n.* Blocks only on stale datanodes:\t1\n.*'\/d' is STALE$/s);
 });
@@ -357,7 +367,7 @@ test('a name in an advised command is one word, and no pattern', () => {
   const adviceFor = (replicas: number[], replication: number) => {
     const bench = new Bench(replicas, replication);
     bench.harness.run('alice', CommandKind.RENAME, { source: '/d/a', destination: '/d/* ;x' });
-    return bench.ask('path=/d&explain=1');
+    return bench.request('path=/d&explain=1');
   };
   assert.ok(adviceFor([0], 5).includes("rfs fs -setrep 3 '/d/\\* ;x'\n"));
   assert.ok(adviceFor([], 2).includes("rfs fsck '/d/* ;x' -salvage"));

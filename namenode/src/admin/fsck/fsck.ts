@@ -11,7 +11,7 @@ import { checkWholeTree, type FsckParts } from './whole-tree.js';
 
 /** Carries out `fsck -move`. */
 interface LostFound {
-  /** Copies what is left of a file to /lost+found, as `user`. See `FsckJob.rescue`. */
+  /** Copies the readable blocks of a file to /lost+found, as `user`. See `FsckJob.rescue`. */
   rescue(file: LossyFile, user: string, done: (whole: boolean | Failure) => void): void;
 }
 
@@ -19,9 +19,12 @@ interface LostFound {
 export interface FsckRequest {
   readonly parameters: URLSearchParams;
   readonly identity: Identity;
-  /** Set in a federation: those who do the check. */
+  /** Set in a federation: the nameservices that run the check. */
   readonly parts?: FsckParts | undefined;
-  /** Set instead when only this nameservice's part is wanted. It refuses once that is another one. */
+  /**
+   * Set instead of `parts` if only this nameservice's partial result is requested. Returns a refusal once the ownership
+   * of the path has changed.
+   */
   readonly checkPart?: (() => Failure | undefined) | undefined;
 }
 
@@ -53,7 +56,7 @@ export class Fsck {
     const context = { ...internalContext(user), ...identity };
     const options = fsckOptions(parameters);
     const source = options.blockIds === undefined ? options.path : `blocksIds=[${options.blockIds.join(', ')}]`;
-    // In HDFS this line has no protocol.
+    // HDFS's audit line for fsck has no protocol.
     this.deps.audit?.write('fsck', true, { ...context, protocol: 'null' }, source);
     const whole = options.losses ? LOSS_REPORT : new TextReport(this.deps, this.settings, options, user, address);
     const report = checkPart ? PART_REPORT : whole;
@@ -71,8 +74,8 @@ export class Fsck {
       const remove = (path: string, done: (gone: boolean) => void): void => this.remove(path, context, done);
       const rescue = (file: LossyFile, done: (whole: boolean | Failure) => void): void =>
         this.lostFound.rescue(file, user, done);
-      const question = { options, caller, report, checkStep: checkPart, remove, rescue };
-      new FsckRun(this.deps, this.settings, question, output).schedule();
+      const job = { options, caller, report, checkStep: checkPart, remove, rescue };
+      new FsckRun(this.deps, this.settings, job, output).schedule();
     });
   }
 

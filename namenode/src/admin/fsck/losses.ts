@@ -7,7 +7,7 @@ import type { Ending, Report } from './report.js';
 
 /** A line of JSON in the response to `/fsck?rfslosses`. Empty lines may be in between, and the last line is the `Ending`. */
 export type LossLine =
-  /** Once for each nameservice. `recoveryPointMs` is 0 if it was never restored. */
+  /** Sent once for each nameservice. `recoveryPointMs` is 0 if the nameservice was never restored. */
   | { readonly kind: 'nameservice'; readonly recoveryPointMs: number; readonly isInSafeMode: boolean }
   /** `isAdoptable`: `rfs restore --adopt` can give the file its newer replicas. */
   | { readonly kind: 'file'; readonly loss: Loss; readonly isAdoptable: boolean }
@@ -51,7 +51,7 @@ export function lossLine({ blocks, machine }: FsckDeps, path: string, status: Fi
   if (found.underConstruction)
     return machine.state.safeMode ? line({ kind: 'open', reason: 'being written at the recovery point' }) : '';
   if (!found.blocks.some(({ id }) => blocks.hasNewerReplica(id))) return '';
-  const reason = 'appended to or truncated later, and the newer replicas are given up';
+  const reason = 'appended to or truncated later, and the newer replicas are discarded';
   return line({ kind: 'replaced', reason, recoveredBytes: status.lengthBytes });
 }
 

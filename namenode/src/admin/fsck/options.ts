@@ -17,7 +17,7 @@ export interface FsckOptions {
   /** Lists what a restore has lost, as JSON, and changes nothing. HDFS does not have this option. */
   readonly losses: boolean;
   readonly showProgress: boolean;
-  /** Also checks what the snapshots below the path have. */
+  /** Also checks the files in snapshots below the path. */
   readonly includeSnapshots: boolean;
   readonly openFiles: boolean;
   readonly listCorrupt: boolean;

@@ -11,7 +11,7 @@ interface Combination {
   count: number;
 }
 
-/** By the policy and the storage types. */
+/** Block counts, keyed by storage policy and storage types. */
 export type PolicyCounts = Record<string, Combination>;
 
 /** The order in Java's enum StorageType, which differs from the numbers on the wire. */
@@ -44,7 +44,7 @@ export class PolicySummary {
       known.count++;
       return;
     }
-    const actual = STORAGE_POLICIES.find((policy) => isLaidOutBy(policy, types));
+    const actual = STORAGE_POLICIES.find((policy) => matchesPolicy(policy, types));
     const description = describe(types) + (actual === undefined ? '' : `(${actual.name})`);
     this.counts[key] = { description, specified: specified.name, matches: actual?.id === specified.id, count: 1 };
   }
@@ -83,7 +83,7 @@ function inOrder(types: readonly StorageType[]): StorageType[] {
 }
 
 /** Whether the types are those of the policy, in order, with the last one repeated. */
-function isLaidOutBy(policy: StoragePolicy, types: readonly StorageType[]): boolean {
+function matchesPolicy(policy: StoragePolicy, types: readonly StorageType[]): boolean {
   const wanted = inOrder(policy.types);
   return wanted.length <= types.length && types.every((type, i) => type === (wanted[i] ?? wanted.at(-1)));
 }

@@ -1,5 +1,5 @@
 import { idToText } from '@rfs/base/ids';
-import { isStriped, type Redundancy, survivesRackLoss, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { isStriped, type Redundancy, survivesRackLoss, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import { storageTypeName } from '@rfs/protocol/messages';
 import type { AdminState, BlockInspection, BlockManager, InspectedReplica, Storage } from '../../blocks/index.js';
 import type { FsckOptions } from './options.js';
@@ -26,7 +26,7 @@ const STATES: readonly AdminState[] = [
   'DECOMMISSIONED',
 ];
 
-/** Where the good replicas on datanodes in each state are counted. */
+/** The counter for the good replicas on datanodes in each admin state. */
 const NUMBER_OF_STATE: Readonly<Record<AdminState, keyof ReplicaNumbers>> = {
   NORMAL: 'live',
   DECOMMISSION_INPROGRESS: 'decommissioning',
@@ -39,9 +39,9 @@ const NUMBER_OF_STATE: Readonly<Record<AdminState, keyof ReplicaNumbers>> = {
 export function distinctGood(replicas: readonly InspectedReplica[]): InspectedReplica[] {
   const rank = ({ storage }: InspectedReplica): number => STATES.indexOf(storage.datanode.adminState);
   const good = replicas.filter(({ good }) => good);
-  if (good[0]?.unit === undefined) return good;
+  if (good[0]?.blockIndex === undefined) return good;
   good.sort((a, b) => rank(a) - rank(b));
-  return good.filter((one) => good.find(({ unit }) => unit === one.unit) === one);
+  return good.filter((one) => good.find(({ blockIndex }) => blockIndex === one.blockIndex) === one);
 }
 
 /** Counts the replicas. All counts are 0 for a block that is not in the block map. */
@@ -65,22 +65,25 @@ function countReplicas(replicas: readonly InspectedReplica[], distinct: readonly
   return numbers;
 }
 
-/** What a complete block needs, and what it has. For a block group, the numbers are those of different internal blocks. */
+/**
+ * The required and the actual redundancy of a complete block. For a block group, the numbers count distinct internal
+ * blocks.
+ */
 export interface BlockHealth {
   readonly redundancy: Redundancy;
-  /** The number of replicas that it should have. */
+  /** The target number of replicas. */
   readonly wanted: number;
-  /** With fewer than this it cannot be read. */
+  /** The minimum number of replicas needed to read the block. */
   readonly minimum: number;
   readonly numbers: ReplicaNumbers;
   /** The good replicas, in service or not. */
   readonly total: number;
-  /** It cannot be read because of corrupt replicas. */
+  /** True if the block is unreadable because of corrupt replicas. */
   readonly isCorrupt: boolean;
   /** The storages that a reader would get. */
   readonly storages: readonly Storage[];
   readonly missingRacks: number;
-  /** The cluster has several racks, and one holds more internal blocks of this group than it can lose. */
+  /** True if the cluster has several racks and the block group would not survive the loss of one of them. */
   readonly dependsOnRack: boolean;
 }
 
@@ -115,7 +118,7 @@ export function healthOf(
       dependsOnRack: false,
     };
   }
-  const minimum = usedDataUnits(redundancy, lengthBytes);
+  const minimum = usedDataBlocks(redundancy, lengthBytes);
   const wanted = minimum === 0 ? 0 : minimum + redundancy.parityUnits;
   const racks = sound.map(({ storage }) => storage.datanode.rack);
   const dependsOnRack = topology.rackCount > 1 && !survivesRackLoss(redundancy, racks);
@@ -150,13 +153,14 @@ export function replicaList(
 ): string {
   const { locations, racks, replicaDetails, upgradeDomains } = options;
   if (!(locations || racks || replicaDetails || upgradeDomains)) return '';
-  const known = (block?.replicas ?? []).toSorted((a, b) => (a.unit ?? 0) - (b.unit ?? 0));
+  const known = (block?.replicas ?? []).toSorted((a, b) => (a.blockIndex ?? 0) - (b.blockIndex ?? 0));
   const items = (expected ?? known.map(({ storage }) => storage)).map((storage, i) => {
     const replica = expected === undefined ? known[i] : known.find((one) => one.storage === storage);
-    const unit = expected === undefined && replica?.unit !== undefined ? `blk_${idToText(replica.id)}:` : '';
+    const blockIndex =
+      expected === undefined && replica?.blockIndex !== undefined ? `blk_${idToText(replica.id)}:` : '';
     const place = racks ? rackedName(storage) : storageName(storage);
     const domain = upgradeDomains ? '(ud=undefined)' : '';
-    return `${unit}${place}${domain}${replicaDetails ? `(${detail(storage, replica, options, rule)})` : ''}`;
+    return `${blockIndex}${place}${domain}${replicaDetails ? `(${detail(storage, replica, options, rule)})` : ''}`;
   });
   return `  [${items.join(', ')}]`;
 }

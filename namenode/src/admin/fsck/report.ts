@@ -13,7 +13,7 @@ export interface FsckSettings extends ReportFactors {
   readonly defaultStoragePolicy: StoragePolicy;
 }
 
-/** What a walk has counted. */
+/** The totals that the namespace traversal has collected. */
 export interface Findings {
   readonly replicated: Tally;
   readonly striped: Tally;
@@ -24,7 +24,7 @@ export interface Findings {
   readonly hasFailed: boolean;
 }
 
-/** How a check ends. It can be sent as JSON. */
+/** The final result of a check. It is JSON-serializable. */
 export type Ending =
   | { readonly kind: 'walked'; readonly findings: Findings }
   | { readonly kind: 'missing' }
@@ -33,7 +33,7 @@ export type Ending =
   /** For each block of the request its description; null if it does not exist. */
   | { readonly kind: 'blocks'; readonly texts: readonly (string | null)[] };
 
-/** The form in which a check is sent. */
+/** The output format of a check. */
 export interface Report {
   opening(): string;
   /** `text` has the lines about single files. */
@@ -41,7 +41,10 @@ export interface Report {
   ending(ending: Ending): string;
 }
 
-/** For the namenode that joins the checks of several nameservices: a line of JSON for each text, and one for the ending. */
+/**
+ * The format of a nameservice's partial result, for the namenode that merges the results: one JSON line for each text,
+ * and one for the ending.
+ */
 export const PART_REPORT: Report = {
   opening: () => '',
   progress: (text) => (text === '' ? '' : `${JSON.stringify(text)}\n`),

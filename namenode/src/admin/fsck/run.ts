@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LossyBlock, LossyFile } from '@rfs/client/moving';
-import { usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import {
   type Caller,
   checkSuperuser,
@@ -29,7 +29,7 @@ const STEP_BUDGET = 200;
 
 /** Receives the text of a check. */
 export interface FsckOutput {
-  /** Returns false when the reader is behind. Then continue when `onceReady` calls back. */
+  /** Returns false on backpressure. The writer must then wait for `onceReady`. */
   write(text: string): boolean;
   onceReady(goOn: () => void): void;
   end(): void;
@@ -42,22 +42,25 @@ export interface FsckJob {
   readonly options: FsckOptions;
   readonly caller: Caller;
   readonly report: Report;
-  /** Is asked before each step. A refusal ends the check. */
+  /** Called before each step. A refusal aborts the check. */
   readonly checkStep?: (() => Failure | undefined) | undefined;
   /** Deletes a file for the caller. `gone` tells whether it was deleted. */
   readonly remove: (path: string, done: (gone: boolean) => void) => void;
-  /** Copies what is left of a file to /lost+found for the caller. `whole` is false if a block was unreadable, and a Failure without a copy. */
+  /**
+   * Copies the readable blocks of a file to /lost+found as the caller (`fsck -move`). `done` receives true if the copy
+   * is complete, false if unreadable blocks were skipped, or a Failure if no copy was made.
+   */
   readonly rescue: (file: LossyFile, done: (whole: boolean | Failure) => void) => void;
 }
 
 /**
- * One check of the namespace under a path (NamenodeFsck), with the same output texts. After every step it lets other
- * background work run, and it pauses while its reader is behind. So even a check of the whole namespace needs little
+ * One fsck run over the namespace under a path, with the output of NamenodeFsck. The run yields to other background
+ * work after every step and pauses on backpressure from its reader. So even a check of the whole namespace needs little
  * memory and does not delay other work.
  */
 export class FsckRun implements SlicedWork {
   private readonly deps: FsckDeps;
-  private readonly question: FsckJob;
+  private readonly job: FsckJob;
   private readonly output: FsckOutput;
   private readonly walk: Walk;
   /** For replicated files. */
@@ -74,20 +77,20 @@ export class FsckRun implements SlicedWork {
   private begun = false;
   private ending: Ending | undefined;
   private failed = false;
-  /** A file is being copied or deleted. The walk continues after that. */
+  /** True while a file is being copied or deleted. The traversal is paused until then. */
   private handling = false;
   private stepping = false;
 
-  constructor(deps: FsckDeps, settings: FsckSettings, question: FsckJob, output: FsckOutput) {
+  constructor(deps: FsckDeps, settings: FsckSettings, job: FsckJob, output: FsckOutput) {
     const { clock } = deps;
     this.deps = deps;
-    this.question = question;
+    this.job = job;
     this.output = output;
-    this.walk = new Walk(deps.machine.tree, question.caller);
+    this.walk = new Walk(deps.machine.tree, job.caller);
     this.check = {
       wallMinusMonotonicMs: clock.nowMs() - clock.monotonicMs(),
       blocks: deps.blocks,
-      options: question.options,
+      options: job.options,
       poolId: deps.poolId(),
       minReplication: settings.minReplication,
       policies: new PolicySummary(settings.defaultStoragePolicy),
@@ -105,14 +108,14 @@ export class FsckRun implements SlicedWork {
         this.fail(message);
         this.flush();
       },
-      this.question.caller.user,
+      this.job.caller.user,
     );
   }
 
   /** Always yields: if work remains, the check is added to the end of the queue again. */
   step(): boolean {
     if (this.output.closed) return true;
-    const refusal = this.question.checkStep?.();
+    const refusal = this.job.checkStep?.();
     this.stepping = true;
     if (refusal !== undefined) this.fail(refusal.message);
     else if (!this.begun) this.begin();
@@ -126,10 +129,10 @@ export class FsckRun implements SlicedWork {
     return true;
   }
 
-  /** Returns false when the reader is behind. */
+  /** Writes the buffered output. Returns false on backpressure. */
   private flush(): boolean {
-    const { ending, question, output } = this;
-    const { report } = question;
+    const { ending, job, output } = this;
+    const { report } = job;
     const text =
       (this.begun ? '' : report.opening()) + report.progress(this.text) + (ending ? report.ending(ending) : '');
     this.begun = true;
@@ -140,7 +143,7 @@ export class FsckRun implements SlicedWork {
   }
 
   private begin(): void {
-    const { options, caller } = this.question;
+    const { options, caller } = this.job;
     const { blockIds, path } = options;
     if (blockIds !== undefined) {
       this.checkBlockIds(blockIds);
@@ -163,7 +166,7 @@ export class FsckRun implements SlicedWork {
   }
 
   private checkBlockIds(names: readonly string[]): void {
-    const { caller, options } = this.question;
+    const { caller, options } = this.job;
     const denied = checkSuperuser(caller);
     if (denied !== undefined) this.fail(`${denied.message} for operation fsck`);
     else
@@ -174,7 +177,7 @@ export class FsckRun implements SlicedWork {
   }
 
   private beginList(): void {
-    const { caller, options } = this.question;
+    const { caller, options } = this.job;
     const denied = checkSuperuser(caller);
     if (denied !== undefined) this.fail(`${denied.message} for operation listCorruptFileBlocks`);
     else if (!this.deps.blocks.isPopulatingQueues) {
@@ -245,12 +248,12 @@ export class FsckRun implements SlicedWork {
 
   private visitFile(path: string, status: FileStatus): number {
     const tree = treeAt(this.deps.machine.tree, path);
-    const found = getFileBlocks(tree, this.question.caller, path, 0, status.lengthBytes);
+    const found = getFileBlocks(tree, this.job.caller, path, 0, status.lengthBytes);
     if (isFailure(found)) {
       if (found.code !== 'FileNotFoundException') this.fail(found.message);
       return 1;
     }
-    if (this.question.options.losses) {
+    if (this.job.options.losses) {
       this.text += lossLine(this.deps, path, status, found);
       return 1 + found.blocks.length;
     }
@@ -266,13 +269,14 @@ export class FsckRun implements SlicedWork {
    * copy has failed is not deleted.
    */
   private handle(path: string, { mode }: FileStatus, found: FileBlocks): void {
-    const { options, remove, rescue } = this.question;
+    const { options, remove, rescue } = this.job;
     if (!(options.move || options.remove)) return;
-    // The leader would carry out the deletion, although the blocks may only be unknown to this namenode.
+    // Only the leader may move or delete files. A follower may just not know the replicas, and the leader would still
+    // execute its deletion.
     if (!this.deps.blocks.isPopulatingQueues) {
       this.fail(
-        `${path} was not moved or deleted, because this namenode may not know all its replicas. ` +
-          'Ask the active namenode, after it has left safe mode.',
+        `${path} was not moved or deleted, because this namenode may not know all its replicas. Run fsck on the ` +
+          'active namenode after it has left safe mode.',
       );
       return;
     }
@@ -302,9 +306,9 @@ export class FsckRun implements SlicedWork {
 
   private lossyBlocks({ blocks, file }: FileBlocks): LossyBlock[] {
     return blocks.map(({ id, offsetBytes, lengthBytes }) => {
-      const { storages = [], units } = this.deps.blocks.locations(id, undefined) ?? {};
+      const { storages = [], blockIndices } = this.deps.blocks.locations(id, undefined) ?? {};
       const known = file.ecPolicy
-        ? new Set(units).size >= usedDataUnits(file.ecPolicy, lengthBytes)
+        ? new Set(blockIndices).size >= usedDataBlocks(file.ecPolicy, lengthBytes)
         : storages.length > 0;
       return { offsetBytes, lengthBytes, known };
     });

@@ -2,12 +2,12 @@ import type { Clock } from '@rfs/base/env';
 import type { ClientScheduler } from '../../runtime/index.js';
 import { CorruptList, type CorruptListDeps } from './corrupt-list.js';
 
-/** Hadoop's metrics are as old. */
+/** How long a page is cached. Hadoop's metrics are cached equally long. */
 const VALID_MS = 10_000;
 
 /**
- * The first page of corrupt files, for JMX (FSNamesystem.getCorruptFiles). A page may pass the whole block map, so all
- * callers share one for some time.
+ * The first page of corrupt files, for JMX (FSNamesystem.getCorruptFiles). Building a page may scan the whole block
+ * map, so the page is cached for all callers.
  */
 export class SharedCorruptList {
   private readonly deps: CorruptListDeps;

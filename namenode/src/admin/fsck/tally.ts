@@ -39,8 +39,8 @@ export class Tally {
 }
 
 /**
- * CORRUPT when a block is lost, or has replicas or parity that contradict each other. STALE when a block may be
- * lost. HDFS says HEALTHY then, but its command knows the word from `-blockId` and exits with 6.
+ * CORRUPT when a block is lost, or has replicas or parity that contradict each other. STALE when a block may be lost.
+ * HDFS says HEALTHY then, but `hdfs fsck` recognizes the status from `-blockId` and exits with 6.
  */
 export function statusOf(tallies: readonly Tally[]): 'HEALTHY' | 'STALE' | 'CORRUPT' {
   if (tallies.some((tally) => tally.missingBlocks + tally.corruptBlocks + tally.undecided + tally.parityMismatches > 0))
@@ -134,7 +134,7 @@ function problemLines(tally: Tally, what: 'BLOCKS' | 'BLOCK GROUPS', underMinimu
   return [...lines, STARS];
 }
 
-/** A number of blocks, and their share of all. */
+/** Formats a number of blocks with its percentage of all blocks. */
 function share({ blocks }: Tally, count: number): string {
   return `${count}${noted(blocks, ` (${percent(count, blocks)} %)`)}`;
 }

@@ -19,7 +19,7 @@ interface Level {
   at: number;
   after: string;
   more: boolean;
-  /** Comes after the content. */
+  /** A deferred entry, which is returned after the directory's children. */
   readonly last: WalkedEntry | undefined;
 }
 
@@ -27,7 +27,7 @@ interface Level {
 export interface WalkedEntry {
   readonly path: string;
   readonly status: FileStatus;
-  /** The entry was put off with `enterBefore`. */
+  /** True if the entry is returned for the second time, after `enterBefore` deferred it. */
   readonly again?: true;
 }
 
@@ -50,7 +50,7 @@ export class Walk {
     this.push(path, undefined);
   }
 
-  /** Enters a directory, and puts off an entry: it comes once more after the content of the directory. */
+  /** Enters a directory and defers `entry`, which is returned again after the directory's children. */
   enterBefore(path: string, entry: WalkedEntry): void {
     this.push(path, { ...entry, again: true });
   }

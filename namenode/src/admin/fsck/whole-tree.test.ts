@@ -4,22 +4,22 @@ import { fsckOptions } from './options.js';
 import { type Ending, PART_REPORT } from './report.js';
 import { checkWholeTree } from './whole-tree.js';
 
-type Answer = (nameservice: number, cookie: number) => Ending | undefined;
+type Reply = (nameservice: number, cookie: number) => Ending | undefined;
 
 /** The end of a check in which the first and the last of three nameservices take part. */
-async function endOf(query: string, answer: Answer): Promise<Ending> {
+async function endOf(query: string, reply: Reply): Promise<Ending> {
   let text = '';
   const write = (more: string): boolean => {
     text += more;
     return true;
   };
-  async function* ask(nameservice: number, { startblockafter }: Readonly<Record<string, string>>) {
-    const ending = answer(nameservice, Number(startblockafter));
+  async function* request(nameservice: number, { startblockafter }: Readonly<Record<string, string>>) {
+    const ending = reply(nameservice, Number(startblockafter));
     if (ending !== undefined) yield Buffer.from(PART_REPORT.ending(ending));
   }
   const output = { write, onceReady: () => undefined, end: () => undefined, closed: false };
   await checkWholeTree(
-    { numbers: [0, 1, 2], owners: () => [0, 2], ask },
+    { numbers: [0, 1, 2], owners: () => [0, 2], request },
     fsckOptions(new URLSearchParams(query)),
     PART_REPORT,
     output,
@@ -28,7 +28,7 @@ async function endOf(query: string, answer: Answer): Promise<Ending> {
 }
 
 test('the list of corrupt files goes through the pages of all owners, with one number as its cookie', async () => {
-  const onePerPage: Answer = (nameservice, slot) => ({
+  const onePerPage: Reply = (nameservice, slot) => ({
     kind: 'corrupt',
     page: { files: slot < 2 ? [`${nameservice}.${slot}`] : [], cookie: String(slot + 1) },
   });

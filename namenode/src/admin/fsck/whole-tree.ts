@@ -10,13 +10,13 @@ import type { Tally } from './tally.js';
 /** The nameservices of a federation, for one check. Both methods throw FailureError. */
 export interface FsckParts {
   readonly numbers: readonly number[];
-  /** Those with entries at or below the path. */
+  /** The nameservices that have entries at or below the path. */
   owners(): readonly number[];
   /** The check of one nameservice as `PART_REPORT`. `changes` replace parameters of the request. */
-  ask(nameservice: number, changes: Readonly<Record<string, string>>): AsyncIterable<Uint8Array>;
+  request(nameservice: number, changes: Readonly<Record<string, string>>): AsyncIterable<Uint8Array>;
 }
 
-/** Lets one nameservice after the other check its part, and reports that as one check. */
+/** Runs fsck on each nameservice in turn, and merges the partial results into one report. */
 export async function checkWholeTree(
   parts: FsckParts,
   options: FsckOptions,
@@ -24,14 +24,14 @@ export async function checkWholeTree(
   output: FsckOutput,
 ): Promise<void> {
   const check: CheckPart = async (nameservice, changes = {}) => {
-    for await (const lines of jsonLines<string | Ending>(parts.ask(nameservice, changes))) {
+    for await (const lines of jsonLines<string | Ending>(parts.request(nameservice, changes))) {
       for (const line of lines) {
         if (typeof line !== 'string') return line;
         if (!output.write(report.progress(line)) && !output.closed)
           await new Promise<void>((goOn) => output.onceReady(goOn));
       }
     }
-    throw new FailureError(failure('IOException', 'The check of a nameservice has no end'));
+    throw new FailureError(failure('IOException', 'The check of a nameservice did not complete'));
   };
   output.write(report.opening());
   try {

@@ -46,15 +46,15 @@ export class MetaDump implements SlicedWork {
   }
 
   private sort(reported: MetaSaveBlock): void {
-    const { id, level, missing, ordered, orderedMs } = reported;
+    const { id, level, missing, scheduled, scheduledMs } = reported;
     const block = this.deps.blocks.inspect(id);
     if (block === undefined) return;
     if (missing) this.missing.push(this.blockLine(id, block));
     else if (level !== undefined) this.levels[level]?.push(this.blockLine(id, block));
     if (reported.postponed) this.postponed.push(this.blockLine(id, block));
-    if (ordered > 0) {
-      const started = new Date(orderedMs + this.deps.wallMinusMonotonicMs).toTimeString().slice(0, 8);
-      this.pending.push(`${nameOf(id, block)} StartTime: ${started} NumReconstructInProgress: ${ordered}`);
+    if (scheduled > 0) {
+      const started = new Date(scheduledMs + this.deps.wallMinusMonotonicMs).toTimeString().slice(0, 8);
+      this.pending.push(`${nameOf(id, block)} StartTime: ${started} NumReconstructInProgress: ${scheduled}`);
     }
     for (const replica of block.replicas) if (replica.corrupt) this.corrupt.push(corruptLine(id, block, replica));
   }

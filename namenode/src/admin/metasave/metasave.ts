@@ -18,7 +18,7 @@ export interface MetaSaveDeps {
 
 const utf8 = new TextEncoder();
 
-/** The directory for files that operators ask for. It is the directory of the log. */
+/** The directory for dump files that operators request. It is the log directory. */
 export class MetaFiles {
   private readonly disk: Disk;
   private readonly directory: string;

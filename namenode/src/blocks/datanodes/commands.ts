@@ -4,47 +4,48 @@ import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockRef } from '../types.js';
 import type { PullItem, ReconstructionItem, Storage, TransferItem } from './datanode.js';
 
-/** One RecoveringBlock: the primary makes the replicas at `locations` agree, and they get `newStamp`. */
+/** One RecoveringBlock: the primary datanode synchronizes the replicas at `locations` and gives them `newStamp`. */
 export interface RecoveryItem {
   readonly block: BlockRef;
   readonly newStamp: GenerationStamp;
   readonly locations: readonly Storage[];
   /** For a block group: its policy, and the internal block at each location. */
-  readonly group: { readonly policy: ErasureCodingPolicy; readonly units: readonly number[] } | undefined;
+  readonly group: { readonly policy: ErasureCodingPolicy; readonly blockIndices: readonly number[] } | undefined;
   /** The block after a truncate. Its length is the new one, and its id may be different (copy on truncate). */
   readonly truncateTo: BlockRef | undefined;
 }
 
-/** The commands in the answer to a heartbeat. */
+/** The commands in a heartbeat response. */
 export type DatanodeCommand =
   | { readonly kind: 'register' }
   | { readonly kind: 'transfer'; readonly items: readonly TransferItem[] }
   | { readonly kind: 'pull'; readonly items: readonly PullItem[] }
   | { readonly kind: 'reconstruct'; readonly items: readonly ReconstructionItem[] }
-  // With `unknown`, the namespace does not know the blocks. It may be wrong, so the replicas go to the datanode's trash.
+  // `unknown` marks blocks that the namespace does not contain. The namespace may be outdated, so their replicas go to
+  // the datanode's trash.
   | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly unknown: boolean }
   | { readonly kind: 'cache' | 'uncache'; readonly blocks: readonly BlockId[] }
   | { readonly kind: 'recover'; readonly items: readonly RecoveryItem[] }
   | { readonly kind: 'balancerBandwidth'; readonly bytesPerSecond: number };
 
-/** Replicas of one datanode whose blocks this nameservice has got from another one, or no longer has. */
+/** One datanode's replicas whose blocks this nameservice has imported (`taken`) or no longer has (`released`). */
 export interface CheckBatch {
   readonly id: number;
   readonly taken: BlockId[];
   readonly released: BlockId[];
 }
 
-export interface HeartbeatAnswer {
-  /** Why the datanode cannot belong to the cluster. It gets this instead of the rest. */
+export interface HeartbeatResult {
+  /** The reason why the datanode is not allowed in the cluster. If set, it is sent instead of the other fields. */
   readonly refusal?: Failure;
   readonly commands: readonly DatanodeCommand[];
-  /** 0 means that there is no lease now, and that the datanode should ask again. */
+  /** 0 means that no lease is available, and that the datanode should request one again. */
   readonly fullReportLeaseId: number;
-  /**
-   * Replicas that the datanode must check before all others, because other replicas of the same blocks differ from
-   * them.
-   */
+  /** Replicas that the datanode must verify first, because they differ from other replicas of the same blocks. */
   readonly verify: readonly BlockRef[];
-  /** The datanode should send a full report soon. Until then, the leader deletes no replicas because of what it has. */
+  /**
+   * True if the datanode should send a full block report soon. Until then, its replicas do not justify deleting any
+   * others.
+   */
   readonly wantsReport: boolean;
 }

@@ -1,15 +1,18 @@
 import { IdMap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 
-/** The most ids in one cache report. Linux gives a process far fewer mappings, unless vm.max_map_count is raised. */
+/**
+ * The maximum number of ids in one cache report. Linux gives a process far fewer mappings, unless vm.max_map_count is
+ * raised.
+ */
 export const MAX_CACHED_REPLICAS = 1_000_000;
 
-/** The replicas that a datanode has locked in memory, and its orders about them. */
+/** The replicas that a datanode has locked in memory, and its pending cache commands. */
 export class DatanodeCache {
-  /** The ids in its last cache report. */
+  /** The block ids in the datanode's last cache report. */
   reported: Float64Array = new Float64Array(0);
-  /** By block: since when the leader has wanted it cached here in vain, in monotonic seconds. */
-  ordered: IdMap | undefined;
+  /** For each block that is not cached yet, the time of the leader's first cache command, in monotonic seconds. */
+  scheduled: IdMap | undefined;
   toCache: BlockId[] = [];
   toUncache: BlockId[] = [];
   private index: IdMap | undefined;
@@ -18,7 +21,7 @@ export class DatanodeCache {
     return this.index?.has(block) === true;
   }
 
-  /** Takes a cache report. Returns false if it says nothing new. */
+  /** Records a cache report. Returns false if nothing has changed. */
   report(blocks: readonly number[]): boolean {
     if (blocks.length === this.reported.length && blocks.every((block) => this.has(block as BlockId))) return false;
     const index = new IdMap();
@@ -27,8 +30,8 @@ export class DatanodeCache {
     return true;
   }
 
-  dropOrders(): void {
-    this.ordered = undefined;
+  dropCommands(): void {
+    this.scheduled = undefined;
     this.toCache = [];
     this.toUncache = [];
   }

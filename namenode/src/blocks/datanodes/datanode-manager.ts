@@ -14,15 +14,15 @@ import { Datanode, DEFAULT_RACK, type Rack, Storage } from './datanode.js';
 import type { ReaderLocation } from './topology.js';
 
 /**
- * When this node has been able to receive heartbeats for this many intervals, all running datanodes have registered.
+ * All running datanodes are expected to register within this many heartbeat intervals after this node starts listening.
  */
 const EXPECTED_HEARTBEATS = 3;
 
-/** Is told when the replicas of a storage are lost. They are removed from the map in slices. */
+/** Notified when the replicas of a storage are lost. The replicas are removed from the block map incrementally. */
 export interface LossListener {
-  /** The number `index` no longer belongs to a storage. It is released after its replicas were removed from the map. */
+  /** The storage index `index` is no longer in use. It is released once its replicas are removed from the block map. */
   indexLost(index: number): void;
-  /** The datanode died or was replaced. It still contains its queued work. */
+  /** The datanode died or was replaced. Its queued work has not been cleared yet. */
   datanodeLost(datanode: Datanode): void;
 }
 
@@ -31,7 +31,7 @@ export interface LossListener {
  * HeartbeatManager).
  */
 export class DatanodeManager {
-  /** How often `checkLiveness` has declared a datanode dead. */
+  /** The number of times that `checkLiveness` has declared a datanode dead. */
   expiredHeartbeats = 0;
   private readonly context: BlockContext;
   private readonly config: BlockManagerConfig;
@@ -60,7 +60,7 @@ export class DatanodeManager {
     return this.byAddress.get(addressKey(ip, xferPort));
   }
 
-  /** The datanode at "ip:infoPort", which is its name in reports of slow datanodes. */
+  /** The datanode at "ip:infoPort", the name that slow peer reports use. */
   private atHttpAddress(name: string): Datanode | undefined {
     const { host = '', port } = parseAddress(name) ?? {};
     return this.byIp
@@ -99,9 +99,9 @@ export class DatanodeManager {
   }
 
   /**
-   * Registers a datanode, new or known. It replaces any other datanode at the same address, and a silent one with the same
-   * host name and port. A known uuid at another address means that the datanode has moved. If the datanode was still alive, its replicas stay
-   * (DatanodeManager.registerDatanode).
+   * Registers a datanode, new or known. The datanode replaces any other datanode at the same address, and an
+   * unresponsive one with the same host name and port. A known uuid at another address means that the datanode has
+   * moved. If the datanode was still alive, its replicas stay (DatanodeManager.registerDatanode).
    */
   register(registration: DatanodeRegistration, nowMs: number): Datanode {
     const key = addressKey(registration.ipAddr, registration.xferPort);
@@ -121,9 +121,9 @@ export class DatanodeManager {
       datanode.lastUpdateMs = nowMs;
       datanode.registeredMs = nowMs;
       datanode.heartbeatSinceRegistration = false;
-      // It may have restarted with an empty cache. If not, it reports its cache again.
+      // The datanode may have restarted with an empty cache. Otherwise it sends a new cache report.
       datanode.cache.report([]);
-      datanode.cache.dropOrders();
+      datanode.cache.dropCommands();
       for (const storage of datanode.storages) storage.reportCount = 0;
       if (!datanode.alive) this.liveCount++;
       datanode.alive = true;
@@ -197,7 +197,7 @@ export class DatanodeManager {
   }
 
   /**
-   * Returns the storage that a message is about. It is created or updated from the description in the message,
+   * Returns the storage that a message is about. The storage is created or updated from the description in the message,
    * which `checkStorages` must have accepted.
    */
   updateStorage(datanode: Datanode, description: StorageDescription, failed = false): Storage {
@@ -221,8 +221,8 @@ export class DatanodeManager {
   }
 
   /**
-   * Removes the replicas of datanodes that have sent no heartbeat for longer than the limit, or were replaced. A replaced one
-   * is listed as dead until that limit, and then forgotten. Returns the number of datanodes that were now declared dead.
+   * Removes the replicas of datanodes whose heartbeat has expired or that were replaced. A replaced datanode is listed
+   * as dead until its heartbeat expires, and is then removed. Returns the number of datanodes newly declared dead.
    */
   checkLiveness(nowMs: number): number {
     const expiry = heartbeatExpiryMs(this.config);
@@ -242,8 +242,8 @@ export class DatanodeManager {
   }
 
   /**
-   * A running datanode sends a heartbeat within a few intervals, and its first heartbeat names its storages. A datanode
-   * that has announced its stop usually starts again soon.
+   * True if more datanodes are likely to become usable soon. A running datanode sends a heartbeat within a few
+   * intervals, and its first heartbeat lists its storages. A datanode that announced a shutdown usually restarts soon.
    */
   expectsMore(nowMs: number): boolean {
     const timeoutMs = EXPECTED_HEARTBEATS * this.config.heartbeatIntervalMs;
@@ -264,7 +264,10 @@ export class DatanodeManager {
     return true;
   }
 
-  /** Until these storages report again, nothing is deleted because of what they had (markAllDatanodesStale). */
+  /**
+   * Marks all storages as stale, so that their replicas justify no deletion until they report again
+   * (markAllDatanodesStale).
+   */
   markAllStale(): void {
     for (const datanode of this.byUuid.values()) {
       for (const storage of datanode.storages) {
@@ -288,7 +291,7 @@ export class DatanodeManager {
     return count;
   }
 
-  /** Changes the state of a datanode. Its replicas now count differently, so its blocks must be checked again. */
+  /** Changes the admin state of a datanode. Its replicas now count differently, so its blocks must be checked again. */
   setAdminState(datanode: Datanode, state: AdminState): void {
     const { topology } = this.context;
     const placed = topology.contains(datanode);
@@ -298,16 +301,15 @@ export class DatanodeManager {
     this.refreshStorages(datanode);
   }
 
-  /**
-   * The datanode must not belong to the cluster. It is handled as if it had died, and its replicas are not expected
-   * back.
-   */
+  /** Treats a datanode that is not allowed in the cluster as dead. Its replicas are not expected to return. */
   expel(datanode: Datanode): void {
     if (datanode.alive) this.markDead(datanode);
     this.loseStorages(datanode);
   }
 
-  /** As after a start, no datanode is known. So every datanode is told to register, and then reports its replicas. */
+  /**
+   * Removes all datanodes, as after a restart. Every datanode is then told to register, and reports its replicas again.
+   */
   forget(): void {
     for (const datanode of [...this.byUuid.values()]) this.wipe(datanode);
   }
@@ -321,7 +323,10 @@ export class DatanodeManager {
     for (const storage of datanode.storages) this.context.table.refresh(storage);
   }
 
-  /** True when another datanode has registered under the host name and port of this one, after this one fell silent. */
+  /**
+   * True when another datanode has registered under the host name and port of this one, since this one's last
+   * heartbeat.
+   */
   private isReplaced(datanode: Datanode): boolean {
     if (this.context.isRunning(datanode)) return false;
     const successor = this.byHostName.get(datanode.hostAndPort) ?? datanode;
@@ -343,8 +348,8 @@ export class DatanodeManager {
   }
 
   /**
-   * Removes the storages that are missing in a heartbeat. If the datanode has lost no volume, a storage stays until it is
-   * empty, because Apache's datanodes leave out a volume whose usage they cannot read at the moment.
+   * Removes the storages that are missing in a heartbeat. If the datanode has lost no volume, a storage stays until it
+   * is empty, because Apache's datanodes omit a volume whose usage they temporarily cannot read.
    */
   private removeUnlisted(datanode: Datanode, { reports }: HeartbeatReport, hasLost: boolean): void {
     const listed = new Set(reports.map(({ storage }) => storage.id));
@@ -358,7 +363,7 @@ export class DatanodeManager {
     this.losses.indexLost(storage.index);
   }
 
-  /** The storage continues with a new number and without replicas. */
+  /** Discards the storage's replicas and assigns it a new index. */
   private lose(storage: Storage): void {
     this.losses.indexLost(storage.index);
     storage.renumber(this.context.table.allocate());
@@ -367,7 +372,7 @@ export class DatanodeManager {
 
   /**
    * Declares a datanode dead. It stays in the list, but its storages and replicas are removed. A datanode under
-   * maintenance keeps them, because it is expected back (HeartbeatManager.heartbeatCheck, HDFS-7877).
+   * maintenance keeps them, because it is expected to return (HeartbeatManager.heartbeatCheck, HDFS-7877).
    */
   private markDead(datanode: Datanode): void {
     datanode.alive = false;

@@ -20,31 +20,33 @@ export interface TransferItem {
   readonly targets: readonly Storage[];
 }
 
-/** A block that one datanode must fetch from its holders, or repair with their help. */
+/** A block that one datanode must pull from the storages in `sources`, to create or to repair a replica. */
 export interface PullItem {
   readonly block: BlockRef;
-  readonly holders: readonly Storage[];
+  readonly sources: readonly Storage[];
   readonly storageType: StorageType;
 }
 
 /** A storage, and the internal block that it has. All replicas of a replicated block have internal block 0. */
 export interface InternalBlockLocation {
   readonly storage: Storage;
-  readonly unit: number;
+  readonly blockIndex: number;
 }
 
 /** A block group, and the internal blocks that one datanode must decode and send (BlockECReconstructionInfo). */
 export interface ReconstructionItem {
   readonly block: BlockRef;
   readonly policy: ErasureCodingPolicy;
-  /** One for each internal block that can be read. */
+  /** One source for each readable internal block. */
   readonly sources: readonly InternalBlockLocation[];
-  /** In ascending order of their internal blocks. Without any, the datanode checks the group's parity. */
+  /**
+   * The targets, in ascending order of internal block. If empty, the datanode only verifies the block group's parity.
+   */
   readonly targets: readonly InternalBlockLocation[];
 }
 
 /**
- * HDFS renews the estimate of blocks that are being written to a datanode every ten minutes
+ * The interval at which the count of blocks scheduled to a datanode is rolled, as in HDFS
  * (BLOCKS_SCHEDULED_ROLL_INTERVAL).
  */
 const SCHEDULED_ROLL_MS = 600_000;
@@ -52,15 +54,15 @@ const TYPE_COUNT = 7;
 
 /** One registered datanode (DatanodeDescriptor). Sizes are totals over its storages at the last heartbeat. */
 export class Datanode {
-  /** A small number that is reused after the datanode is removed. It is an index into arrays of marks. */
+  /** A small integer that indexes per-datanode arrays, and is reused after the datanode is removed. */
   readonly index: number;
   registration: DatanodeRegistration;
   rack: Rack;
   alive = true;
   adminState: AdminState = 'NORMAL';
-  /** The progress of its decommissioning, or of its entry into maintenance; undefined while the datanode should stay. */
+  /** The progress of decommissioning or of entering maintenance; undefined while the datanode stays in service. */
   leavingServiceStatus: LeavingServiceStatus | undefined = undefined;
-  /** When its maintenance ends, in monotonic ms. Only valid during maintenance. */
+  /** The end of the maintenance period, in monotonic ms. Valid only during maintenance. */
   maintenanceUntilMs = 0;
   readonly storages: Storage[] = [];
   /** Monotonic ms of the last heartbeat or registration. */
@@ -70,7 +72,7 @@ export class Datanode {
   /** When the last full report was processed, in monotonic ms; 0 if there was none. */
   lastReportMs = 0;
   heartbeatSinceRegistration = false;
-  /** The datanode has announced that it will stop soon, and has not come back since then. */
+  /** True if the datanode has announced a shutdown and has not restarted since. */
   isShuttingDown = false;
   capacityBytes = 0;
   usedBytes = 0;
@@ -87,20 +89,20 @@ export class Datanode {
   readonly slowPeers = new SlowPeerTracker();
   failedVolumes = 0;
   failures: VolumeFailures | undefined;
-  /** The bandwidth limit in bytes per second that the next heartbeat's answer will contain; 0 for none. */
+  /** The balancer bandwidth, in bytes per second, to send in the next heartbeat response; 0 for none. */
   balancerBandwidth = 0;
-  /** The copies that this datanode must make, oldest first. */
+  /** The replica transfers that this datanode must perform, oldest first. */
   readonly transfers: TransferItem[] = [];
   /** The replicas that this datanode must pull, oldest first. */
   readonly pulls: PullItem[] = [];
   /** The internal blocks that this datanode must reconstruct, oldest first. */
   readonly reconstructions: ReconstructionItem[] = [];
-  /** The blocks whose recovery this datanode must lead. */
+  /** The blocks for whose recovery this datanode is the primary. */
   readonly recoveries: BlockId[] = [];
   /** The encoded form of this datanode, cached here by the code that sends it to clients. */
   encoded: object | null = null;
   readonly invalidates = new InvalidateBlocks();
-  /** Blocks whose replicas on this datanode must be checked, because other replicas differ from them. */
+  /** The blocks whose replicas on this datanode must be verified, because they differ from other replicas. */
   readonly verifies: BlockId[] = [];
   private readonly scheduledNow = new Int32Array(TYPE_COUNT);
   private readonly scheduledBefore = new Int32Array(TYPE_COUNT);
@@ -118,17 +120,17 @@ export class Datanode {
     return this.registration.uuid;
   }
 
-  /** The address of its data port. Operators and logs use it as the name. */
+  /** The address of the data transfer port, which is the datanode's name for operators and in logs. */
   get name(): string {
     return `${this.registration.ipAddr}:${this.registration.xferPort}`;
   }
 
-  /** Its host name and data port. Unlike its IP address, they stay the same when a container is replaced. */
+  /** The host name and data transfer port. Unlike the IP address, they do not change when a container is replaced. */
   get hostAndPort(): string {
     return `${this.registration.hostName}:${this.registration.xferPort}`;
   }
 
-  /** Whether an operator's word means this datanode: its host name or IP address, with or without the data port. */
+  /** True if `word` names this datanode by its host name or IP address, with or without the data transfer port. */
   isNamed(word: string): boolean {
     const { hostName, ipAddr, xferPort } = this.registration;
     const { host, port = xferPort } = parseAuthority(word) ?? { host: word };
@@ -141,13 +143,17 @@ export class Datanode {
   }
 
   /**
-   * The datanode is in maintenance or will be soon. It is expected back with its replicas (DatanodeInfo.isMaintenance).
+   * True if the datanode is in or entering maintenance, and is expected to return with its replicas
+   * (DatanodeInfo.isMaintenance).
    */
   get underMaintenance(): boolean {
     return this.adminState === 'ENTERING_MAINTENANCE' || this.adminState === 'IN_MAINTENANCE';
   }
 
-  /** Its rack is counted as if this datanode were not there (NetworkTopology.decommissionNode). */
+  /**
+   * True if the datanode is decommissioning or decommissioned, and so does not count for its rack
+   * (NetworkTopology.decommissionNode).
+   */
   get decommissioning(): boolean {
     return this.adminState === 'DECOMMISSION_INPROGRESS' || this.adminState === 'DECOMMISSIONED';
   }
@@ -167,7 +173,7 @@ export class Datanode {
     return undefined;
   }
 
-  /** The number of replicas on all its storages in the map. */
+  /** The number of replicas that the block map has on this datanode's storages. */
   replicaCount(): number {
     let count = 0;
     for (const storage of this.storages) count += storage.replicaCount;
@@ -206,8 +212,8 @@ export class Datanode {
   }
 
   /**
-   * Drops its queued commands, and the estimate of blocks that are being written to it. Called when this node no longer
-   * leads, or when the datanode is gone.
+   * Drops the datanode's queued commands and its count of scheduled blocks. Called when this node no longer leads, or
+   * when the datanode is lost.
    */
   clearWork(): void {
     this.scheduledNow.fill(0);
@@ -218,15 +224,15 @@ export class Datanode {
     this.recoveries.length = 0;
     this.invalidates.clear();
     this.verifies.length = 0;
-    this.cache.dropOrders();
+    this.cache.dropCommands();
     this.balancerBandwidth = 0;
   }
 }
 
 /**
- * One volume of one datanode. `index` is its number in the arrays of the block map. The number changes when the storage
- * is lost and comes back. So old replicas, which are still being removed under the old number, cannot be mistaken for
- * new ones.
+ * One volume of one datanode. `index` identifies the storage in the arrays of the block map. The index changes when the
+ * storage is lost and returns, so that old replicas, which are still being removed under the old index, cannot be
+ * mistaken for new ones.
  */
 export class Storage {
   readonly datanode: Datanode;
@@ -242,24 +248,26 @@ export class Storage {
   nonDfsUsedBytes = 0;
   /** The number of full reports since the datanode registered (DatanodeStorageInfo.blockReportCount). */
   reportCount = 0;
-  /** There was a full report, perhaps before the last registration. */
+  /** True if the storage has sent a full report, possibly before the last registration. */
   hasReported = false;
-  /** Replicas may have been removed or changed since the last full report, or since this node became the leader. */
+  /**
+   * True if replicas may have been removed or changed since the last full report, or since this node became the leader.
+   */
   contentsStale = true;
   /**
-   * There was a heartbeat since this node became the leader. Before that heartbeat, a report may be older than the
-   * change of leadership.
+   * True if a heartbeat has arrived since this node became the leader. An earlier report may predate the change of
+   * leader.
    */
   heartbeatSinceTakeover = false;
   /** The number of this storage's replicas in the map. */
   replicaCount = 0;
-  /** The epoch (two bits) for replicas that are added or reported. The arrival of a full report increases it. */
+  /** The report epoch (two bits) given to added or reported replicas. Incremented when a full report arrives. */
   epoch = 0;
   /** The number of replicas by epoch. */
   readonly epochCounts = new Int32Array(4);
   /**
-   * Blocks that incremental reports deleted while a full report waits to be processed. The full report's entries about
-   * them are outdated.
+   * Blocks that incremental reports deleted while a full report waits to be processed. The full report's entries for
+   * these blocks are outdated.
    */
   deletedSinceMark: Set<number> | undefined = undefined;
 
@@ -270,7 +278,7 @@ export class Storage {
     this.index = index;
   }
 
-  /** Starts again without replicas and with a new number. */
+  /** Resets the storage to no replicas, under a new index. */
   renumber(index: number): void {
     this.index = index;
     this.reportCount = 0;
@@ -289,21 +297,21 @@ export const DEFAULT_RACK = '/default-rack';
 export class Rack {
   readonly path: string;
   /** The components of the path, from the top down. */
-  readonly parts: readonly string[];
+  readonly components: readonly string[];
   readonly datanodes: Datanode[] = [];
-  /** The number of its datanodes that are neither decommissioned nor being decommissioned. */
+  /** The number of the rack's datanodes that are neither decommissioned nor being decommissioned. */
   staying = 0;
 
   constructor(path: string) {
     this.path = path;
-    this.parts = path.split('/').filter((part) => part !== '');
+    this.components = path.split('/').filter((component) => component !== '');
   }
 }
 
 /** Returns "/a/b" for "a/b/", "/a//b" and similar paths, and the default rack for an empty path. */
 export function normalizeRackPath(path: string): string {
-  const parts = path.split('/').filter((part) => part !== '');
-  return parts.length === 0 ? DEFAULT_RACK : `/${parts.join('/')}`;
+  const components = path.split('/').filter((component) => component !== '');
+  return components.length === 0 ? DEFAULT_RACK : `/${components.join('/')}`;
 }
 
 /** The progress of a decommissioning datanode, from the last pass over all blocks (LeavingServiceStatus). */
@@ -312,15 +320,15 @@ export class LeavingServiceStatus {
   readonly sinceMs: number;
   /** The number of blocks with a replica on this datanode and too few elsewhere. */
   blocks = 0;
-  /** How many of them are being written. */
+  /** The number of `blocks` that are under construction. */
   openBlocks = 0;
-  /** The files of these open blocks. */
+  /** The files that have blocks counted in `openBlocks`. */
   readonly openFiles = new Set<InodeId>();
-  /** How many of the blocks have no replica in service at all. */
+  /** The number of `blocks` that have no replica in service. */
   outOfServiceOnlyBlocks = 0;
-  /** After the pass had checked a block, the block lost replicas and now has too few. */
-  unsure = false;
-  /** No block of this nameservice needs the datanode any more. It waits for the other nameservices. */
+  /** True if a block that the pass had already checked has since become under-replicated. */
+  needsRecheck = false;
+  /** True if no block of this nameservice needs the datanode, which now waits only for the other nameservices. */
   isReleased = false;
 
   constructor(sinceMs: number) {

@@ -40,7 +40,7 @@ test('a storage id counts only once, on one datanode and on two', () => {
   assert.deepEqual(cluster.where(1), []);
 });
 
-test('storages beyond the limits are refused, and the other datanodes go on', () => {
+test('storages beyond the limits are refused, and the other datanodes continue', () => {
   const cluster = new TestCluster();
   const disks = (i: number, count: number) => Array.from({ length: count - 1 }, (_, disk) => `DS-${i}-${disk}`);
   for (let i = 0; i < 257; i++) cluster.moreStorages.set(i, disks(i, 255));
@@ -59,7 +59,7 @@ test('a report that was queued before a disk failed does not bring the disk back
   cluster.write(1, 1);
   const storage = { id: 'DS-failed', type: 1, health: 'NORMAL' } as const;
   const block = { id: 1, stamp: 1001, lengthBytes: 100 } as never;
-  const entry = { block, status: 'RECEIVED', deleteHint: '', print: undefined, verified: false } as const;
+  const entry = { block, status: 'RECEIVED', deleteHint: '', fingerprint: undefined, verified: false } as const;
   const report = () => cluster.blocks.datanodeHandler.incrementalReport(uuid(0), storage, [entry], cluster.nowMs);
   report();
   assert.deepEqual(cluster.where(1), [0]);

@@ -4,14 +4,14 @@ import type { DatanodeRegistration, StorageDescription } from '../types.js';
 import type { Datanode } from './datanode.js';
 import type { DatanodeManager } from './datanode-manager.js';
 
-/** The most datanodes, live or dead. There cannot be more storages than this either. */
+/** The maximum number of datanodes, live or dead. The number of storages has the same limit. */
 const MAX_DATANODES = 65_535;
 const MAX_STORAGES_PER_DATANODE = 1024;
 
 /**
- * Refuses (REFUSED) a registration whose datanode uuid belongs to a running datanode at another address. Otherwise the two
- * would take turns, and the reports of each would remove the replicas of the other. A datanode that has really moved is
- * accepted as soon as its old address is stale, or at once after an orderly stop.
+ * Refuses (REFUSED) a registration whose datanode uuid belongs to a running datanode at another address. Otherwise the
+ * two would alternate, and the reports of each would remove the replicas of the other. A datanode that has really moved
+ * is accepted as soon as its old address is stale, or at once after a clean shutdown.
  */
 export function checkRegistration(
   context: BlockContext,
@@ -21,7 +21,7 @@ export function checkRegistration(
   const known = datanodes.get(uuid);
   if (known === undefined) {
     const fits = datanodes.size < MAX_DATANODES || datanodes.atAddress(ipAddr, xferPort) !== undefined;
-    return fits ? undefined : refused(`The namenode knows ${MAX_DATANODES} datanodes, which is its limit.`);
+    return fits ? undefined : refused(`The namenode has reached its limit of ${MAX_DATANODES} datanodes.`);
   }
   if (datanodes.isRegistered(uuid, ipAddr, xferPort) || !context.isRunning(known)) return undefined;
   return refused(
@@ -31,8 +31,8 @@ export function checkRegistration(
 }
 
 /**
- * Refuses (REFUSED) the storages in a message of a datanode, if one is listed twice, belongs to another running datanode,
- * or is beyond a limit. A disk that is known twice would make its replicas look excess.
+ * Refuses (REFUSED) the storages in a message of a datanode, if one is listed twice, belongs to another running
+ * datanode, or is beyond a limit. A disk that is known twice would make its replicas appear to be excess.
  */
 export function checkStorages(
   context: BlockContext,
@@ -64,7 +64,7 @@ export function checkStorages(
     );
   }
   if (added + renumbered <= table.available) return undefined;
-  return refused('The cluster has 65535 storages, which is its limit. Remove datanodes or data directories.');
+  return refused('The cluster has reached its limit of 65535 storages. Remove datanodes or data directories.');
 }
 
 function refused(message: string): Failure {

@@ -4,8 +4,8 @@ import { isStripedId } from '@rfs/protocol/erasure-coding';
 const CHUNK = 1024;
 
 /**
- * Why a replica is deleted: the log has removed its block, its block can do without it, or the namespace has no such block
- * and this namenode has not seen its deletion.
+ * The reason for deleting a replica: the log removed the block, the replica is excess, or the namespace has no such
+ * block and this namenode has not seen its deletion.
  */
 export const DeletionReason = { REMOVED: 0, SURPLUS: 1, UNKNOWN: 2 } as const;
 export type DeletionReason = (typeof DeletionReason)[keyof typeof DeletionReason];
@@ -23,8 +23,8 @@ interface Chunk {
  */
 export class InvalidateBlocks {
   size = 0;
-  /** How many of the entries are internal blocks of block groups. */
-  units = 0;
+  /** The number of entries that are internal blocks of block groups. */
+  internalBlockCount = 0;
   private head: Chunk = chunk();
   private tail: Chunk = this.head;
   private first = 0;
@@ -46,10 +46,10 @@ export class InvalidateBlocks {
     this.tail.reasons[this.end] = reason;
     this.end++;
     this.size++;
-    if (isStripedId(id)) this.units++;
+    if (isStripedId(id)) this.internalBlockCount++;
   }
 
-  /** The oldest `limit` entries. They stay in the queue. */
+  /** Returns the oldest `limit` entries without removing them. */
   peek(limit: number): { readonly id: BlockId; readonly stamp: GenerationStamp }[] {
     const entries: { id: BlockId; stamp: GenerationStamp }[] = [];
     let at = this.first;
@@ -72,7 +72,7 @@ export class InvalidateBlocks {
     this.reason = this.head.reasons[this.first] as DeletionReason;
     this.first++;
     this.size--;
-    if (isStripedId(this.id)) this.units--;
+    if (isStripedId(this.id)) this.internalBlockCount--;
     if (this.size === 0) {
       this.head = this.tail;
       this.first = 0;
@@ -90,7 +90,7 @@ export class InvalidateBlocks {
     this.first = 0;
     this.end = 0;
     this.size = 0;
-    this.units = 0;
+    this.internalBlockCount = 0;
   }
 }
 

@@ -1,19 +1,19 @@
-/** What one datanode has measured of another, in ms per packet (OutlierMetrics). */
+/** The latency that one datanode has measured to a peer, in ms per packet (OutlierMetrics). */
 export interface SlowTimes {
   readonly averageMs: number;
-  /** The median of all datanodes that it has measured, and the median deviation from that. */
+  /** The median latency of all measured peers, and the median absolute deviation. */
   readonly medianMs: number;
   readonly madMs: number;
-  /** With a higher average than this, a datanode is called slow. */
+  /** A peer with a higher average latency is reported as slow. */
   readonly limitMs: number;
 }
 
 export interface SlowReport extends SlowTimes {
-  /** ip:ipcPort of the datanode that has measured. */
+  /** The ip:ipcPort of the reporting datanode. */
   readonly reporter: string;
 }
 
-/** Which other datanodes call one slow (SlowPeerTracker). */
+/** The reports in which other datanodes flag one datanode as slow (SlowPeerTracker). */
 export class SlowPeerTracker {
   private readonly byReporter = new Map<string, { readonly times: SlowTimes; readonly untilMs: number }>();
 

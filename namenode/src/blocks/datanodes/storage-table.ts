@@ -8,26 +8,31 @@ export const DECOMMISSIONING = 2;
 export const DECOMMISSIONED = 4;
 export const ENTERING_MAINTENANCE = 8;
 export const IN_MAINTENANCE = 16;
-/** These bits without ALIVE mean that the datanode has died in maintenance. Then it keeps its replicas. */
+/**
+ * These bits without ALIVE mean that the datanode died during maintenance, in which case its replicas stay in the map.
+ */
 export const MAINTENANCE = ENTERING_MAINTENANCE | IN_MAINTENANCE;
 export const SERVICE_MASK = ALIVE | DECOMMISSIONING | DECOMMISSIONED | MAINTENANCE;
 export const STALE_CONTENTS = 32;
 
-/** The storages by number, with the information about them that fast loops need. */
+/** The storages by index, with the attributes that hot loops need. */
 export class StorageTable {
   readonly bits = new Uint8Array(NO_STORAGE);
-  /** Datanode.index by storage number. */
+  /** Datanode.index by storage index. */
   readonly owners = new Int32Array(NO_STORAGE).fill(-1);
   private readonly storages: (Storage | undefined)[] = [];
   private readonly byId = new Map<string, Storage>();
   private readonly free: number[] = [];
 
-  /** How many more numbers `allocate` can return. The block map has 16 bits for them, so there are 65,535. */
+  /**
+   * The number of indexes that `allocate` can still return. The block map stores an index in 16 bits, so there are
+   * 65,535.
+   */
   get available(): number {
     return NO_STORAGE - this.storages.length + this.free.length;
   }
 
-  /** Returns a free number for a storage. One must be `available`. */
+  /** Returns a free storage index. `available` must not be 0. */
   allocate(): number {
     const index = this.free.pop() ?? this.storages.length;
     assert(index < NO_STORAGE, `more than ${NO_STORAGE} storages`);
@@ -43,7 +48,7 @@ export class StorageTable {
     this.refresh(storage);
   }
 
-  /** The number no longer belongs to a storage. It stays reserved until `release`. */
+  /** Detaches an index from its storage. The index stays reserved until `release`. */
   detach(index: number): void {
     const storage = this.storages[index];
     if (storage !== undefined) this.byId.delete(storage.id);
@@ -56,7 +61,7 @@ export class StorageTable {
     this.free.push(index);
   }
 
-  /** The storage with a number; undefined while the replicas of that number are being removed. */
+  /** The storage with this index; undefined while the replicas of a lost storage are being removed. */
   get(index: number): Storage | undefined {
     return this.storages[index];
   }
@@ -65,7 +70,7 @@ export class StorageTable {
     return this.byId.get(id);
   }
 
-  /** False for a storage that was lost. Its number may already belong to another one. */
+  /** False for a lost storage, whose index may already belong to another storage. */
   has(storage: Storage): boolean {
     return this.storages[storage.index] === storage;
   }

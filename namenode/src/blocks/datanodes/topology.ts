@@ -1,4 +1,4 @@
-import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import type { Datanode } from './datanode.js';
 import { DEFAULT_RACK, normalizeRackPath, Rack } from './datanode.js';
 
@@ -10,7 +10,7 @@ export interface ReaderLocation {
 
 /**
  * The racks and the live datanodes in them (NetworkTopology). A table maps host names and addresses to rack paths. The
- * code that reads `net.topology.table.file.name` or runs the script fills it.
+ * code that reads `net.topology.table.file.name` or runs the script fills the table.
  */
 export class Topology {
   /** All live datanodes, in no particular order. */
@@ -25,23 +25,26 @@ export class Topology {
   rackCount = 0;
   /** HDFS only checks the distribution over racks if there was ever a second rack (hasClusterEverBeenMultiRack). */
   everMultiRack = false;
-  /** How often a known datanode has moved to another rack. */
+  /** The number of times that a known datanode has moved to another rack. */
   rackChanges = 0;
-  /** How often a datanode was added to a rack that had too few to take any share of a block group. */
+  /**
+   * The number of times that a datanode joined a rack with too few datanodes to hold every internal block of a block
+   * group.
+   */
   arrivals = 0;
-  /** The datanodes that accept new transfers, and the transfers that they have now. */
+  /** The number of datanodes that accept new transfers, and their total number of active transfers. */
   private accepting = 0;
   private transfers = 0;
 
   /**
-   * The number of transfers per datanode in service (getInServiceXceiverAverage). Datanodes that are stopping are left out:
-   * they accept no new transfers, so the others would look busy.
+   * The number of transfers per datanode in service (getInServiceXceiverAverage). Datanodes that are shutting down are
+   * excluded: they accept no new transfers, so the others would look busy.
    */
   get averageLoad(): number {
     return this.accepting === 0 ? 0 : this.transfers / this.accepting;
   }
 
-  /** Stores what a heartbeat says about the load of a datanode. */
+  /** Records the load that a datanode reported in its heartbeat. */
   setLoad(datanode: Datanode, xceiverCount: number, stops: boolean): void {
     const isMember = this.contains(datanode);
     if (isMember) this.countLoad(datanode, -1);
@@ -50,7 +53,10 @@ export class Topology {
     if (isMember) this.countLoad(datanode, 1);
   }
 
-  /** Replaces the table. Datanodes move to their new rack at their next registration, or from the default rack at their next heartbeat. */
+  /**
+   * Replaces the table. Datanodes move to their new rack at their next registration, or from the default rack at their
+   * next heartbeat.
+   */
   setTable(table: ReadonlyMap<string, string>): void {
     this.table = table;
   }
@@ -86,7 +92,7 @@ export class Topology {
     this.datanodes.push(datanode);
     datanode.rack.datanodes.push(datanode);
     if (!datanode.decommissioning && ++datanode.rack.staying === 1) this.rackCount++;
-    if (datanode.rack.staying <= MAX_UNITS) this.arrivals++;
+    if (datanode.rack.staying <= MAX_INTERNAL_BLOCKS) this.arrivals++;
     if (this.rackCount > 1) this.everMultiRack = true;
   }
 
@@ -102,7 +108,9 @@ export class Topology {
     return this.members.has(datanode);
   }
 
-  /** The admin state of a member never changes: a datanode is removed before that, and added again afterwards. */
+  /**
+   * Adds or subtracts a datanode's load. Its admin state changes only while the datanode is removed from the topology.
+   */
   private countLoad(datanode: Datanode, sign: 1 | -1): void {
     if (datanode.adminState !== 'NORMAL' || datanode.isShuttingDown) return;
     this.accepting += sign;
@@ -111,8 +119,8 @@ export class Topology {
 }
 
 /**
- * The number of steps between two datanodes: 0 for the same one, 2 in one rack, 4 in racks with the same parent, and so
- * on.
+ * The network distance between two datanodes: 0 for the same one, 2 in one rack, 4 in racks with the same parent, and
+ * so on.
  */
 export function distance(a: Datanode, b: Datanode): number {
   return a === b ? 0 : 2 + rackDistance(a.rack, b.rack);
@@ -121,9 +129,10 @@ export function distance(a: Datanode, b: Datanode): number {
 /** 0 for the same rack, otherwise twice the number of levels up to the common ancestor. */
 export function rackDistance(a: Rack, b: Rack): number {
   if (a === b) return 0;
-  const depth = Math.max(a.parts.length, b.parts.length);
+  const depth = Math.max(a.components.length, b.components.length);
   let common = 0;
-  while (common < a.parts.length && common < b.parts.length && a.parts[common] === b.parts[common]) common++;
+  while (common < a.components.length && common < b.components.length && a.components[common] === b.components[common])
+    common++;
   return 2 * (depth - common);
 }
 

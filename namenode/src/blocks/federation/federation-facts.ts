@@ -1,14 +1,17 @@
 import type { InodeId } from '@rfs/base/ids';
 
-/** What the block manager knows of the nameservices that share its datanodes. It always shows the applied log. */
+/** The block manager's view of the nameservices that share its datanodes, as of the applied log. */
 export interface FederationFacts {
-  /** This nameservice has promised to give files away. Their new owner may be working on them before this one learns the decision. */
+  /**
+   * True if this nameservice has prepared to export files. The destination may already be modifying the files before
+   * this nameservice learns the outcome.
+   */
   readonly isExporting: boolean;
-  /** This nameservice still has rows of files that it has given away. */
+  /** True while this nameservice still stores rows of files that it has exported. */
   readonly isEvicting: boolean;
-  /** True for a file that is being imported or evicted; undefined while a remote store does not answer. */
+  /** True for a file that is being imported or evicted; undefined while a remote store does not respond. */
   isHidden(inode: InodeId): boolean | undefined;
-  /** True for a generation stamp that this nameservice has given out or will give out, and no other one. */
+  /** True for a generation stamp that only this nameservice issues. */
   issues(stamp: number): boolean;
   /** True in the root group for a generation stamp of a removed nameservice. */
   inherits(stamp: number): boolean;

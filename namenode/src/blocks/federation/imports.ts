@@ -10,7 +10,7 @@ import type { ReportProcessor } from '../reports/report-processor.js';
 import { BlockState, MAP_STATES } from '../types.js';
 import type { LocationHints } from './location-hints.js';
 
-/** The cost of finding out who owns a block and of checking it, in entries of the budget. */
+/** The cost of determining a block's owner and checking the block, in budget entries. */
 const ADOPTION_COST = 2;
 
 interface ImportDeps {
@@ -23,20 +23,21 @@ interface ImportDeps {
 }
 
 /**
- * The blocks that come from other nameservices. They are in the map with their hints, so readers find them at once when
- * their import is committed. Then they are adopted in slices, and only from then on does this nameservice look after them.
+ * The blocks imported from other nameservices. They enter the block map with their location hints, so readers find them
+ * as soon as the import commits. The blocks are then adopted incrementally, and this nameservice manages a block only
+ * after adopting it.
  *
- * A concat during a copy lets several files list one block for a while. The first has the slot. When an import is
- * committed, its list is that of one moment at the former owner, so it wins.
+ * If a concat runs during the copy, several files may temporarily list the same block, and the first file gets the
+ * slot. A committed import takes precedence, because its block lists are a consistent view of the source nameservice.
  */
 export class Imports {
   private readonly context: BlockContext;
   private readonly deps: ImportDeps;
-  /** By import, the blocks that it has brought. Some may have been released since. */
+  /** The blocks of each running import, by import id. Some may have been released since. */
   private readonly running = new Map<number, BlockId[]>();
-  /** The same for committed imports, until they are adopted. */
+  /** The blocks of committed imports that are not adopted yet. */
   private readonly committed: BlockId[][] = [];
-  /** The blocks whose slot another file has. */
+  /** The imported blocks whose slot belongs to another file. */
   private readonly shadowed = new Map<BlockId, ImportedBlock[]>();
 
   constructor(context: BlockContext, deps: ImportDeps) {
@@ -44,7 +45,7 @@ export class Imports {
     this.deps = deps;
   }
 
-  /** True while this nameservice owns blocks that it has not looked at. */
+  /** True while this nameservice owns imported blocks that it has not adopted yet. */
   get isAdopting(): boolean {
     return this.committed.length > 0;
   }
@@ -59,7 +60,7 @@ export class Imports {
     }
   }
 
-  /** A file that this nameservice does not own no longer lists the block. */
+  /** Removes a block from a file that this nameservice does not own. */
   release(block: BlockId, inode: InodeId): void {
     const { map } = this.context;
     const slot = map.slotOf(block);
@@ -70,7 +71,7 @@ export class Imports {
     if (next !== undefined) this.insert(next);
   }
 
-  /** A block of this nameservice is about to be removed. What other files say about it is outdated. */
+  /** Discards other files' entries for a block that this nameservice is about to remove. */
   removed(block: BlockId): void {
     this.shadowed.delete(block);
   }
@@ -85,22 +86,22 @@ export class Imports {
     const blocks = this.running.get(importId);
     this.running.delete(importId);
     if (isCommitted && blocks !== undefined) this.committed.push(blocks);
-    // The blocks that are still to be restored will look as if they had always been here.
+    // Blocks that are not loaded yet will not be marked as imported, so treat all earlier reports as stale.
     if (isCommitted && this.context.rebuilding) this.deps.hints.distrustReports();
   }
 
-  /** This nameservice owns the imported block. */
+  /** Takes over the management of an imported block. */
   adopt(slot: number): void {
     this.deps.hints.takeOver(slot);
     this.deps.redundancy.refresh(slot);
   }
 
-  /** Adopts blocks of committed imports. Returns the rest of the budget. */
+  /** Adopts blocks of committed imports. Returns the remaining budget. */
   step(budget: number): number {
     const { map, federation } = this.context;
     let left = budget;
     for (; left > 0 && this.isAdopting; left -= ADOPTION_COST) {
-      // The newest import is first, so that a rename does not wait for a large move.
+      // Adopt the newest import first, so that a rename does not wait for a large subtree move.
       const blocks = this.committed.at(-1) as BlockId[];
       const slot = map.slotOf(blocks.at(-1) as BlockId);
       const isHidden = slot < 0 || !map.isImported(slot) || federation?.isHidden(map.inodeOf(slot));
@@ -112,7 +113,7 @@ export class Imports {
     return left;
   }
 
-  /** The state was replaced. */
+  /** Discards all imports, after the state was replaced. */
   forget(): void {
     this.running.clear();
     this.committed.length = 0;
@@ -128,26 +129,31 @@ export class Imports {
   private insert(block: ImportedBlock): void {
     const { map, open, recent } = this.context;
     const { reportProcessor, recovery, hints } = this.deps;
-    const { id, inode, stamp, lengthBytes, redundancy, importId, recovery: ordered } = block;
+    const { id, inode, stamp, lengthBytes, redundancy, importId, recovery: scheduled } = block;
     const state = MAP_STATES[block.state];
     const slot = map.insert(id, inode, stamp, lengthBytes, redundancy, state);
     map.setOrigin(slot, IMPORTED);
     const blocks = this.running.get(importId) ?? [];
     this.running.set(importId, blocks);
     blocks.push(id);
-    this.context.maxStamp = Math.max(this.context.maxStamp, stamp, ordered?.recoveryStamp ?? 0);
+    this.context.maxStamp = Math.max(this.context.maxStamp, stamp, scheduled?.recoveryStamp ?? 0);
     if (state !== BlockState.COMPLETE)
       open.set(slot, new UnderConstruction(block.expected ?? [], isStriped(redundancy)));
-    if (ordered !== undefined)
-      recovery.order(id, ordered.recoveryStamp as GenerationStamp, ordered.truncateBytes, ordered.copyId as BlockId);
+    if (scheduled !== undefined)
+      recovery.schedule(
+        id,
+        scheduled.recoveryStamp as GenerationStamp,
+        scheduled.truncateBytes,
+        scheduled.copyId as BlockId,
+      );
     hints.apply(slot, block);
     reportProcessor.reprocess(id);
-    // Datanodes do not report the new stamp of a recovered pipeline, so an older one says nothing.
+    // Datanodes do not report the new stamp after a pipeline recovery, so ignore reports with an older stamp.
     const reports = recent.of(id).filter((report) => report.state === undefined || report.stamp >= stamp);
     reportProcessor.replay(id, reports);
   }
 
-  /** Removes and returns the first shadowed listing of a block that `isMeant`. */
+  /** Removes and returns the first shadowed entry of a block for which `isMeant` returns true. */
   private unshadow(id: BlockId, isMeant: (block: ImportedBlock, at: number) => boolean): ImportedBlock | undefined {
     const others = this.shadowed.get(id);
     const at = others?.findIndex(isMeant) ?? -1;

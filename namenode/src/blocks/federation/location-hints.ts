@@ -4,14 +4,17 @@ import type { ImportedBlock, ReplicaRef } from '../../namespace/index.js';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { CONFIRMED, CORRUPT, EXCESS, MISMATCHED, RBW, unitOf } from '../map/block-map.js';
+import { blockIndexOf, CONFIRMED, CORRUPT, EXCESS, MISMATCHED, RBW } from '../map/block-map.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import type { FullReportProcessor } from '../reports/full-report-processor.js';
 import type { ReportProcessor } from '../reports/report-processor.js';
 
-/** A release waits for so many heartbeats. By then the new owner has mostly claimed the replica, and nobody else hears of it. */
+/**
+ * A release is delayed by this many heartbeats. By then the destination nameservice has usually claimed the replica, so
+ * the datanode need not report it to the other nameservices.
+ */
 const RELEASE_HEARTBEATS = 2;
-/** How often the checks of lost datanodes are looked for. */
+/** Interval between scans for pending replica checks on dead datanodes. */
 const LOSS_CHECK_MS = 1000;
 
 interface HintDeps {
@@ -22,9 +25,10 @@ interface HintDeps {
 }
 
 /**
- * The locations that go with a block to another nameservice. They serve readers and repairs at once, but they may be
- * outdated, so no replica is deleted because of them. The new owner has the datanodes that they name confirm them. The former
- * owner releases the replicas that it knows, so that those which no hint names are reported to all.
+ * The replica locations that accompany a block to another nameservice. Hints are used at once for reads and
+ * reconstruction, but may be outdated, so they never justify deleting a replica. The destination nameservice asks the
+ * datanodes in each hint to confirm their replicas. The source nameservice releases the replicas that it knows, so that
+ * replicas missing from the hints are reported to all nameservices.
  */
 export class LocationHints {
   private readonly context: BlockContext;
@@ -36,7 +40,7 @@ export class LocationHints {
     this.deps = deps;
   }
 
-  /** What another nameservice is told about a block. */
+  /** The location hints to send to another nameservice for a block. */
   of(block: BlockId): ReplicaRef[] {
     const { map, table, open } = this.context;
     const slot = map.slotOf(block);
@@ -45,12 +49,12 @@ export class LocationHints {
     for (let ref = slot < 0 ? -1 : map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = table.get(map.storageAt(slot, ref));
       if (storage === undefined || (map.flagsAt(slot, ref) & (EXCESS | MISMATCHED)) !== 0) continue;
-      const unit = map.unitAt(slot, ref);
-      const progress = construction?.of(storage, unit);
+      const blockIndex = map.blockIndexAt(slot, ref);
+      const progress = construction?.of(storage, blockIndex);
       if (construction === undefined ? (map.flagsAt(slot, ref) & RBW) !== 0 : progress === undefined) continue;
       hints.push({
         storage: { datanodeUuid: storage.datanode.uuid, storageId: storage.id },
-        unit,
+        blockIndex,
         progress: progress && {
           stamp: progress.stamp,
           lengthBytes: progress.lengthBytes,
@@ -62,25 +66,34 @@ export class LocationHints {
     return hints;
   }
 
-  /** Reports show a corrupt replica like a good one, so only its former owner can tell. */
+  /**
+   * A replica's corruption flag and fingerprint. Block reports do not show corruption, so the source nameservice must
+   * send it.
+   */
   private contentOf(slot: number, ref: number): ReplicaRef['content'] {
     const { map, digests } = this.context;
     const isCorrupt = (map.flagsAt(slot, ref) & CORRUPT) !== 0 || undefined;
-    const print = digests.reportedPrint(slot, ref);
-    return print === undefined ? isCorrupt && { isCorrupt } : { isCorrupt, printHigh: print.high, printLow: print.low };
+    const fingerprint = digests.reportedFingerprint(slot, ref);
+    return fingerprint === undefined
+      ? isCorrupt && { isCorrupt }
+      : { isCorrupt, fingerprintHigh: fingerprint.high, fingerprintLow: fingerprint.low };
   }
 
-  /** Adds the replicas that came with a block that has none yet. Datanodes that this node does not know will report theirs. */
+  /**
+   * Adds the hinted replicas of a block that has no replicas yet. Datanodes that are unknown here will report theirs
+   * later.
+   */
   apply(slot: number, { replicas: hints }: ImportedBlock): void {
     const { map, replicas, open } = this.context;
-    for (const { storage: named, unit, progress, content } of hints) {
+    for (const { storage: named, blockIndex, progress, content } of hints) {
       const storage = this.deps.datanodes.storage(named.datanodeUuid, named.storageId);
-      if (storage === undefined || storage.health === 'FAILED' || map.find(slot, storage.index, unit) >= 0) continue;
-      replicas.add(slot, storage, unit, progress?.finalized === false ? RBW : 0, storage.epoch);
-      if (content !== undefined) this.applyContent(slot, map.find(slot, storage.index, unit), storage, content);
+      if (storage === undefined || storage.health === 'FAILED' || map.find(slot, storage.index, blockIndex) >= 0)
+        continue;
+      replicas.add(slot, storage, blockIndex, progress?.finalized === false ? RBW : 0, storage.epoch);
+      if (content !== undefined) this.applyContent(slot, map.find(slot, storage.index, blockIndex), storage, content);
       if (progress === undefined) continue;
       const { stamp, lengthBytes, finalized } = progress;
-      open.get(slot)?.addReported(storage, unit, stamp as GenerationStamp, lengthBytes, finalized);
+      open.get(slot)?.addReported(storage, blockIndex, stamp as GenerationStamp, lengthBytes, finalized);
     }
   }
 
@@ -91,42 +104,43 @@ export class LocationHints {
     content: NonNullable<ReplicaRef['content']>,
   ): void {
     const { map, replicas, digests, suspects, history, leader, nowMs } = this.context;
-    const { isCorrupt, printHigh, printLow = 0 } = content;
-    if (printHigh !== undefined) digests.record(slot, ref, printHigh, printLow);
-    // Only a leader has such marks, because only it can have the replica checked.
+    const { isCorrupt, fingerprintHigh, fingerprintLow = 0 } = content;
+    if (fingerprintHigh !== undefined) digests.record(slot, ref, fingerprintHigh, fingerprintLow);
+    // Only the leader marks replicas as suspect, because only the leader can request their verification.
     if (!isCorrupt || !leader) return;
     replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | CORRUPT);
     history.record(map.idOf(slot), 'REPORTED_CORRUPT', datanode, nowMs, 'its former nameservice');
     suspects.add(slot);
   }
 
-  /** This nameservice now owns the block. */
+  /** Takes ownership of the block, and asks the datanodes to confirm its replicas. */
   takeOver(slot: number): void {
     const { map, open, checks } = this.context;
     map.setOrigin(slot, CONFIRMED);
-    this.forEachReplica(slot, (datanode, replica) => checks.ask(slot, datanode, replica));
+    this.forEachReplica(slot, (datanode, replica) => checks.request(slot, datanode, replica));
     const construction = open.get(slot);
     for (const [at, { datanodeUuid }] of construction?.expected.entries() ?? []) {
       const datanode = this.deps.datanodes.get(datanodeUuid);
-      if (datanode !== undefined) checks.ask(slot, datanode, internalBlockId(map.idOf(slot), construction!.unitAt(at)));
+      if (datanode !== undefined)
+        checks.request(slot, datanode, internalBlockId(map.idOf(slot), construction!.blockIndexAt(at)));
     }
   }
 
-  /** The block is about to leave the map, and its replicas stay. */
+  /** Releases the replicas of a block that is about to leave the map. The replicas stay on their datanodes. */
   release(slot: number): void {
     const { checks, nowMs, config } = this.context;
     const fromMs = nowMs + RELEASE_HEARTBEATS * config.heartbeatIntervalMs;
     this.forEachReplica(slot, (datanode, replica) => checks.release(datanode, replica, fromMs));
   }
 
-  /** A datanode has reported the present state of some replicas, and lacks those in `absent`. */
+  /** Processes a datanode's response to replica checks. `absent` lists the replicas that the datanode does not have. */
   rechecked(datanode: Datanode, batchId: number | undefined, absent: readonly BlockId[]): void {
     const { map, checks } = this.context;
     const { redundancy, reportProcessor } = this.deps;
     for (const replica of absent) {
       const slot = map.slotOf(owningBlockId(replica));
       for (const storage of slot < 0 ? [] : datanode.storages) {
-        const ref = map.find(slot, storage.index, unitOf(replica));
+        const ref = map.find(slot, storage.index, blockIndexOf(replica));
         if (ref >= 0) reportProcessor.removeReplica(slot, ref, storage);
       }
     }
@@ -134,13 +148,13 @@ export class LocationHints {
       checks.answered(datanode, batchId, (slot, move) => redundancy.refresh(slot, move?.added, move?.source));
   }
 
-  /** No replica is deleted because of what a storage has reported so far. */
+  /** Marks all storages as stale, so that no earlier report justifies deleting a replica. */
   distrustReports(): void {
     this.deps.datanodes.markAllStale();
     this.deps.reports.outdate();
   }
 
-  /** Ends the checks of datanodes whose replicas no longer count. Returns the rest of the budget. */
+  /** Completes the pending checks of dead datanodes that have no storages left. Returns the remaining budget. */
   step(budget: number): number {
     const { nowMs, checks } = this.context;
     if (nowMs < this.lossCheckMs) return budget;

@@ -3,10 +3,12 @@ import type { Datanode } from '../datanodes/datanode.js';
 import { InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
 import type { FederationFacts } from './federation-facts.js';
 
-/** The most replicas that wait: 70 MB outside the heap. Later full reports nominate the others again. */
+/**
+ * The maximum number of queued candidates (70 MB off-heap). Later full reports nominate the remaining replicas again.
+ */
 const MAX_CANDIDATES = 4_000_000;
 
-/** A replica whose block this nameservice does not have. Another one may. */
+/** A replica whose block is unknown to this nameservice, but may belong to another one. */
 export interface OrphanCandidate {
   readonly datanode: Datanode;
   readonly id: BlockId;
@@ -19,8 +21,9 @@ interface Owner {
 }
 
 /**
- * The replicas that a leader in a federation asks the other nameservices about. Each replica is nominated by the one that
- * has given out its stamp, because only that one knows that the block is not still to come. The root group stands in for removed ones.
+ * The possibly orphaned replicas whose owner a federated leader looks up in the other nameservices. Only the
+ * nameservice that issued a replica's generation stamp nominates the replica, because only that nameservice knows that
+ * the block will not be added later. The root group acts for removed nameservices.
  */
 export class Orphans {
   private readonly owner: Owner;
@@ -31,7 +34,7 @@ export class Orphans {
     this.owner = owner;
   }
 
-  /** The datanode has reported a replica of a block that is not in the map, and that the log will not add. */
+  /** Queues a reported replica whose block is not in the map and will not be added by the log. */
   nominate(datanode: Datanode, id: BlockId, stamp: GenerationStamp): void {
     const isResponsible = this.owner.isOwnStamp(stamp) || this.owner.federation?.inherits(stamp);
     if (this.count >= MAX_CANDIDATES || !isResponsible) return;
@@ -53,7 +56,7 @@ export class Orphans {
     return taken;
   }
 
-  /** This node no longer leads. */
+  /** Discards all candidates, because this node is no longer the leader. */
   clear(): void {
     this.queues.clear();
     this.count = 0;

@@ -4,12 +4,13 @@ import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { SafeMode } from '../safe-mode.js';
 
-/** A datanode handles a list of this length without a pause. */
+/** The maximum size of one id list, which a datanode can process without a noticeable pause. */
 const LIST_BYTES = 64 * 1024;
 
 /**
- * Collects what a leader answers about the replicas of one report. A datanode reports an owned replica to no other
- * nameservice, so only a leader that is sure says that. Disowning is always safe.
+ * Builds the leader's response to one report: which replicas this nameservice owns and which it does not. A datanode
+ * reports an owned replica to no other nameservice, so the leader claims a replica only if ownership is certain.
+ * Disowning is always safe.
  */
 export class Ownership {
   private readonly context: BlockContext;
@@ -23,8 +24,8 @@ export class Ownership {
   }
 
   /**
-   * @param hasChanged false in a full report. While files are being given away, their new owner may need a change before
-   * this nameservice learns the decision
+   * @param hasChanged false in a full report. While files are being exported, the destination nameservice may need to
+   * see a changed replica before this nameservice learns the outcome
    */
   add(replica: BlockId, hasChanged: boolean): void {
     const { map, federation, leader, rebuilding } = this.context;
@@ -36,7 +37,7 @@ export class Ownership {
     else if (hasChanged) this.disowned.add(replica);
   }
 
-  /** Each element is a list of ids in zigzag encoding. */
+  /** The response fields. Each element is a list of zigzag-encoded ids. */
   message(): { owned: Uint8Array[]; disowned: Uint8Array[] } {
     return { owned: this.owned.all(), disowned: this.disowned.all() };
   }

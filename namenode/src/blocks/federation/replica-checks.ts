@@ -6,31 +6,31 @@ import type { Datanode } from '../datanodes/datanode.js';
 import { InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
 import { type BlockMap, CONFIRMED, HINTED } from '../map/block-map.js';
 
-/** The most replicas of each kind in a batch. Their report takes a few milliseconds. */
+/** The maximum number of replicas of each kind in a batch. Reporting a batch takes a few milliseconds. */
 const BATCH_REPLICAS = 1024;
-/** A check is about a replica with any generation stamp. */
+/** Replica checks apply to any generation stamp. */
 const ANY_STAMP = 0 as GenerationStamp;
 
 interface Queue {
   readonly taken: InvalidateBlocks;
   readonly released: InvalidateBlocks;
-  /** The released replicas wait until then, in monotonic ms. */
+  /** The earliest time at which the released replicas are sent, in monotonic ms. */
   releaseMs: number;
-  /** The batch that the datanode has not answered. */
+  /** The batch that awaits the datanode's response. */
   sent: CheckBatch | undefined;
 }
 
-/** The balancer has copied a replica to `added`, and wants that of `source` deleted. */
+/** A balancer move: a replica was copied to `added`, and the replica on `source` should be deleted. */
 interface BalancerMove {
   readonly added: Datanode;
   readonly source: Datanode;
 }
 
-/** What each datanode must be told about its replicas whose blocks have changed their nameservice. */
+/** The pending requests to each datanode about replicas whose blocks have moved to another nameservice. */
 export class ReplicaChecks {
   private readonly map: BlockMap;
   private readonly queues = new Map<Datanode, Queue>();
-  /** By block, the number of answers that it waits for. */
+  /** The number of outstanding responses for each block. */
   private readonly awaited = new IdMap();
   private readonly moves = new Map<BlockId, BalancerMove>();
   private lastBatchId = 0;
@@ -39,7 +39,7 @@ export class ReplicaChecks {
     this.map = map;
   }
 
-  /** The number of blocks that wait for an answer. */
+  /** The number of blocks with outstanding responses. */
   get unconfirmedBlocks(): number {
     return this.awaited.size;
   }
@@ -48,16 +48,16 @@ export class ReplicaChecks {
     return this.queues.has(datanode);
   }
 
-  /** The datanodes that have checks. */
+  /** The datanodes with pending checks. */
   datanodes(): IterableIterator<Datanode> {
     return this.queues.keys();
   }
 
   /**
-   * Asks a datanode for the present state of a replica. The block at `slot` is HINTED until it has answered.
-   * @param deleteHint the datanode whose replica is deleted first if there are too many then
+   * Requests the current state of a replica from a datanode. The block at `slot` is HINTED until the datanode responds.
+   * @param deleteHint the datanode whose replica is deleted first if the block then has excess replicas
    */
-  ask(slot: number, datanode: Datanode, replica: BlockId, deleteHint?: Datanode): void {
+  request(slot: number, datanode: Datanode, replica: BlockId, deleteHint?: Datanode): void {
     const block = this.map.idOf(slot);
     this.queueOf(datanode).taken.push(replica, ANY_STAMP);
     this.awaited.set(block, Math.max(this.awaited.get(block), 0) + 1);
@@ -65,14 +65,14 @@ export class ReplicaChecks {
     if (deleteHint !== undefined) this.moves.set(block, { added: datanode, source: deleteHint });
   }
 
-  /** Tells a datanode, from `fromMs` (monotonic) on, that the map no longer has the block of its replica. */
+  /** Queues a notification, sent no earlier than `fromMs` (monotonic), that the replica's block has left this map. */
   release(datanode: Datanode, replica: BlockId, fromMs: number): void {
     const queue = this.queueOf(datanode);
     if (queue.released.size === 0) queue.releaseMs = fromMs;
     queue.released.push(replica, ANY_STAMP);
   }
 
-  /** The batch that the datanode must answer; undefined if there is none. */
+  /** The batch to send to the datanode; undefined if there is none. */
   batchOf(datanode: Datanode, nowMs: number): CheckBatch | undefined {
     const queue = this.queues.get(datanode);
     if (queue === undefined || queue.sent !== undefined) return queue?.sent;
@@ -82,7 +82,9 @@ export class ReplicaChecks {
     return queue.sent;
   }
 
-  /** Ends a batch, unless it has ended before. Calls `confirmed` for each block that no longer waits. */
+  /**
+   * Completes a batch, ignoring duplicate responses. Calls `confirmed` for each block with no outstanding responses.
+   */
   answered(datanode: Datanode, batchId: number, confirmed: (slot: number, move?: BalancerMove) => void): void {
     const queue = this.queues.get(datanode);
     if (queue?.sent?.id !== batchId) return;

@@ -29,8 +29,8 @@ class Member extends TestCluster {
     this.start(4);
   }
 
-  import(holders: readonly number[], more: Partial<ImportedBlock> = {}): void {
-    const replicas = holders.map((i) => ({ storage: storageOf(i), unit: 0 }));
+  import(sources: readonly number[], more: Partial<ImportedBlock> = {}): void {
+    const replicas = sources.map((i) => ({ storage: storageOf(i), blockIndex: 0 }));
     const file = { importId: 1, inode: 50 as InodeId, redundancy: 2, state: StoredState.COMPLETE, expected: null };
     const block = { ...REPLICA, stamp: THEIRS as GenerationStamp, ...file, replicas, ...more };
     this.hidden.add(block.inode);
@@ -54,12 +54,12 @@ class Member extends TestCluster {
   }
 
   /** A datanode answers its checks. */
-  answer(i: number, hasReplica = true): void {
+  respond(i: number, hasReplica = true): void {
     const datanode = this.blocks.datanodes.get(uuid(i)) as Datanode;
     this.blocks.pool.rechecked(datanode, this.checks(i)?.id, hasReplica ? [] : [BLOCK]);
   }
 
-  /** What the answer to a report says about the replica. */
+  /** What the response to a report says about the replica. */
   says(hasChanged: boolean): string {
     const ownership = this.blocks.pool.ownership();
     ownership?.add(BLOCK, hasChanged);
@@ -145,17 +145,17 @@ test('a datanode that waits for the other nameservices is checked again when a s
   assert.deepEqual([blocks.pool.allowsLeaving(first), first.adminState], [false, 'DECOMMISSION_INPROGRESS']);
 });
 
-test('hints justify no deletion until their datanodes have answered, wrong ones go, and nobody sends a full report', () => {
+test('hints justify no deletion until their datanodes have responded, wrong hints are removed, and no full report is needed', () => {
   for (const isThere of [true, false]) {
     const member = new Member().lead();
     member.import([0, 1, 2]);
     assert.equal(member.checks(0), undefined);
     member.commit();
     assert.deepEqual([member.orders(), member.checks(0)?.taken, member.checks(3)], [[], [BLOCK], undefined]);
-    member.answer(0);
-    member.answer(1);
+    member.respond(0);
+    member.respond(1);
     assert.deepEqual([member.orders(60_000), member.blocks.pool.unconfirmedBlocks], [[], 1]);
-    member.answer(2, isThere);
+    member.respond(2, isThere);
     assert.deepEqual([member.orders().length, member.where(BLOCK).length], [Number(isThere), 2]);
     assert.deepEqual(
       [member.blocks.pool.unconfirmedBlocks, [0, 1, 2, 3].some((i) => member.wantsReport(i))],
@@ -169,12 +169,18 @@ test('a late report about a block that has moved here must be confirmed too, and
   member.import([0, 1]);
   member.commit();
   member.orders();
-  for (const i of [0, 1]) member.answer(i);
-  const entry = { block: REPLICA, status: 'RECEIVED', deleteHint: uuid(1), print: undefined, verified: false } as never;
+  for (const i of [0, 1]) member.respond(i);
+  const entry = {
+    block: REPLICA,
+    status: 'RECEIVED',
+    deleteHint: uuid(1),
+    fingerprint: undefined,
+    verified: false,
+  } as never;
   const storage = { id: storageId(2), type: StorageType.DISK, health: 'NORMAL' } as const;
   member.blocks.datanodeHandler.incrementalReport(uuid(2), storage, [entry], member.nowMs);
   assert.deepEqual(member.orders(), []);
-  member.answer(2);
+  member.respond(2);
   assert.deepEqual(member.orders(), ['invalidate 1']);
 });
 
@@ -188,7 +194,7 @@ test('a hint outlasts a full report that lacks it, and a lost datanode is not wa
   member.fullReport(0, []);
   member.settle();
   assert.deepEqual(member.where(BLOCK), [0, 1]);
-  member.answer(0);
+  member.respond(0);
   member.blocks.expel(member.blocks.datanodes.get(uuid(1)) as Datanode);
   member.advance(2000);
   assert.deepEqual([member.where(BLOCK), member.blocks.pool.unconfirmedBlocks], [[0], 0]);
@@ -221,7 +227,7 @@ test('what was reported between the export and the import wins over the hints', 
   member.incremental(1, 'RECEIVED', { ...REPLICA, digest: 5 });
   member.incremental(2, 'RECEIVING', { ...REPLICA, stamp: 1998 });
   const progress = { stamp: THEIRS, lengthBytes: 0, finalized: false };
-  const replicas = [0, 1, 2].map((i) => ({ storage: storageOf(i), unit: 0, progress }));
+  const replicas = [0, 1, 2].map((i) => ({ storage: storageOf(i), blockIndex: 0, progress }));
   member.import([], { state: StoredState.UNDER_CONSTRUCTION, lengthBytes: 0, expected: [storageOf(1)], replicas });
   member.commit();
   assert.deepEqual(member.where(BLOCK), [1, 2]);
@@ -236,7 +242,7 @@ test('what was reported between the export and the import wins over the hints', 
   );
 });
 
-test('the new owner orders a recovery again, and not before it owns the block', () => {
+test('the new owner schedules a recovery again, and not before it owns the block', () => {
   const member = new Member().lead();
   const recovery = { recoveryStamp: 2002, truncateBytes: -1, copyId: 0 };
   member.import([], { state: StoredState.UNDER_RECOVERY, expected: [storageOf(1)], recovery });
@@ -255,7 +261,7 @@ test('the former owner releases the replicas, after the new one has had time to 
     [0, 1, 2].map((i) => member.checks(i)?.released),
     [[BLOCK], [BLOCK], undefined],
   );
-  member.answer(0);
+  member.respond(0);
   assert.equal(member.checks(0), undefined);
 });
 

@@ -6,14 +6,14 @@ import type { CheckBatch } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
-import { orderOrphanDeletion } from '../redundancy/deletion.js';
+import { scheduleOrphanDeletion } from '../redundancy/deletion.js';
 import type { SafeMode } from '../safe-mode.js';
 import type { Imports } from './imports.js';
 import type { LocationHints } from './location-hints.js';
 import type { OrphanCandidate, Orphans } from './orphans.js';
 import { Ownership } from './ownership.js';
 
-/** A datanode that another nameservice knows registers here within so many heartbeats, if it runs. */
+/** A running datanode that another nameservice knows is expected to register here within this many heartbeats. */
 const REGISTRATION_HEARTBEATS = 5;
 const MAX_AWAITED = 65_536;
 
@@ -25,12 +25,12 @@ interface PoolDeps {
   readonly safeMode: SafeMode;
 }
 
-/** The side of a block manager that faces the other nameservices of its block pool. */
+/** The block manager's interface to the other nameservices that share its block pool. */
 export class SharedPool {
   readonly orphans: Orphans;
   private readonly context: BlockContext;
   private readonly deps: PoolDeps;
-  /** By id, when a storage that this node does not know was first named. */
+  /** The time at which each unknown storage was first referenced, by storage id. */
   private readonly awaited = new Map<string, number>();
 
   constructor(context: BlockContext, deps: PoolDeps) {
@@ -39,7 +39,7 @@ export class SharedPool {
     this.orphans = context.orphans;
   }
 
-  /** True when this node leads, and has looked at all blocks that it has got from others. Only then do its answers count. */
+  /** True if this node is the leader and has adopted all imported blocks. Only then are its responses authoritative. */
   get isSettled(): boolean {
     return this.context.populating && !this.deps.imports.isAdopting;
   }
@@ -49,22 +49,22 @@ export class SharedPool {
     return !this.context.rebuilding;
   }
 
-  /** True if the block of this replica is in the map, whoever owns it. */
+  /** True if the block of this replica is in the map, regardless of which nameservice owns the block. */
   has(replica: BlockId): boolean {
     return this.context.map.slotOf(owningBlockId(replica)) >= 0;
   }
 
   /**
-   * Orders a deletion. Every nameservice must have denied having the block, under one epoch
-   * (docs/explanation/deletions.md).
+   * Queues the deletion of an orphaned replica. Every nameservice must have reported, in the same epoch, that it does
+   * not have the block (docs/explanation/deletions.md).
    */
   deleteOrphan({ datanode, id, stamp }: OrphanCandidate): void {
     const { context } = this;
     if (context.populating && !context.rebuilding && datanode.alive && !this.has(id))
-      orderOrphanDeletion(context, id, stamp, datanode);
+      scheduleOrphanDeletion(context, id, stamp, datanode);
   }
 
-  /** The replicas that go with a block to another nameservice. */
+  /** The location hints that accompany a block to another nameservice. */
   hintsOf(block: BlockId): ReplicaRef[] {
     return this.deps.hints.of(block);
   }
@@ -74,7 +74,7 @@ export class SharedPool {
     return this.context.checks.unconfirmedBlocks;
   }
 
-  /** The replicas with a new owner that a datanode must be told about. None while the log is replayed after a start. */
+  /** The next batch of replica checks for a datanode. Undefined while the log is replayed at startup. */
   checksOf(datanode: Datanode): CheckBatch | undefined {
     const { checks, rebuilding, nowMs } = this.context;
     return rebuilding ? undefined : checks.batchOf(datanode, nowMs);
@@ -85,7 +85,7 @@ export class SharedPool {
     this.deps.hints.rechecked(datanode, batchId, absent);
   }
 
-  /** Begins the answer to a report; undefined with one nameservice. */
+  /** Starts the ownership response to a report; undefined without federation. */
   ownership(): Ownership | undefined {
     return this.context.federation && new Ownership(this.context, this.deps.safeMode);
   }
@@ -102,14 +102,14 @@ export class SharedPool {
     return nowMs - sinceMs < REGISTRATION_HEARTBEATS * this.context.config.heartbeatIntervalMs;
   }
 
-  /** The datanodes that are leaving service, and wait only for the other nameservices. */
+  /** The datanodes that are leaving service, and that wait only for the other nameservices. */
   released(): Datanode[] {
     return this.deps.adminManager.released();
   }
 
   /**
-   * True when the datanode has left service here, or no block of this nameservice keeps it from that. Until a replica of a
-   * block that has moved is released, its new owner may not know that it needs the datanode.
+   * True if the datanode has left service here, or if no block of this nameservice prevents it from leaving. Until the
+   * replicas of a moved block are released, the destination nameservice may not know that it needs the datanode.
    */
   allowsLeaving(datanode: Datanode): boolean {
     const { checks, federation } = this.context;
@@ -118,12 +118,12 @@ export class SharedPool {
     return !isHandingOver && this.deps.adminManager.isReleased(datanode);
   }
 
-  /** Every nameservice has allowed the datanode to leave, under one epoch. */
+  /** Takes the datanode out of service, after every nameservice has allowed that in the same epoch. */
   finishLeaving(datanode: Datanode): void {
     this.deps.adminManager.finish(datanode);
   }
 
-  /** Does sliced work. Returns the rest of the budget. */
+  /** Runs a slice of incremental work. Returns the remaining budget. */
   step(budget: number): number {
     return this.deps.hints.step(this.deps.imports.step(budget));
   }

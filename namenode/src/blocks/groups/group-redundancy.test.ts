@@ -16,7 +16,7 @@ function reconstructions(cluster: TestCluster) {
     .flatMap((message) => message.blkECReconstructionCmd?.blockECReconstructioninfo ?? []);
 }
 
-test('lost internal blocks are decoded on datanodes without an internal block, and only ordered once', () => {
+test('lost internal blocks are decoded on datanodes without an internal block, and only scheduled once', () => {
   const cluster = new TestCluster().start(5).lead();
   const group = new TestGroup(cluster).write();
   group.lose(1, 1);
@@ -24,14 +24,14 @@ test('lost internal blocks are decoded on datanodes without an internal block, a
   assert.equal(cluster.blocks.stats(cluster.nowMs).groups.highestPriorityLowRedundancyBlocks, 1);
   const { decoded } = group.orders();
   assert.deepEqual(
-    [decoded.map(([unit]) => unit), decoded.map(([, i]) => i).sort()],
+    [decoded.map(([blockIndex]) => blockIndex), decoded.map(([, i]) => i).sort()],
     [
       [1, 3],
       [1, 3],
     ],
   );
   assert.deepEqual(group.orders(), NOTHING);
-  for (const [unit, i] of decoded) group.receive(unit, i);
+  for (const [blockIndex, i] of decoded) group.receive(blockIndex, i);
   assert.deepEqual(group.orders(), NOTHING);
   assert.equal(cluster.blocks.stats(cluster.nowMs).pendingReconstructionBlocks, 0);
 });
@@ -118,9 +118,9 @@ test('a copy that a former leader may have deleted justifies no deletion', () =>
   group.receive(0, 5);
   cluster.blocks.setLeader(true, cluster.nowMs);
   cluster.heartbeats();
-  cluster.fullReport(0, [group.unit(0)]);
+  cluster.fullReport(0, [group.blockIndex(0)]);
   assert.deepEqual(group.orders(), NOTHING);
-  cluster.fullReport(5, [group.unit(0)]);
+  cluster.fullReport(5, [group.blockIndex(0)]);
   assert.equal(group.orders().deleted.length, 1);
 });
 
@@ -137,7 +137,7 @@ test('without a free datanode, a damaged internal block makes room unless the gr
   for (const spoiled of [[2], [2, 4]]) {
     const cluster = new TestCluster({ pendingTimeoutMs: 1000 }).start(5).lead();
     const group = new TestGroup(cluster).write();
-    for (const unit of spoiled) group.spoil(unit, unit);
+    for (const blockIndex of spoiled) group.spoil(blockIndex, blockIndex);
     const deleted = [1, 2, 3].flatMap(() => group.orders().deleted);
     assert.deepEqual(deleted[0], spoiled.length === 1 ? [2, 2] : undefined);
   }
@@ -146,10 +146,10 @@ test('without a free datanode, a damaged internal block makes room unless the gr
 test('an internal block moves to an unused rack, and away from a datanode that has two', () => {
   const racks = new TestCluster().start(12, 3).lead();
   const crowded = new TestGroup(racks).write([0, 3, 6, 1, 4]);
-  const [[unit, target] = [-1, -1]] = crowded.orders().copied;
-  assert.deepEqual([unit < 3, target % 3], [true, 2]);
-  crowded.receive(unit, target);
-  assert.deepEqual(crowded.orders(), { ...NOTHING, deleted: [[unit, unit * 3]] });
+  const [[blockIndex, target] = [-1, -1]] = crowded.orders().copied;
+  assert.deepEqual([blockIndex < 3, target % 3], [true, 2]);
+  crowded.receive(blockIndex, target);
+  assert.deepEqual(crowded.orders(), { ...NOTHING, deleted: [[blockIndex, blockIndex * 3]] });
 
   const doubled = new TestGroup(new TestCluster().start(5).lead()).write([0, 0, 2, 3, 4]);
   assert.deepEqual(doubled.orders().copied, [[0, 1]]);
@@ -163,10 +163,10 @@ test('an internal block leaves a rack that holds more than the group can lose, a
   const cluster = new TestCluster().start(12, 3).lead();
   const group = new TestGroup(cluster).write([0, 3, 6, 1, 2]);
   assert.equal(rackDependent(cluster), 1);
-  const [[unit, target] = [-1, 0]] = group.orders().copied;
-  assert.deepEqual([unit < 3, target % 3 > 0], [true, true]);
-  group.receive(unit, target);
-  assert.deepEqual(group.orders(), { ...NOTHING, deleted: [[unit, unit * 3]] });
+  const [[blockIndex, target] = [-1, 0]] = group.orders().copied;
+  assert.deepEqual([blockIndex < 3, target % 3 > 0], [true, true]);
+  group.receive(blockIndex, target);
+  assert.deepEqual(group.orders(), { ...NOTHING, deleted: [[blockIndex, blockIndex * 3]] });
   assert.equal(rackDependent(cluster), 0);
 });
 

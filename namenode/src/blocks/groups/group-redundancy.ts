@@ -5,8 +5,8 @@ import { MAINTENANCE } from '../datanodes/storage-table.js';
 import { Priority } from '../redundancy/low-redundancy-blocks.js';
 import { BlockState } from '../types.js';
 import {
-  countUnits,
-  hasUnit,
+  countIndices,
+  hasIndex,
   InternalBlockCounts,
   type InternalBlockReplica,
   type InternalBlockSet,
@@ -17,23 +17,25 @@ import {
 
 /**
  * The priority of a complete block group: the fewer internal blocks it can still lose, the higher
- * (LowRedundancyBlocks.getPriorityStriped). `units` must be those of the group.
+ * (LowRedundancyBlocks.getPriorityStriped). `internalBlocks` must hold the group's counts.
  */
-export function priorityOfGroup(context: BlockContext, slot: number, units: InternalBlockCounts): Priority {
-  if (units.isLost) return Priority.MISSING;
-  const ordered = context.pending.size === 0 ? 0 : context.pending.countOf(slot);
-  if (countUnits(units.lacking) <= ordered) {
-    const isSettled = ordered === 0 && units.duplicated === 0;
-    return isSettled && misplacedUnit(context, slot, units) !== undefined ? Priority.BADLY_DISTRIBUTED : Priority.NONE;
+export function priorityOfGroup(context: BlockContext, slot: number, internalBlocks: InternalBlockCounts): Priority {
+  if (internalBlocks.isLost) return Priority.MISSING;
+  const scheduled = context.pending.size === 0 ? 0 : context.pending.countOf(slot);
+  if (countIndices(internalBlocks.lacking) <= scheduled) {
+    const isSettled = scheduled === 0 && internalBlocks.duplicated === 0;
+    return isSettled && misplacedInternalBlock(context, slot, internalBlocks) !== undefined
+      ? Priority.BADLY_DISTRIBUTED
+      : Priority.NONE;
   }
-  const spare = countUnits(units.live) - units.minimum;
+  const spare = countIndices(internalBlocks.live) - internalBlocks.minimum;
   if (spare <= 0) return Priority.HIGHEST;
-  const parityUnits = countUnits(units.wanted) - units.minimum;
+  const parityUnits = countIndices(internalBlocks.wanted) - internalBlocks.minimum;
   return spare * 3 <= parityUnits ? Priority.VERY_LOW : Priority.LOW;
 }
 
 /** The good replicas that count for the distribution over racks: those in service or under maintenance. */
-export function placedUnits(
+export function placedInternalBlocks(
   context: BlockContext,
   slot: number,
   { wanted }: InternalBlockCounts,
@@ -41,12 +43,12 @@ export function placedUnits(
   return replicasOf(context, slot).filter(
     (replica) =>
       isGood(replica) &&
-      hasUnit(wanted, replica.unit) &&
+      hasIndex(wanted, replica.blockIndex) &&
       (isInService(replica.bits) || (replica.bits & MAINTENANCE) !== 0),
   );
 }
 
-/** How many of the replicas are on the same datanode as `one`, and how many on the same rack, including itself. */
+/** Counts the replicas on the same datanode as `one`, and on the same rack, including `one` itself. */
 export function crowding(
   replicas: readonly InternalBlockLocation[],
   one: InternalBlockLocation,
@@ -62,25 +64,25 @@ export function crowding(
 }
 
 /** True when the cluster has several racks, and one of them holds more internal blocks than the group can lose. */
-export function dependsOnRack(context: BlockContext, slot: number, units: InternalBlockCounts): boolean {
+export function dependsOnRack(context: BlockContext, slot: number, internalBlocks: InternalBlockCounts): boolean {
   if (context.topology.rackCount < 2) return false;
-  const placed = placedUnits(context, slot, units);
-  const distinct = placed.filter((one) => placed.find(({ unit }) => unit === one.unit) === one);
+  const placed = placedInternalBlocks(context, slot, internalBlocks);
+  const distinct = placed.filter((one) => placed.find(({ blockIndex }) => blockIndex === one.blockIndex) === one);
   return !survivesRackLoss(context.map.codingOf(slot) as ErasureCodingPolicy, distinct.map(rackOf));
 }
 
 /**
  * A live replica that should move: one that shares its datanode with another internal block, or else one from the
- * fullest rack. That one moves while a rack is unused, or while its rack holds more than the group can lose and another
- * one can take it. Undefined when the group is well placed.
+ * fullest rack. A replica on the fullest rack moves if a rack is unused, or if its rack holds more internal blocks than
+ * the group can lose and another rack has room. Undefined when the group is well placed.
  */
-export function misplacedUnit(
+export function misplacedInternalBlock(
   context: BlockContext,
   slot: number,
-  units: InternalBlockCounts,
+  internalBlocks: InternalBlockCounts,
 ): InternalBlockReplica | undefined {
   const policy = context.map.codingOf(slot) as ErasureCodingPolicy;
-  const placed = placedUnits(context, slot, units);
+  const placed = placedInternalBlocks(context, slot, internalBlocks);
   let worst: InternalBlockReplica | undefined;
   let most = 1;
   for (const replica of placed) {
@@ -105,9 +107,9 @@ function rackOf({ storage }: InternalBlockLocation): Rack {
 const counted = new InternalBlockCounts();
 
 /**
- * True when a block group does not keep `leaving` in service. For decommissioning, each of the datanode's internal
- * blocks must be in service elsewhere. For maintenance, and while the group is not complete, it must be readable
- * without the datanode. `written` are the locations of a group that is not complete.
+ * True when a block group does not prevent `leaving` from going out of service. For decommissioning, each of the
+ * datanode's internal blocks must be in service elsewhere. For maintenance, and while the group is not complete, the
+ * group must be readable without the datanode. `written` are the locations of a group that is not complete.
  */
 export function groupAllowsLeaving(
   context: BlockContext,
@@ -118,14 +120,14 @@ export function groupAllowsLeaving(
   const { map } = context;
   if (map.stateOf(slot) === BlockState.UNDER_CONSTRUCTION) {
     const serving = setOf(written.filter(({ storage }) => storage.datanode.inService));
-    return countUnits(serving) >= (map.codingOf(slot) as ErasureCodingPolicy).dataUnits;
+    return countIndices(serving) >= (map.codingOf(slot) as ErasureCodingPolicy).dataUnits;
   }
   const { wanted, confirmed, minimum } = counted.count(context, slot);
-  if (leaving.underMaintenance || map.stateOf(slot) === BlockState.COMMITTED) return countUnits(confirmed) >= minimum;
+  if (leaving.underMaintenance || map.stateOf(slot) === BlockState.COMMITTED) return countIndices(confirmed) >= minimum;
   const own = setOf(replicasOf(context, slot).filter(({ storage }) => storage.datanode === leaving));
   return (own & wanted & ~confirmed) === 0;
 }
 
 function setOf(locations: readonly InternalBlockLocation[]): InternalBlockSet {
-  return locations.reduce((units, { unit }) => units | (1 << unit), 0);
+  return locations.reduce((internalBlocks, { blockIndex }) => internalBlocks | (1 << blockIndex), 0);
 }

@@ -21,7 +21,7 @@ test('a block group has its minimum with as many different internal blocks as a 
   group.receive(0, 4);
   group.receive(0, 5);
   group.receive(4, 0);
-  cluster.incremental(3, 'RECEIVED', { ...group.unit(1), lengthBytes: group.unit(0).lengthBytes });
+  cluster.incremental(3, 'RECEIVED', { ...group.blockIndex(1), lengthBytes: group.blockIndex(0).lengthBytes });
   assert.equal(hasMinimum(), false);
   group.receive(2, 2);
   assert.equal(hasMinimum(), true);
@@ -52,7 +52,7 @@ test('two internal blocks on one storage are two replicas, in incremental and in
   const group = new TestGroup(cluster).write([0, 1, 2, 3]);
   group.receive(4, 0);
   assert.equal(group.where(), '0@0 1@1 2@2 3@3 4@0');
-  cluster.fullReport(0, [group.unit(4)]);
+  cluster.fullReport(0, [group.blockIndex(4)]);
   cluster.settle();
   assert.equal(group.where(), '1@1 2@2 3@3 4@0');
   group.receive(0, 0);
@@ -64,7 +64,7 @@ test('two internal blocks on one storage are two replicas, in incremental and in
 test('reports of internal blocks wait until the log has their group', () => {
   const cluster = new TestCluster().start(5).lead();
   const group = new TestGroup(cluster, 9);
-  for (const unit of [0, 2, 4]) group.receive(unit, 1);
+  for (const blockIndex of [0, 2, 4]) group.receive(blockIndex, 1);
   assert.equal(cluster.blocks.highestPending.id, LAST_RESERVED_BLOCK_ID + 9);
   group.allocate([]);
   assert.equal(group.where(), '0@1 2@1 4@1');
@@ -78,7 +78,7 @@ test('an internal block that failed during the write is not listed, and its old 
   events.blockReopened(group.id, NEXT_STAMP, 0, [at(0), FAILED, at(2), at(3), at(4)]);
   assert.equal(group.where(), '0@0 2@2 3@3 4@4');
   assert.deepEqual(cluster.blocks.expectedLocations(group.id).gone, []);
-  for (const i of [0, 2, 3, 4]) cluster.incremental(i, 'RECEIVED', { ...group.unit(i), stamp: NEXT_STAMP });
+  for (const i of [0, 2, 3, 4]) cluster.incremental(i, 'RECEIVED', { ...group.blockIndex(i), stamp: NEXT_STAMP });
   events.blockCompleted(group.id, NEXT_STAMP, group.lengthBytes);
   assert.deepEqual(group.orders().deleted, [[1, 1]]);
   group.lose(1, 1);
@@ -93,7 +93,7 @@ test('the recovery of a group names the internal block of each location', () => 
   const items = [...cluster.heartbeats().values()].flat().flatMap((one) => (one.kind === 'recover' ? one.items : []));
   assert.deepEqual(
     items.map(({ locations, group }) => [locations.map(({ id }) => id), group]),
-    [[['DS-4', 'DS-2', 'DS-1', 'DS-0'], { policy: RS_3_2, units: [0, 2, 3, 4] }]],
+    [[['DS-4', 'DS-2', 'DS-1', 'DS-0'], { policy: RS_3_2, blockIndices: [0, 2, 3, 4] }]],
   );
 });
 
@@ -116,8 +116,8 @@ test('safe mode counts a group once it can be decoded', () => {
   const group = new TestGroup(cluster);
   cluster.blocks.restore(group.id, 1 as InodeId, STAMP, group.lengthBytes, RS_3_2, BlockState.COMPLETE, []);
   cluster.blocks.endRebuild(STAMP);
-  const safeBlocks = [0, 0, 1, 4].map((unit, i) => {
-    cluster.fullReport(i, [group.unit(unit)]);
+  const safeBlocks = [0, 0, 1, 4].map((blockIndex, i) => {
+    cluster.fullReport(i, [group.blockIndex(blockIndex)]);
     cluster.settle();
     return cluster.blocks.stats(cluster.nowMs).safeBlocks;
   });
@@ -131,7 +131,7 @@ test('an empty group, which any writer can make, does not keep the safe mode on'
   assert.equal(cluster.blocks.stats(cluster.nowMs).safeBlocks, 1);
 });
 
-test('units that were reported as damaged are only listed when the others are too few', () => {
+test('internal blocks that were reported as damaged are only listed when the others are too few', () => {
   const cluster = new TestCluster().start(5).lead();
   const group = new TestGroup(cluster).write();
   const corrupt = () => cluster.blocks.locations(group.id, undefined)?.corrupt;
@@ -142,8 +142,8 @@ test('units that were reported as damaged are only listed when the others are to
   assert.deepEqual([group.where(), corrupt()], ['0@0 1@1 2@2 3@3 4@4', true]);
   assert.equal(cluster.blocks.stats(cluster.nowMs).groups.missingBlocks, 1);
   cluster.advance(3000);
-  assert.deepEqual(cluster.beat(1).verify, [group.unit(1)]);
-  cluster.incremental(1, 'RECEIVED', group.unit(1), '', true);
+  assert.deepEqual(cluster.beat(1).verify, [group.blockIndex(1)]);
+  cluster.incremental(1, 'RECEIVED', group.blockIndex(1), '', true);
   assert.deepEqual([group.where(), corrupt()], ['0@0 1@1 2@2', false]);
 });
 
@@ -182,7 +182,7 @@ test('a block group of nine internal blocks takes less than 150 bytes', () => {
   const map = new BlockMap();
   for (let number = 1; number <= 65_536; number++) {
     const slot = map.insert(groupId(number), 1 as InodeId, STAMP, 6144, RS_3_2, BlockState.COMPLETE);
-    for (let unit = 0; unit < 9; unit++) map.addReplica(slot, unit, 0, unit);
+    for (let blockIndex = 0; blockIndex < 9; blockIndex++) map.addReplica(slot, blockIndex, 0, blockIndex);
   }
   assert.ok(map.byteLength() / map.size < 150);
 });

@@ -32,7 +32,7 @@ export class TestGroup {
     this.lengthBytes = lengthBytes;
   }
 
-  unit(index: number): TestReplica & { readonly id: BlockId; readonly stamp: GenerationStamp } {
+  blockIndex(index: number): TestReplica & { readonly id: BlockId; readonly stamp: GenerationStamp } {
     return {
       id: internalBlockId(this.id, index),
       stamp: this.stamp,
@@ -50,27 +50,28 @@ export class TestGroup {
   /** Writes the group as a client does: without its empty internal blocks. */
   write(datanodes: readonly number[] = [0, 1, 2, 3, 4], inode = 1): this {
     this.allocate(datanodes, inode);
-    for (const [unit, i] of datanodes.entries()) if (this.unit(unit).lengthBytes > 0) this.receive(unit, i);
+    for (const [blockIndex, i] of datanodes.entries())
+      if (this.blockIndex(blockIndex).lengthBytes > 0) this.receive(blockIndex, i);
     this.cluster.blocks.events.blockCompleted(this.id, this.stamp, this.lengthBytes);
     return this;
   }
 
-  receive(unit: number, datanode: number, deleteHint = ''): void {
-    this.cluster.incremental(datanode, 'RECEIVED', this.unit(unit), deleteHint);
+  receive(blockIndex: number, datanode: number, deleteHint = ''): void {
+    this.cluster.incremental(datanode, 'RECEIVED', this.blockIndex(blockIndex), deleteHint);
   }
 
-  lose(unit: number, datanode: number): void {
-    this.cluster.incremental(datanode, 'DELETED', this.unit(unit));
+  lose(blockIndex: number, datanode: number): void {
+    this.cluster.incremental(datanode, 'DELETED', this.blockIndex(blockIndex));
   }
 
-  spoil(unit: number, datanode: number): void {
-    this.cluster.blocks.reportBadBlock(this.unit(unit), uuid(datanode), storageId(datanode));
+  spoil(blockIndex: number, datanode: number): void {
+    this.cluster.blocks.reportBadBlock(this.blockIndex(blockIndex), uuid(datanode), storageId(datanode));
   }
 
   /** What a reader is told, as "unit@datanode ...". */
   where(): string {
     const found = this.cluster.blocks.locations(this.id, undefined);
-    return found?.storages.map(({ datanode }, i) => `${found.units?.[i]}@${indexOf(datanode)}`).join(' ') ?? '';
+    return found?.storages.map(({ datanode }, i) => `${found.blockIndices?.[i]}@${indexOf(datanode)}`).join(' ') ?? '';
   }
 
   /** Lets a round of repairs pass, and collects the orders for all groups. */
@@ -86,8 +87,8 @@ export class TestGroup {
           }
         }
         if (command.kind !== 'reconstruct') continue;
-        for (const { unit, storage } of command.items.flatMap(({ targets }) => targets)) {
-          orders.decoded.push([unit, indexOf(storage.datanode)]);
+        for (const { blockIndex, storage } of command.items.flatMap(({ targets }) => targets)) {
+          orders.decoded.push([blockIndex, indexOf(storage.datanode)]);
         }
       }
     }

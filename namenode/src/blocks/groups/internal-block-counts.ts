@@ -1,4 +1,4 @@
-import { type ErasureCodingPolicy, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { type ErasureCodingPolicy, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { InternalBlockLocation, Storage } from '../datanodes/datanode.js';
 import {
@@ -18,53 +18,53 @@ import { CORRUPT, NOT_GOOD } from '../map/block-map.js';
  */
 export type InternalBlockSet = number;
 
-export function countUnits(units: InternalBlockSet): number {
+export function countIndices(set: InternalBlockSet): number {
   let count = 0;
-  for (let rest = units; rest !== 0; rest &= rest - 1) count++;
+  for (let rest = set; rest !== 0; rest &= rest - 1) count++;
   return count;
 }
 
-export function hasUnit(units: InternalBlockSet, unit: number): boolean {
-  return (units & (1 << unit)) !== 0;
+export function hasIndex(set: InternalBlockSet, blockIndex: number): boolean {
+  return (set & (1 << blockIndex)) !== 0;
 }
 
-/** The indices in ascending order. */
-export function listUnits(units: InternalBlockSet): number[] {
+/** The indexes of the internal blocks in the set, in ascending order. */
+export function listIndices(set: InternalBlockSet): number[] {
   const list: number[] = [];
-  for (let unit = 0; units >>> unit !== 0; unit++) if (hasUnit(units, unit)) list.push(unit);
+  for (let blockIndex = 0; set >>> blockIndex !== 0; blockIndex++) if (hasIndex(set, blockIndex)) list.push(blockIndex);
   return list;
 }
 
 /**
- * The internal blocks of one block group by the condition of their good replicas. All sets are parts of `wanted`. The
+ * The internal blocks of one block group by the condition of their good replicas. All sets are subsets of `wanted`. The
  * object is reused, and `count` fills it.
  */
 export class InternalBlockCounts {
   /** The internal blocks that are not empty. */
   wanted: InternalBlockSet = 0;
-  /** How many of them a reader needs. */
+  /** The number of internal blocks that a reader needs. */
   minimum = 0;
-  /** On datanodes in service. */
+  /** The internal blocks on datanodes in service. */
   live: InternalBlockSet = 0;
   /** The live internal blocks with a replica on a storage that has reported to this leader. */
   confirmed: InternalBlockSet = 0;
   /** The live internal blocks with more than one replica in service. */
   duplicated: InternalBlockSet = 0;
-  /** On datanodes that are being decommissioned, or are decommissioned and still run. */
+  /** The internal blocks on datanodes that are decommissioning, or decommissioned and still running. */
   leaving: InternalBlockSet = 0;
-  /** On datanodes that are in maintenance, are entering it, or have died in either state. */
+  /** The internal blocks on datanodes that are in or entering maintenance, or that died in either state. */
   maintenance: InternalBlockSet = 0;
-  /** On datanodes that can be read now. */
+  /** The internal blocks on datanodes that can currently serve reads. */
   readable: InternalBlockSet = 0;
-  /** The readable internal blocks whose datanodes may not be switched off yet. */
+  /** The readable internal blocks whose datanodes are not yet allowed to shut down. */
   usable: InternalBlockSet = 0;
   corruptReplicas = 0;
-  /** A replica is on a storage whose content may have changed since the last report. */
+  /** True if any replica is on a stale storage, whose contents may have changed since its last report. */
   hasStale = false;
 
   count({ map, table }: BlockContext, slot: number): this {
     const policy = map.codingOf(slot) as ErasureCodingPolicy;
-    this.minimum = usedDataUnits(policy, map.lengthOf(slot));
+    this.minimum = usedDataBlocks(policy, map.lengthOf(slot));
     const parity = ((1 << policy.parityUnits) - 1) << policy.dataUnits;
     this.wanted = this.minimum === 0 ? 0 : ((1 << this.minimum) - 1) | parity;
     this.live = this.confirmed = this.duplicated = this.leaving = this.maintenance = this.readable = this.usable = 0;
@@ -77,39 +77,39 @@ export class InternalBlockCounts {
         if ((bits & STALE_CONTENTS) !== 0) this.hasStale = true;
         if ((flags & CORRUPT) !== 0) this.corruptReplicas++;
       }
-      if ((flags & NOT_GOOD) === 0) this.add(this.wanted & (1 << map.unitAt(slot, ref)), bits);
+      if ((flags & NOT_GOOD) === 0) this.add(this.wanted & (1 << map.blockIndexAt(slot, ref)), bits);
     }
     return this;
   }
 
   /** True when the good replicas are too few to decode the group, even with those that are out of service. */
   get isLost(): boolean {
-    return countUnits(this.live | this.leaving | this.maintenance) < this.minimum;
+    return countIndices(this.live | this.leaving | this.maintenance) < this.minimum;
   }
 
   /**
-   * The internal blocks that need a new replica. Those in maintenance are expected back, but the group must stay
-   * readable without them (BlockManager.getExpectedLiveRedundancyNum).
+   * The internal blocks that need a new replica. Internal blocks in maintenance are expected to return, but the group
+   * must stay readable without them (BlockManager.getExpectedLiveRedundancyNum).
    */
   get lacking(): InternalBlockSet {
     let lacking = this.wanted & ~this.live & (~this.maintenance | this.leaving);
-    for (const unit of listUnits(this.maintenance & ~this.live)) {
-      if (countUnits(this.live | lacking) < this.minimum) lacking |= 1 << unit;
+    for (const blockIndex of listIndices(this.maintenance & ~this.live)) {
+      if (countIndices(this.live | lacking) < this.minimum) lacking |= 1 << blockIndex;
     }
     return lacking;
   }
 
   /** Adds a good replica on a storage with these bits. */
-  private add(unit: InternalBlockSet, bits: number): void {
-    if ((bits & MAINTENANCE) !== 0) this.maintenance |= unit;
+  private add(set: InternalBlockSet, bits: number): void {
+    if ((bits & MAINTENANCE) !== 0) this.maintenance |= set;
     if (!isReadable(bits)) return;
-    this.readable |= unit;
-    if ((bits & DECOMMISSIONED) === 0) this.usable |= unit;
-    if ((bits & (DECOMMISSIONING | DECOMMISSIONED)) !== 0) this.leaving |= unit;
+    this.readable |= set;
+    if ((bits & DECOMMISSIONED) === 0) this.usable |= set;
+    if ((bits & (DECOMMISSIONING | DECOMMISSIONED)) !== 0) this.leaving |= set;
     if (!isInService(bits)) return;
-    this.duplicated |= this.live & unit;
-    this.live |= unit;
-    if ((bits & STALE_CONTENTS) === 0) this.confirmed |= unit;
+    this.duplicated |= this.live & set;
+    this.live |= set;
+    if ((bits & STALE_CONTENTS) === 0) this.confirmed |= set;
   }
 }
 
@@ -117,7 +117,7 @@ export class InternalBlockCounts {
 export interface InternalBlockReplica extends InternalBlockLocation {
   readonly ref: number;
   readonly flags: number;
-  /** The bits of its storage in the StorageTable. */
+  /** The bits of the replica's storage in the StorageTable. */
   readonly bits: number;
 }
 
@@ -129,7 +129,7 @@ export function replicasOf({ map, table }: BlockContext, slot: number): Internal
     const bits = table.bits[index] as number;
     if ((bits & (ALIVE | MAINTENANCE)) === 0) continue;
     const storage = table.get(index) as Storage;
-    replicas.push({ storage, unit: map.unitAt(slot, ref), ref, flags: map.flagsAt(slot, ref), bits });
+    replicas.push({ storage, blockIndex: map.blockIndexAt(slot, ref), ref, flags: map.flagsAt(slot, ref), bits });
   }
   return replicas;
 }

@@ -3,20 +3,31 @@ import type { Datanode } from '../datanodes/datanode.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { ParityFindings } from '../types.js';
 
-/** More groups than this are not remembered. Their datanodes go on reporting them. */
+/** The maximum number of recorded mismatches. Datanodes keep reporting the mismatches that are not recorded. */
 const MAX_MISMATCHES = 10_000;
 
 /** A block group whose parity does not match its data. */
 export interface ParityMismatch {
-  /** The index of the internal block without which the others agree. This is no proof that it is the wrong one. */
+  /**
+   * The index of the internal block without which the others are consistent. This does not prove that it is corrupt.
+   */
   suspect: number | undefined;
-  /** The datanode that has found it, or that was told to check again. Only its word ends the mismatch. */
+  /**
+   * The datanode that found the mismatch or was assigned to recheck it. Only this datanode's report clears the
+   * mismatch.
+   */
   checker: Datanode;
-  /** When it was found or the last check was ordered, in monotonic ms; minus infinity if the group has changed since. */
+  /**
+   * The time of detection or of the last recheck command, in monotonic ms; minus infinity if the group has changed
+   * since.
+   */
   checkedMs: number;
 }
 
-/** The mismatches that datanodes have reported, by slot. One ends when a later check finds none, or with its group. */
+/**
+ * The parity mismatches that datanodes have reported, by slot. A mismatch is cleared when a later check passes or its
+ * block group is removed.
+ */
 export class ParityMismatches {
   readonly bySlot = new Map<number, ParityMismatch>();
   private readonly map: BlockMap;
@@ -29,7 +40,7 @@ export class ParityMismatches {
     return this.bySlot.size;
   }
 
-  /** Takes what a heartbeat says. Groups of other nameservices, and deleted ones, are ignored. */
+  /** Records the parity findings of a heartbeat. Deleted block groups and those of other nameservices are ignored. */
   reported(datanode: Datanode, { mismatches, consistent }: ParityFindings, nowMs: number): void {
     for (const groupId of this.size === 0 ? [] : consistent) {
       const slot = this.slotOf(groupId);

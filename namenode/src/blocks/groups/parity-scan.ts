@@ -1,38 +1,39 @@
 import { storedBytes } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import { BlockState } from '../types.js';
-import { hasUnit, InternalBlockCounts, isGood, isInService, replicasOf } from './internal-block-counts.js';
+import { hasIndex, InternalBlockCounts, isGood, isInService, replicasOf } from './internal-block-counts.js';
 
 const SLOTS_PER_ROUND = 10_000;
-/** A smaller group costs about as much as one of this size. */
+/** The minimum cost charged for a block group. Checking a smaller group costs about the same. */
 const MIN_GROUP_BYTES = 1024 * 1024;
 /** A group with a mismatch is checked again after this time, and as soon as one of its internal blocks was replaced. */
 const RECHECK_MS = 3_600_000;
 
 /**
- * Walks slowly over all block groups, and has one datanode of each read all internal blocks and check the parity. The
- * order is a reconstruction without targets. The datanode tells what it finds in its heartbeats.
+ * Slowly scans all block groups. For each group, one datanode reads all internal blocks and verifies the parity. The
+ * command is a reconstruction without targets, and the datanode reports its findings in heartbeats.
  */
 export class ParityScan {
   private readonly context: BlockContext;
-  private readonly units = new InternalBlockCounts();
+  private readonly internalBlocks = new InternalBlockCounts();
   private slot = 0;
   private slotsLeft = 0;
   private nextPassMs = Number.NEGATIVE_INFINITY;
-  /** When the checks that were ordered would end, at the allowed speed. */
+  /** The time at which the scheduled checks would finish at the configured rate. */
   private busyUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: BlockContext) {
     this.context = context;
   }
 
-  /** Orders the checks of one round of repairs. */
-  order(liveDatanodes: number): void {
+  /** Schedules the parity checks of one reconstruction round. */
+  schedule(liveDatanodes: number): void {
     const { map, config, nowMs } = this.context;
     const bytesPerMs = (config.parityScanBytesPerSecond * liveDatanodes) / 1000;
     if (bytesPerMs === 0 || map.groupCount === 0) return;
     if (this.slotsLeft === 0 && nowMs >= this.nextPassMs) {
-      // Each pass begins elsewhere. Otherwise leaders that change often would never get to the last groups.
+      // Each pass starts at a different slot. Otherwise frequent leader changes would keep the last groups from being
+      // checked.
       this.slot = Math.floor(nowMs);
       this.slotsLeft = map.highSlot;
       this.nextPassMs = nowMs + config.parityScanPeriodMs;
@@ -44,7 +45,7 @@ export class ParityScan {
         this.busyUntilMs += this.check(slot) / bytesPerMs;
       }
     }
-    for (let looked = 0; looked < SLOTS_PER_ROUND && this.slotsLeft > 0 && this.busyUntilMs < nowMs; looked++) {
+    for (let examined = 0; examined < SLOTS_PER_ROUND && this.slotsLeft > 0 && this.busyUntilMs < nowMs; examined++) {
       this.slot = (this.slot + 1) % map.highSlot;
       this.slotsLeft--;
       this.busyUntilMs += this.check(this.slot) / bytesPerMs;
@@ -52,13 +53,13 @@ export class ParityScan {
   }
 
   private isWhole(slot: number): boolean {
-    const { live, wanted } = this.units.count(this.context, slot);
+    const { live, wanted } = this.internalBlocks.count(this.context, slot);
     return live === wanted;
   }
 
   /**
-   * Returns the bytes that will be read. A group that lacks an internal block, or whose datanodes all have repairs to
-   * do, is left out.
+   * Schedules the check of one block group, and returns the number of bytes to be read. Skips a group that lacks an
+   * internal block or whose datanodes all have reconstruction work queued.
    */
   private check(slot: number): number {
     const { context } = this;
@@ -66,9 +67,9 @@ export class ParityScan {
     const policy = map.inUse(slot) ? map.codingOf(slot) : undefined;
     if (policy === undefined || map.stateOf(slot) !== BlockState.COMPLETE || map.isImported(slot)) return 0;
     if (!this.isWhole(slot)) return 0;
-    const { wanted } = this.units;
+    const { wanted } = this.internalBlocks;
     const sources = replicasOf(context, slot).filter(
-      (one) => isGood(one) && isInService(one.bits) && hasUnit(wanted, one.unit),
+      (one) => isGood(one) && isInService(one.bits) && hasIndex(wanted, one.blockIndex),
     );
     const idle = sources
       .map(({ storage }) => storage.datanode)

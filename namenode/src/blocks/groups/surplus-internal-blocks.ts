@@ -4,10 +4,10 @@ import type { Datanode } from '../datanodes/datanode.js';
 import { ALIVE, STALE_CONTENTS } from '../datanodes/storage-table.js';
 import { CORRUPT, EXCESS, MISMATCHED } from '../map/block-map.js';
 import { BlockState } from '../types.js';
-import { crowding, placedUnits } from './group-redundancy.js';
+import { crowding, placedInternalBlocks } from './group-redundancy.js';
 import {
-  countUnits,
-  hasUnit,
+  countIndices,
+  hasIndex,
   InternalBlockCounts,
   type InternalBlockReplica,
   isGood,
@@ -18,61 +18,65 @@ import {
 const proof = new InternalBlockCounts();
 
 /**
- * True when a block group can do without a replica that is marked EXCESS. A good one needs another good replica of the
- * same internal block, in service and on a storage that has reported to this leader. Other internal blocks are no
- * substitute. A corrupt one needs enough good internal blocks to decode it.
+ * True if a block group does not need a replica that is marked EXCESS. Deleting a good replica requires another good
+ * replica of the same internal block, in service and on a storage that has reported to this leader; other internal
+ * blocks are no substitute. Deleting a corrupt replica requires enough good internal blocks to decode it.
  */
-export function isUnitDispensable(context: BlockContext, slot: number, ref: number): boolean {
+export function isInternalBlockRedundant(context: BlockContext, slot: number, ref: number): boolean {
   const { map } = context;
   if (map.stateOf(slot) !== BlockState.COMPLETE) return false;
   proof.count(context, slot);
   if ((map.flagsAt(slot, ref) & CORRUPT) !== 0) return canDecode(proof);
-  return !hasUnit(proof.wanted & ~proof.confirmed, map.unitAt(slot, ref));
+  return !hasIndex(proof.wanted & ~proof.confirmed, map.blockIndexAt(slot, ref));
 }
 
 /** True when enough good internal blocks are certain to exist. */
 export function canDecode({ hasStale, usable, minimum }: InternalBlockCounts): boolean {
-  return !hasStale && countUnits(usable) >= minimum;
+  return !hasStale && countIndices(usable) >= minimum;
 }
 
 /**
- * The ref of the next replica that should be deleted from a complete block group, or -1. `units` must be those of the
- * group. `hint` is the datanode that a replica was moved away from.
+ * The ref of the next replica that should be deleted from a complete block group, or -1. `internalBlocks` must hold the group's
+ * counts. `hint` is the datanode that a replica was moved away from.
  */
-export function surplusUnit(
+export function surplusInternalBlock(
   context: BlockContext,
   slot: number,
-  units: InternalBlockCounts,
+  internalBlocks: InternalBlockCounts,
   hint: Datanode | undefined,
 ): number {
   const replicas = replicasOf(context, slot).filter(
     ({ bits, flags }) => (bits & ALIVE) !== 0 && (flags & EXCESS) === 0,
   );
-  const useless = replicas.find((replica) => isUseless(context, slot, units, replica));
+  const useless = replicas.find((replica) => isUseless(context, slot, internalBlocks, replica));
   if (useless !== undefined) return useless.ref;
-  if (units.duplicated === 0) return -1;
+  if (internalBlocks.duplicated === 0) return -1;
   const confirmed = replicas.filter((one) => isGood(one) && isInService(one.bits) && (one.bits & STALE_CONTENTS) === 0);
-  const copies = confirmed.filter((one) => confirmed.some((other) => other !== one && other.unit === one.unit));
-  return worstOf(context, slot, copies, placedUnits(context, slot, units), hint)?.ref ?? -1;
+  const copies = confirmed.filter((one) =>
+    confirmed.some((other) => other !== one && other.blockIndex === one.blockIndex),
+  );
+  return worstOf(context, slot, copies, placedInternalBlocks(context, slot, internalBlocks), hint)?.ref ?? -1;
 }
 
 /**
  * True for an empty internal block, and for a corrupt one that has been replaced or is from an older version of the
- * group. Other corrupt ones stay: most of their bytes may be right.
+ * group. Other corrupt ones stay: most of their bytes may be intact.
  */
 function isUseless(
   { map, replicas }: BlockContext,
   slot: number,
-  units: InternalBlockCounts,
+  internalBlocks: InternalBlockCounts,
   replica: InternalBlockReplica,
 ): boolean {
-  const { ref, unit, flags } = replica;
-  if ((flags & CORRUPT) === 0) return isGood(replica) && !hasUnit(units.wanted, unit);
+  const { ref, blockIndex, flags } = replica;
+  if ((flags & CORRUPT) === 0) return isGood(replica) && !hasIndex(internalBlocks.wanted, blockIndex);
   const isOutdated = (flags & MISMATCHED) !== 0 && replicas.stampAt(slot, ref) < map.stampOf(slot);
-  return canDecode(units) && (isOutdated || !hasUnit(units.wanted & ~units.usable, unit));
+  return (
+    canDecode(internalBlocks) && (isOutdated || !hasIndex(internalBlocks.wanted & ~internalBlocks.usable, blockIndex))
+  );
 }
 
-/** The copy that the group misses least. The first criterion in which two copies differ decides. */
+/** The duplicate replica that is best to delete. The criteria are compared in order. */
 function worstOf(
   { map, policyOf }: BlockContext,
   slot: number,
@@ -86,7 +90,8 @@ function worstOf(
     const { onDatanode, onRack } = crowding(placed, copy);
     const { datanode, type, remainingBytes } = copy.storage;
     const hasWrongType = !types.includes(type);
-    // Hadoop's balancer and mover only count racks. A move that puts too many on one rack is undone, despite its hint.
+    // Hadoop's balancer and mover only count racks. A move that puts too many internal blocks on one rack is undone,
+    // despite its delete hint.
     const tooMany = Math.max(0, onRack - parityUnits);
     const criteria = [onDatanode, tooMany, onRack > 1, datanode === hint, hasWrongType, onRack, -remainingBytes].map(
       Number,

@@ -4,6 +4,7 @@ import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { BlockState } from '../types.js';
 import { BlockMap } from './block-map.js';
+import { MAX_LOOKUPS } from './id-index.js';
 
 type Operation =
   | { readonly kind: 'insert'; readonly id: number }
@@ -48,6 +49,26 @@ test('finds and removes blocks whose ids all have the same place in their group 
   for (let i = 0; i < 100_000; i++) insert(map, i * 16);
   for (let i = 0; i < 100_000; i += 3) map.remove(map.slotOf(i * 16));
   for (let i = 0; i < 100_000; i++) assert.equal(map.slotOf(i * 16), i % 3 === 0 ? -1 : i);
+});
+
+test('a batch of lookups finds the same slots as single ones, also for absent and invalid ids', () => {
+  const map = new BlockMap();
+  const ids = new Float64Array(MAX_LOOKUPS);
+  const slots = new Int32Array(MAX_LOOKUPS);
+  const check = (batch: readonly number[]): void => {
+    ids.set(batch);
+    map.slotsOf(ids, batch.length, slots);
+    assert.deepEqual(
+      [...slots.subarray(0, batch.length)],
+      batch.map((each) => map.slotOf(each)),
+    );
+  };
+  check([0, 16, Number.NaN]);
+  for (let i = 0; i < 50_000; i++) insert(map, i * 16);
+  for (const block of [-17, 2 ** 52]) insert(map, block);
+  for (let i = 0; i < 50_000; i += 3) map.remove(map.slotOf(i * 16));
+  for (let from = 0; from < 51_000; from += MAX_LOOKUPS) check(Array.from(ids, (_, at) => (from + at) * 16));
+  check([-17, 2 ** 52, 16, 16, -1, Number.NaN]);
 });
 
 function insert(map: BlockMap, block: number): void {

@@ -2,19 +2,19 @@ import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import {
   type ErasureCodingPolicy,
+  indexInGroup,
   internalBlockBytes,
   internalBlockId,
   isStriped,
   isStripedId,
   type Redundancy,
-  unitIndex,
 } from '@rfs/protocol/erasure-coding';
 import type { BlockRef, BlockState } from '../types.js';
 import { IdIndex } from './id-index.js';
 import { NO_NODE, OverflowNodes } from './overflow.js';
 import { at8, at16, at64, INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
 
-/** Marks an empty inline cell. It is not a storage number. */
+/** Marks an empty inline cell. Not a valid storage index. */
 export const NO_STORAGE = 0xffff;
 
 /** Bits in the flags of a replica. The two lowest bits are the storage's report epoch (see FullReportProcessor). */
@@ -22,13 +22,16 @@ export const EPOCH_MASK = 3;
 export const CORRUPT = 4;
 /** The replica is being written. It is known, but not finalized. */
 export const RBW = 8;
-/** The replica is chosen for deletion. Its datanode was told or will be told. The replica does not count as live. */
+/**
+ * The replica is chosen for deletion. The command is queued or was sent to the datanode. The replica does not count as
+ * live.
+ */
 export const EXCESS = 16;
-/** The replica's stamp or length differs from the block's. Replicas.odd has the real ones. */
+/** The replica's stamp or length differs from the block's. Replicas.odd has the actual values. */
 export const MISMATCHED = 32;
 /** The replica's digest is the block's fingerprint. */
 export const SAME_DIGEST = 64;
-/** The replica's digest is a different one, which is in Replicas.others. Without either bit, its digest is unknown. */
+/** The replica has a different digest, stored in Replicas.others. With neither digest flag, the digest is unknown. */
 export const OTHER_DIGEST = 128;
 /** A replica with any of these bits is not good. */
 export const NOT_GOOD = CORRUPT | RBW | EXCESS | MISMATCHED;
@@ -39,7 +42,7 @@ export const SAFE = 4;
 export const HAS_CORRUPT = 8;
 /** The block is a block group. This never changes. */
 export const GROUP = 16;
-/** The block is being imported from another nameservice, which still looks after it. */
+/** The block is being imported from another nameservice, which still manages it. */
 export const IMPORTED = 32;
 /** The block came from another nameservice, and datanodes have yet to confirm some of its replicas. */
 export const HINTED = 64;
@@ -48,8 +51,8 @@ export const CONFIRMED = 128;
 /** Added to a state in the index of `counts`. */
 const IMPORTED_COUNTS = 4;
 
-const UNIT_SHIFT = 8;
-const FLAGS_MASK = (1 << UNIT_SHIFT) - 1;
+const BLOCK_INDEX_SHIFT = 8;
+const FLAGS_MASK = (1 << BLOCK_INDEX_SHIFT) - 1;
 
 /**
  * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 72 bytes, including the
@@ -70,7 +73,9 @@ export class BlockMap {
   private free = -1;
   /** The number of slots that were ever used. Scans go from 0 to this number. */
   highSlot = 0;
-  /** No block ever had a higher id. */
+  /** Never read. Storing the result of a prefetch keeps the compiler from removing its loads. */
+  prefetched = 0;
+  /** The highest block id ever inserted. */
   private highestId = Number.NEGATIVE_INFINITY;
 
   /** Number of blocks. */
@@ -83,7 +88,7 @@ export class BlockMap {
     return this.counts.slice(IMPORTED_COUNTS).reduce((sum, count) => sum + count);
   }
 
-  /** Number of blocks in a state, without those that are being imported. */
+  /** Number of blocks in a state, excluding those that are being imported. */
   count(state: BlockState): number {
     return this.counts[state] as number;
   }
@@ -93,9 +98,24 @@ export class BlockMap {
     this.index.reserve(count);
   }
 
-  /** The slot of a block, or -1. PERF: the answer for new blocks, which have higher ids than all others, needs no search. */
+  /**
+   * The slot of a block, or -1. PERF: the lookup of new blocks, which have higher ids than all others, needs no search.
+   */
   slotOf(id: number): number {
     return id > this.highestId ? -1 : this.index.get(id);
+  }
+
+  /**
+   * Like `slotOf` for the first `count` ids, at most MAX_LOOKUPS. In a large map it is faster, because the cache misses
+   * overlap.
+   */
+  slotsOf(ids: Float64Array, count: number, slots: Int32Array): void {
+    this.index.getAll(ids, count, slots);
+    // PERF: half of all records end in another cache line than their id. These loads overlap, unlike those of the
+    // caller.
+    let marks = 0;
+    for (let at = 0; at < count; at++) if ((slots[at] as number) >= 0) marks |= this.marksOf(slots[at] as number);
+    this.prefetched = marks;
   }
 
   /** Adds a block that is not in the map, without replicas. */
@@ -110,9 +130,10 @@ export class BlockMap {
     let slot = this.free;
     if (slot >= 0) {
       this.free = this.at(slot).chains[slot & SLOT_MASK] as number;
-      // PERF: a new slot has zeros there. These pages take no memory until there are digests, or more than three replicas.
+      // PERF: a new slot already has zeros in these fields, whose pages take no memory until a block has a digest or
+      // more than three replicas.
       this.at(slot).chains[slot & SLOT_MASK] = NO_NODE;
-      this.setPrint(slot, 0, 0);
+      this.setFingerprint(slot, 0, 0);
     } else slot = this.highSlot++;
     if (slot >>> SEGMENT_BITS === this.segments.length) this.segments.push(new Segment());
     const segment = this.at(slot);
@@ -141,7 +162,7 @@ export class BlockMap {
 
   /** Removes a block. Its replicas must already be removed. The slot may be reused for another block. */
   remove(slot: number): void {
-    // The next block in this slot would inherit them, and count replicas that it does not have.
+    // The next block in this slot would inherit any remaining replicas.
     assert(this.first(slot) < 0, 'a block is removed from the map before its replicas');
     const segment = this.at(slot);
     const i = slot & SLOT_MASK;
@@ -174,7 +195,7 @@ export class BlockMap {
     return this.at(slot).lengths[at64(slot)] as number;
   }
 
-  /** The block as an order to a datanode names it. */
+  /** The block's id, generation stamp and length, as used in datanode commands. */
   blockOf(slot: number): BlockRef {
     return { id: this.idOf(slot), stamp: this.stampOf(slot), lengthBytes: this.lengthOf(slot) };
   }
@@ -196,13 +217,13 @@ export class BlockMap {
     return this.isGroup(slot) ? this.policies.get(this.replicationOf(slot)) : undefined;
   }
 
-  /** The length of a replica of `unit`, when the block has `lengthBytes`. */
-  unitLength(slot: number, unit: number, lengthBytes = this.lengthOf(slot)): number {
+  /** The length of a replica of internal block `blockIndex`, if the block has `lengthBytes`. */
+  internalLength(slot: number, blockIndex: number, lengthBytes = this.lengthOf(slot)): number {
     const policy = this.codingOf(slot);
-    return policy === undefined ? lengthBytes : internalBlockBytes(policy, lengthBytes, unit);
+    return policy === undefined ? lengthBytes : internalBlockBytes(policy, lengthBytes, blockIndex);
   }
 
-  /** Only for a replicated block. */
+  /** The replication factor. Valid only for a replicated block. */
   replicationOf(slot: number): number {
     return this.at(slot).replications[at16(slot)] as number;
   }
@@ -234,18 +255,18 @@ export class BlockMap {
     segment.lengths[at64(slot)] = lengthBytes;
   }
 
-  printHighOf(slot: number): number {
-    return this.at(slot).printsHigh[slot & SLOT_MASK] as number;
+  fingerprintHighOf(slot: number): number {
+    return this.at(slot).fingerprintsHigh[slot & SLOT_MASK] as number;
   }
 
-  printLowOf(slot: number): number {
-    return this.at(slot).printsLow[slot & SLOT_MASK] as number;
+  fingerprintLowOf(slot: number): number {
+    return this.at(slot).fingerprintsLow[slot & SLOT_MASK] as number;
   }
 
-  setPrint(slot: number, high: number, low: number): void {
+  setFingerprint(slot: number, high: number, low: number): void {
     const segment = this.at(slot);
-    segment.printsHigh[slot & SLOT_MASK] = high;
-    segment.printsLow[slot & SLOT_MASK] = low;
+    segment.fingerprintsHigh[slot & SLOT_MASK] = high;
+    segment.fingerprintsLow[slot & SLOT_MASK] = low;
   }
 
   setMarks(slot: number, marks: number): void {
@@ -293,39 +314,40 @@ export class BlockMap {
   }
 
   /** The index of the internal block that the replica is a copy of. */
-  unitAt(slot: number, ref: number): number {
-    return this.cellAt(slot, ref) >>> UNIT_SHIFT;
+  blockIndexAt(slot: number, ref: number): number {
+    return this.cellAt(slot, ref) >>> BLOCK_INDEX_SHIFT;
   }
 
   /** The id that the replica has on its datanode. */
   replicaIdAt(slot: number, ref: number): BlockId {
-    return internalBlockId(this.idOf(slot), this.unitAt(slot, ref));
+    return internalBlockId(this.idOf(slot), this.blockIndexAt(slot, ref));
   }
 
   setFlagsAt(slot: number, ref: number, flags: number): void {
     this.setCellAt(slot, ref, (this.cellAt(slot, ref) & ~FLAGS_MASK) | flags);
   }
 
-  /** The ref of the replica of `unit` on `storage`, or -1. */
-  find(slot: number, storage: number, unit = 0): number {
+  /** The ref of the replica of internal block `blockIndex` on `storage`, or -1. */
+  find(slot: number, storage: number, blockIndex = 0): number {
     const segment = this.at(slot);
     const base = at16(slot);
     for (let ref = 0; ref < INLINE; ref++) {
       const found = segment.storages[base + ref];
       if (found === NO_STORAGE) return -1;
-      if (found === storage && this.unitAt(slot, ref) === unit) return ref;
+      if (found === storage && this.blockIndexAt(slot, ref) === blockIndex) return ref;
     }
     for (let node = segment.chains[slot & SLOT_MASK] as number; node !== NO_NODE; node = this.overflow.next(node)) {
-      if (this.overflow.storage(node) === storage && this.unitAt(slot, node + INLINE) === unit) return node + INLINE;
+      if (this.overflow.storage(node) === storage && this.blockIndexAt(slot, node + INLINE) === blockIndex)
+        return node + INLINE;
     }
     return -1;
   }
 
   /** Adds a replica on a storage that has no replica of this internal block yet. Returns its ref. */
-  addReplica(slot: number, storage: number, flags: number, unit = 0): number {
+  addReplica(slot: number, storage: number, flags: number, blockIndex = 0): number {
     const segment = this.at(slot);
     const i = slot & SLOT_MASK;
-    const cell = flags | (unit << UNIT_SHIFT);
+    const cell = flags | (blockIndex << BLOCK_INDEX_SHIFT);
     for (let k = 0; k < INLINE; k++) {
       if (segment.storages[at16(slot) + k] !== NO_STORAGE) continue;
       segment.storages[at16(slot) + k] = storage;
@@ -388,6 +410,6 @@ export class BlockMap {
 }
 
 /** The internal block that the replica with this id is a copy of. */
-export function unitOf(replica: BlockId): number {
-  return isStripedId(replica) ? unitIndex(replica) : 0;
+export function blockIndexOf(replica: BlockId): number {
+  return isStripedId(replica) ? indexInGroup(replica) : 0;
 }

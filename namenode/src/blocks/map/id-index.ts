@@ -7,6 +7,8 @@ const SHARD_BITS = 10;
 const SHARD_COUNT = 1 << SHARD_BITS;
 const MIN_CAPACITY = 8;
 const TWO_32 = 4294967296;
+/** The maximum number of ids in one call of `getAll`. */
+export const MAX_LOOKUPS = 256;
 
 /**
  * Maps ids to slots with open addressing and linear probing. The table is divided into shards that grow one by one. So
@@ -23,14 +25,20 @@ export class IdIndex {
   private readonly used = new Uint32Array(SHARD_COUNT);
   /** The capacity of a new shard. */
   private firstCapacity = MIN_CAPACITY;
+  /**
+   * For each unfinished search of `getAll`: its position in the arguments, its hash, and the id in its current cell.
+   */
+  private readonly positions = new Int32Array(MAX_LOOKUPS);
+  private readonly hashes = new Int32Array(MAX_LOOKUPS);
+  private readonly candidates = new Float64Array(MAX_LOOKUPS);
 
   constructor(ids: SlotIds) {
     this.ids = ids;
   }
 
   /**
-   * Makes new shards large enough for this many ids in all. PERF: growing step by step takes as long as the insertions
-   * themselves.
+   * Makes new shards large enough for this many ids in total. PERF: growing step by step takes as long as the
+   * insertions themselves.
    */
   reserve(count: number): void {
     const perShard = Math.ceil(count / SHARD_COUNT);
@@ -49,6 +57,41 @@ export class IdIndex {
       at = (at + STRIDE) & mask;
     }
     return -1;
+  }
+
+  /**
+   * Writes the slots of the first `count` ids into `slots`, or -1.
+   *
+   * PERF: in a large map, each probe misses the processor's cache twice: for the cell, and for the id in the slot. The
+   * processor overlaps such misses only in a short loop whose branches do not depend on the loaded values. So all
+   * searches advance together, and each kind of load has its own loop.
+   */
+  getAll(ids: Float64Array, count: number, slots: Int32Array): void {
+    const { shards, positions, hashes, candidates } = this;
+    for (let at = 0; at < count; at++) {
+      positions[at] = at;
+      hashes[at] = hashId(ids[at] as number);
+    }
+    for (let open = count, offset = 0; open > 0; offset += STRIDE) {
+      for (let at = 0; at < open; at++) {
+        const hash = hashes[at] as number;
+        const cells = shards[hash >>> (32 - SHARD_BITS)];
+        const cell = cells === undefined ? 0 : (cells[((hash + offset) | 0) & (cells.length - 1)] as number);
+        slots[positions[at] as number] = cell - 1;
+      }
+      for (let at = 0; at < open; at++) {
+        const slot = slots[positions[at] as number] as number;
+        if (slot >= 0) candidates[at] = this.ids.idOf(slot);
+      }
+      let kept = 0;
+      for (let at = 0; at < open; at++) {
+        const position = positions[at] as number;
+        if ((slots[position] as number) < 0 || candidates[at] === ids[position]) continue;
+        positions[kept] = position;
+        hashes[kept++] = hashes[at] as number;
+      }
+      open = kept;
+    }
   }
 
   /** Adds an id that is not in the index yet. `slot` must already contain it. */
@@ -102,7 +145,7 @@ export class IdIndex {
     return sum;
   }
 
-  /** The cells of the shard. They are at most half full with `count` entries. */
+  /** The cells of the shard, grown if necessary so that `count` entries fill at most half of them. */
   private roomFor(shard: number, count: number): Int32Array {
     const cells = this.shards[shard];
     if (cells === undefined) {
@@ -121,7 +164,10 @@ export class IdIndex {
   }
 }
 
-/** A shard is at most half full. PERF: in a large table, each further step of a search misses the processor's cache twice. */
+/**
+ * A shard is at most half full. PERF: in a large table, each additional probe of a search misses the processor's cache
+ * twice.
+ */
 function fits(count: number, capacity: number): boolean {
   return count * 2 <= capacity;
 }
@@ -137,22 +183,21 @@ function put(cells: Int32Array, hash: number, slot: number): void {
 const GROUP_BITS = 4;
 const GROUP_MASK = (1 << GROUP_BITS) - 1;
 /**
- * A search goes on this many cells further. PERF: so it passes a whole group with one step. The number is odd, so the search
- * reaches every cell.
+ * The distance between two probes. PERF: one probe skips a whole run of sixteen consecutive ids. The stride is odd, so
+ * probing reaches every cell.
  */
 const STRIDE = 17;
 /** STRIDE times this is 1, modulo 2^32. */
 const STRIDE_INVERSE = 0xf0f0f0f1;
 
-/** How many steps a search takes from one cell to another. */
+/** The number of probes from one cell to another. */
 function stepsBetween(from: number, to: number, mask: number): number {
   return Math.imul(to - from, STRIDE_INVERSE) & mask;
 }
 
 /**
- * A hash of 32 bits without sign, over both halves of the id. The high bits choose the shard, and the low bits the cell.
- * PERF: namespaces number their blocks one after the other, and they are mostly used in this order. So sixteen of them share
- * a line of the processor's cache.
+ * An unsigned 32-bit hash over both halves of the id. The high bits choose the shard, and the low bits the cell.
+ * PERF: block ids are sequential and are mostly accessed in order, so sixteen consecutive ids share a CPU cache line.
  */
 function hashId(id: number): number {
   const high = id >= 0 && id < TWO_32 ? 0 : Math.floor(id / TWO_32);

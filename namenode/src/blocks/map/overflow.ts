@@ -2,7 +2,7 @@ const CHUNK_BITS = 12;
 const CHUNK = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK - 1;
 
-/** The end of a chain. PERF: new memory contains this number already. */
+/** The end of a chain. PERF: newly allocated memory already contains this value. */
 export const NO_NODE = 0;
 
 /**

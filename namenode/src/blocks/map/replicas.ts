@@ -1,13 +1,13 @@
 import { assert } from '@rfs/base/assert';
 import type { GenerationStamp } from '@rfs/base/ids';
-import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import type { Storage } from '../datanodes/datanode.js';
 import type { StorageTable } from '../datanodes/storage-table.js';
 import type { Fingerprint } from '../types.js';
 import type { BlockMap } from './block-map.js';
 import { EPOCH_MASK, EXCESS, MISMATCHED, OTHER_DIGEST } from './block-map.js';
 
-/** The real stamp and length of a replica that differs from its block. */
+/** The actual stamp and length of a replica that differs from its block. */
 export interface MismatchedReplica {
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
@@ -17,7 +17,7 @@ const STORAGE_SPAN = 65536;
 
 /**
  * Changes replicas in the map, together with everything that depends on them: the counts by storage and epoch, and the
- * data about odd replicas.
+ * data about mismatched replicas.
  */
 export class Replicas {
   readonly map: BlockMap;
@@ -33,21 +33,21 @@ export class Replicas {
   }
 
   /**
-   * Adds a replica on `storage`, which has no replica of this internal block yet. If another storage of the same datanode has
-   * one, that replica has moved, because a datanode has each internal block only once (DatanodeStorageInfo.addBlock). Returns
-   * true when there is now one replica more.
+   * Adds a replica on `storage`, which has no replica of this internal block yet. If another storage of the same
+   * datanode has one, that replica has moved, because a datanode has each internal block only once
+   * (DatanodeStorageInfo.addBlock). Returns true if the number of replicas increased.
    */
-  add(slot: number, storage: Storage, unit: number, flags: number, epoch: number): boolean {
+  add(slot: number, storage: Storage, blockIndex: number, flags: number, epoch: number): boolean {
     const owners = this.table.owners;
     const owner = storage.datanode.index;
     let added = true;
     for (let ref = this.map.first(slot); ref >= 0; ref = this.map.next(slot, ref)) {
-      if (owners[this.map.storageAt(slot, ref)] !== owner || this.map.unitAt(slot, ref) !== unit) continue;
+      if (owners[this.map.storageAt(slot, ref)] !== owner || this.map.blockIndexAt(slot, ref) !== blockIndex) continue;
       this.drop(slot, ref);
       added = false;
       break;
     }
-    this.map.addReplica(slot, storage.index, (flags & ~EPOCH_MASK) | epoch, unit);
+    this.map.addReplica(slot, storage.index, (flags & ~EPOCH_MASK) | epoch, blockIndex);
     storage.replicaCount++;
     count(storage, epoch, 1);
     return added;
@@ -70,8 +70,8 @@ export class Replicas {
   }
 
   /**
-   * Sets all flags of a replica that was just reported. So it gets `epoch`: the newest one of the storage, or that of
-   * the full report that contains it.
+   * Sets all flags of a replica that was just reported, and assigns `epoch`: the storage's newest report epoch, or that
+   * of the full report that lists the replica.
    */
   touch(slot: number, ref: number, storage: Storage, flags: number, epoch = storage.epoch): void {
     const before = this.map.flagsAt(slot, ref);
@@ -91,7 +91,7 @@ export class Replicas {
     this.map.setFlagsAt(slot, ref, (flags & ~EPOCH_MASK) | (before & EPOCH_MASK));
   }
 
-  /** Records the real stamp and length of an ODD replica. */
+  /** Records the actual stamp and length of a MISMATCHED replica. */
   setMismatch(slot: number, ref: number, stamp: GenerationStamp, lengthBytes: number): void {
     this.odd.set(this.keyOf(slot, ref), { stamp, lengthBytes });
   }
@@ -102,8 +102,8 @@ export class Replicas {
   }
 
   /** Records the digest of a replica with the flag OTHER_DIGEST. */
-  setOther(slot: number, ref: number, print: Fingerprint): void {
-    this.others.set(this.keyOf(slot, ref), print);
+  setOther(slot: number, ref: number, fingerprint: Fingerprint): void {
+    this.others.set(this.keyOf(slot, ref), fingerprint);
   }
 
   /** The digest of a replica with the flag OTHER_DIGEST. */
@@ -116,13 +116,15 @@ export class Replicas {
     return this.mismatchAt(slot, ref)?.stamp ?? this.map.stampOf(slot);
   }
 
-  /** Undefined for a replica with the stamp and the length of its block. */
+  /** The actual stamp and length of a replica; undefined if they match the block's. */
   mismatchAt(slot: number, ref: number): MismatchedReplica | undefined {
     return (this.map.flagsAt(slot, ref) & MISMATCHED) === 0 ? undefined : this.odd.get(this.keyOf(slot, ref));
   }
 
   private keyOf(slot: number, ref: number): number {
-    return (slot * STORAGE_SPAN + this.map.storageAt(slot, ref)) * MAX_UNITS + this.map.unitAt(slot, ref);
+    return (
+      (slot * STORAGE_SPAN + this.map.storageAt(slot, ref)) * MAX_INTERNAL_BLOCKS + this.map.blockIndexAt(slot, ref)
+    );
   }
 
   /** Updates everything else that depends on the flags of a replica. */

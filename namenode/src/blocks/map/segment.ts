@@ -1,35 +1,36 @@
 export const SEGMENT_BITS = 16;
 const SEGMENT = 1 << SEGMENT_BITS;
 export const SLOT_MASK = SEGMENT - 1;
-/** The most replicas of a block that need no overflow node. */
+/** The number of replicas that are stored inline, without an overflow node. */
 export const INLINE = 3;
 
 /**
- * What a report needs of a block is in one record of this size: the id, the stamp and the length, the replication, the storages
- * and the flags of the inline replicas, the mark and the queues. PERF: the blocks of a datanode are all over the map, so an array
- * for each field would miss the processor's cache once for each field.
+ * The fields that report processing needs are in one record of this size: the id, the stamp and the length, the
+ * replication, the storages and the flags of the inline replicas, the mark and the queues. PERF: the blocks of a
+ * datanode are scattered across the map, so an array for each field would miss the processor's cache once for each
+ * field.
  */
 const RECORD_BYTES = 40;
 const RECORDS_BYTES = SEGMENT * RECORD_BYTES;
 /** The owner, the fingerprint and the chain are in arrays of their own. Pages that are never written take no memory. */
 export const SEGMENT_BYTES = RECORDS_BYTES + SEGMENT * (8 + 4 + 4 + 4);
 
-/** The index of a slot in the fields of the record that have 64 bits. */
+/** The index of a slot in the arrays of the record's 64-bit fields. */
 export function at64(slot: number): number {
   return (slot & SLOT_MASK) * (RECORD_BYTES / 8);
 }
 
-/** The same for 16 bits. */
+/** The index of a slot in the arrays of the record's 16-bit fields. */
 export function at16(slot: number): number {
   return (slot & SLOT_MASK) * (RECORD_BYTES / 2);
 }
 
-/** The same for 8 bits. */
+/** The index of a slot in the arrays of the record's 8-bit fields. */
 export function at8(slot: number): number {
   return (slot & SLOT_MASK) * RECORD_BYTES;
 }
 
-/** The blocks in as many slots. */
+/** The arrays for SEGMENT consecutive slots of the block map. */
 export class Segment {
   /**
    * PERF: no other thread uses this memory, but V8 does not count shared memory. Otherwise it would run a full garbage
@@ -43,7 +44,7 @@ export class Segment {
   readonly lengths = new Float64Array(this.memory, 16);
   /** The replication factor, or the id of a block group's policy. */
   readonly replications = new Uint16Array(this.memory, 24);
-  /** One for each inline replica. */
+  /** The storage index of each inline replica. */
   readonly storages = new Uint16Array(this.memory, 26);
   /** For each inline replica, its flags in the low byte, and its internal block in the high byte. */
   readonly flags = new Uint16Array(this.memory, 32);
@@ -51,11 +52,11 @@ export class Segment {
   /** The bits of the redundancy queues, see LowRedundancyBlocks. */
   readonly queues = new Uint8Array(this.memory, 39);
 
-  // These have one number for each slot.
+  // The inode that owns the block. This array and the following ones have one element per slot.
   readonly inodes = new Float64Array(this.memory, RECORDS_BYTES, SEGMENT);
   /** The halves of the fingerprints: the first eight bytes of a replica's BLAKE3 digest; zeros when there is none. */
-  readonly printsHigh = new Uint32Array(this.memory, RECORDS_BYTES + 8 * SEGMENT, SEGMENT);
-  readonly printsLow = new Uint32Array(this.memory, RECORDS_BYTES + 12 * SEGMENT, SEGMENT);
+  readonly fingerprintsHigh = new Uint32Array(this.memory, RECORDS_BYTES + 8 * SEGMENT, SEGMENT);
+  readonly fingerprintsLow = new Uint32Array(this.memory, RECORDS_BYTES + 12 * SEGMENT, SEGMENT);
   /** The first node of the overflow chain. For a free slot, the next free slot. */
   readonly chains = new Int32Array(this.memory, RECORDS_BYTES + 16 * SEGMENT, SEGMENT);
 }

@@ -6,21 +6,24 @@ import type { BlockRef, DatanodeRegistration } from '../types.js';
 /** What a storage has reported about its replica of an incomplete block (ReplicaUnderConstruction). */
 export interface ReportedReplica {
   storage: Storage;
-  readonly unit: number;
+  readonly blockIndex: number;
   stamp: GenerationStamp;
   lengthBytes: number;
   finalized: boolean;
 }
 
-/** An ordered recovery: the replicas must agree on a length, and get `newStamp`. */
-export interface OrderedRecovery {
+/** A scheduled block recovery: the replicas must agree on a length and get `newStamp`. */
+export interface ScheduledRecovery {
   readonly newStamp: GenerationStamp;
   readonly truncateTo: BlockRef | undefined;
-  /** When this node, as the leader, started it. -Infinity when another leader did; then a new stamp is needed. */
+  /**
+   * The time at which this leader started the recovery. -Infinity if another leader did, in which case a new stamp is
+   * needed.
+   */
   sinceMs: number;
-  /** The datanode that leads it; undefined while no datanode with a replica is alive. */
+  /** The primary datanode of the recovery; undefined while no datanode with a replica is alive. */
   primary: Datanode | undefined;
-  /** The registration of that datanode when it got the order. After a restart it has another one. */
+  /** The primary's registration when the command was sent. A restart changes the registration. */
   sentTo: DatanodeRegistration | undefined;
 }
 
@@ -32,11 +35,11 @@ export class UnderConstruction {
    */
   expected: readonly StorageRef[];
   readonly reported: ReportedReplica[] = [];
-  recovery: OrderedRecovery | undefined = undefined;
-  /** The datanodes that were asked to lead a recovery. Each one is asked once before any is asked again. */
+  recovery: ScheduledRecovery | undefined = undefined;
+  /** The datanodes that have been chosen as the primary. Each is tried once before any is tried again. */
   readonly tried: Datanode[] = [];
-  /** The datanodes that are named in the latest recovery order. They are asked what data they have. */
-  asked: readonly Datanode[] = [];
+  /** The datanodes listed in the latest recovery command, whose replicas the primary queries. */
+  requested: readonly Datanode[] = [];
   private readonly isGroup: boolean;
 
   constructor(expected: readonly StorageRef[], isGroup: boolean) {
@@ -45,16 +48,19 @@ export class UnderConstruction {
   }
 
   /** The internal block that is written to this position of `expected`. */
-  unitAt(position: number): number {
+  blockIndexAt(position: number): number {
     return this.isGroup ? position : 0;
   }
 
-  expects(storage: Storage, unit: number): boolean {
-    return this.expected.some((ref, at) => ref.datanodeUuid === storage.datanode.uuid && this.unitAt(at) === unit);
+  expects(storage: Storage, blockIndex: number): boolean {
+    return this.expected.some(
+      (ref, at) => ref.datanodeUuid === storage.datanode.uuid && this.blockIndexAt(at) === blockIndex,
+    );
   }
 
-  of(storage: Storage, unit: number): ReportedReplica | undefined {
-    for (const replica of this.reported) if (replica.storage === storage && replica.unit === unit) return replica;
+  of(storage: Storage, blockIndex: number): ReportedReplica | undefined {
+    for (const replica of this.reported)
+      if (replica.storage === storage && replica.blockIndex === blockIndex) return replica;
     return undefined;
   }
 
@@ -63,9 +69,15 @@ export class UnderConstruction {
    * about a newer replica. This is necessary because volumes report in any order, and a volume that was missing for a
    * while still has its old data.
    */
-  addReported(storage: Storage, unit: number, stamp: GenerationStamp, lengthBytes: number, finalized: boolean): void {
+  addReported(
+    storage: Storage,
+    blockIndex: number,
+    stamp: GenerationStamp,
+    lengthBytes: number,
+    finalized: boolean,
+  ): void {
     for (const replica of this.reported) {
-      if (replica.storage.datanode !== storage.datanode || replica.unit !== unit) continue;
+      if (replica.storage.datanode !== storage.datanode || replica.blockIndex !== blockIndex) continue;
       const isOlder = stamp < replica.stamp || (stamp === replica.stamp && replica.finalized && !finalized);
       if (replica.storage !== storage && isOlder) return;
       replica.storage = storage;
@@ -74,11 +86,11 @@ export class UnderConstruction {
       replica.finalized = finalized;
       return;
     }
-    this.reported.push({ storage, unit, stamp, lengthBytes, finalized });
+    this.reported.push({ storage, blockIndex, stamp, lengthBytes, finalized });
   }
 
-  forget(storage: Storage, unit: number): void {
-    const at = this.reported.findIndex((replica) => replica.storage === storage && replica.unit === unit);
+  forget(storage: Storage, blockIndex: number): void {
+    const at = this.reported.findIndex((replica) => replica.storage === storage && replica.blockIndex === blockIndex);
     if (at >= 0) this.reported.splice(at, 1);
   }
 }

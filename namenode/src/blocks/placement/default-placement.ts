@@ -50,7 +50,7 @@ export class DefaultPlacement implements PlacementPolicy {
     return chooseToDelete(request, (deletable) => stalestOrFullest(deletable, silentSinceMs));
   }
 
-  /** First tries to follow the request's flags. If that gives too few storages, tries again without them. */
+  /** Chooses storages according to the request's flags, and retries without the flags if that yields too few. */
   private choose(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): Storage[] {
     const writer = request.writer;
     const own = writer?.datanode;
@@ -87,7 +87,7 @@ export class DefaultPlacement implements PlacementPolicy {
     return storages;
   }
 
-  /** The distance from the storage before place `i` to the storage at `k`. */
+  /** The distance from the storage before position `i` to the storage at `k`. */
   private hop(writer: ReaderLocation | undefined, storages: readonly Storage[], i: number, k: number): number {
     const to = (storages[k] as Storage).datanode;
     if (i > 0) return distance((storages[i - 1] as Storage).datanode, to);

@@ -3,9 +3,9 @@ import type { StorageType } from '../types.js';
 import type { DeleteRequest } from './policy.js';
 
 /**
- * Chooses replicas to delete. A rack only loses its last replica when the other racks also have only one. The order is:
- * the hint, if the number of racks stays the same; then what `pick` chooses among the deletable ones of those that are left
- * (BlockPlacementPolicyDefault.chooseReplicasToDelete).
+ * Chooses replicas to delete. A rack only loses its last replica when the other racks also have only one. The hinted
+ * replica is deleted first, if that keeps the number of racks. After that, `pick` chooses among the remaining deletable
+ * replicas (BlockPlacementPolicyDefault.chooseReplicasToDelete).
  */
 export function chooseToDelete(
   request: DeleteRequest,
@@ -52,7 +52,10 @@ function deletable(left: readonly Storage[], types: readonly StorageType[]): Sto
   return (racks.size === 2 && shared.length > 0 ? shared : left).filter(({ type }) => types.includes(type));
 }
 
-/** HDFS's choice: the datanode that has been silent longest, if since `silentSinceMs`; else the storage with the least space. */
+/**
+ * HDFS's choice: the datanode with the oldest heartbeat before `silentSinceMs`, or else the storage with the least free
+ * space.
+ */
 export function stalestOrFullest(storages: readonly Storage[], silentSinceMs: number): Storage | undefined {
   let oldest: Storage | undefined;
   let oldestMs = silentSinceMs;

@@ -26,7 +26,7 @@ export class Exclusions {
     return this.marks[datanode.index] === 1;
   }
 
-  /** Removes all that were added after `length`. */
+  /** Removes all datanodes that were added after the set had `length` members. */
   rollBack(length: number): void {
     while (this.list.length > length) this.marks[(this.list.pop() as Datanode).index] = 0;
   }

@@ -23,7 +23,7 @@ const QUICK_DRAWS = 8;
 export class PlacementAttempt {
   protected readonly world: PlacementWorld;
   protected readonly request: PlacementRequest;
-  /** The most storages on one rack. */
+  /** The maximum number of storages on one rack. */
   protected perRack: number;
   private readonly nowMs: number;
   private readonly maxLoad: number;
@@ -31,14 +31,14 @@ export class PlacementAttempt {
   protected readonly results: Storage[];
   protected types: StorageType[] = [];
   private avoidStale: boolean;
-  /** True when a datanode was refused because it is stale. */
+  /** True when a datanode was rejected because it is stale. */
   private refusedStale = false;
   private avoidBusy = true;
   private avoidSlow = true;
-  /** True when a datanode was refused because others call it slow. */
+  /** True if a datanode was rejected because its peers report it as slow. */
   private refusedSlow = false;
   private avoidScheduled = true;
-  /** True when a datanode was refused because of the blocks that are on their way to it. */
+  /** True if a datanode was rejected because its scheduled blocks would fill it. */
   private refusedScheduled = false;
 
   constructor(world: PlacementWorld, request: PlacementRequest, perRack: number, nowMs: number) {
@@ -79,7 +79,7 @@ export class PlacementAttempt {
     return this.results.slice(request.chosen.length);
   }
 
-  /** The datanodes that were refused since there were `base` exclusions may be tried again. */
+  /** Rolls the exclusions back to `base`, so that the datanodes rejected since then can be tried again. */
   private readmit(base: number): void {
     this.world.exclusions.rollBack(base);
     for (const storage of this.results) this.world.exclusions.add(storage.datanode);
@@ -92,9 +92,10 @@ export class PlacementAttempt {
   }
 
   /**
-   * Accepts busy datanodes from now on, then also slow ones, and then those that scheduled blocks would fill. Returns false
-   * when all are accepted already. HDFS would write fewer replicas instead: with three idle datanodes, one with a single
-   * transfer is already far above the average. And any user can schedule blocks that they never write.
+   * Relaxes one constraint per call: accepts busy datanodes, then slow ones, then those that scheduled blocks would
+   * fill. Returns false if no constraint is left. HDFS would write fewer replicas instead: with three idle datanodes,
+   * one with a single transfer is already far above the average. And any user can schedule blocks that they never
+   * write.
    */
   private relax(): boolean {
     if (this.avoidBusy) this.avoidBusy = false;
@@ -136,7 +137,9 @@ export class PlacementAttempt {
     while (results.length < wanted && this.random(undefined, undefined));
   }
 
-  /** Uses every rack once before it uses any rack twice, and so on. A busy or slow datanode is better than a full rack. */
+  /**
+   * Uses every rack once before it uses any rack twice, and so on. A busy or slow datanode is better than a full rack.
+   */
   private acrossRacks(wanted: number): void {
     const { results } = this;
     const base = this.world.exclusions.length;
@@ -154,7 +157,7 @@ export class PlacementAttempt {
     fillUpTo(wanted);
   }
 
-  /** The most internal blocks on a rack when `wanted` are spread evenly. */
+  /** The maximum number of internal blocks per rack if `wanted` internal blocks are spread evenly. */
   private evenShare(wanted: number): number {
     return Math.ceil(wanted / Math.max(1, this.world.topology.rackCount));
   }
@@ -210,7 +213,7 @@ export class PlacementAttempt {
 
   private eligible(datanode: Datanode, outside: Rack | undefined): boolean {
     if (datanode.rack === outside || this.world.exclusions.has(datanode)) return false;
-    // The limit of a block group rises, so the datanode must not be tried and excluded now.
+    // The per-rack limit of a block group rises later, so do not try, and thereby exclude, the datanode now.
     if (this.request.striped === true && !this.rackHasRoom(datanode)) return false;
     return this.types.some((type) => datanode.hasType(type));
   }
@@ -249,7 +252,7 @@ export class PlacementAttempt {
     return onRack <= this.perRack;
   }
 
-  /** PERF: the stale datanodes are only counted when one is drawn, because that means a look at every datanode. */
+  /** PERF: the stale datanodes are only counted when one is drawn, because counting visits every datanode. */
   private refusesAsStale(datanode: Datanode): boolean {
     if (!datanode.isStale(this.nowMs, this.world.config.staleIntervalMs)) return false;
     this.refusedStale ||= fewAreStale(this.world, this.nowMs);
@@ -260,18 +263,18 @@ export class PlacementAttempt {
   /**
    * Returns a storage of the type. All storages of that type together must have enough space, minus the blocks that are
    * being written to them (chooseStorage4Block). HDFS always returns the first one. Here it is a random one with space,
-   * so that blocks are distributed even if the datanode simply uses the storage it is told.
+   * so that blocks are distributed even if the datanode simply uses the suggested storage.
    */
   private roomOn(datanode: Datanode, type: StorageType): Storage | undefined {
     const required = this.request.blockSizeBytes * this.world.config.minBlocksForWrite;
     let remaining = 0;
-    let roomy = 0;
+    let withSpace = 0;
     let found: Storage | undefined;
     for (const storage of datanode.storages) {
       if (storage.health !== 'NORMAL' || storage.type !== type || storage.remainingBytes < required) continue;
       remaining += storage.remainingBytes;
-      roomy++;
-      if (roomy === 1 || this.world.random.below(roomy) === 0) found = storage;
+      withSpace++;
+      if (withSpace === 1 || this.world.random.below(withSpace) === 0) found = storage;
     }
     const scheduled = this.request.blockSizeBytes * datanode.scheduled(type);
     if (found === undefined || !this.avoidScheduled || required <= remaining - scheduled) return found;
@@ -281,7 +284,7 @@ export class PlacementAttempt {
 }
 
 /**
- * If the share of stale datanodes is too large, the others would have to take all writes
+ * True if few enough datanodes are stale. Otherwise the rest would have to take all writes
  * (shouldAvoidStaleDataNodesForWrite).
  */
 function fewAreStale({ topology, config }: PlacementWorld, nowMs: number): boolean {

@@ -13,7 +13,7 @@ export interface PlacementRequest {
   readonly replicas: number;
   /** The location of the client, if it is known. For a host without a datanode only the rack counts. */
   readonly writer: ReaderLocation | undefined;
-  /** The storages that already have the block or will have it. They are not part of the answer. */
+  /** The storages that already have the block or will have it. They are not included in the result. */
   readonly chosen: readonly Storage[];
   readonly excluded: readonly Datanode[];
   /** The datanodes that the client prefers. They are tried first. */
@@ -30,13 +30,13 @@ export interface PlacementRequest {
   /** AddBlockFlag.NO_LOCAL_RACK. */
   readonly avoidLocalRack: boolean;
   /**
-   * The storages are for internal blocks of a block group, so they are spread evenly over the racks. They are no
-   * pipeline.
+   * True if the storages are for the internal blocks of a block group. They are spread evenly over the racks, and do
+   * not form a pipeline.
    */
   readonly striped?: boolean;
 }
 
-/** The part of a request that has no writer, no hints and no replicas yet. */
+/** The request fields for a placement without a writer, hints or existing replicas. */
 export const PLAIN_REQUEST = {
   writer: undefined,
   chosen: [],
@@ -52,7 +52,7 @@ export interface DeleteRequest {
   readonly blockId: BlockId;
   /** The good replicas on storages without stale contents. */
   readonly candidates: readonly Storage[];
-  /** How many of them must stay. */
+  /** The number of candidates to keep. */
   readonly keep: number;
   /**
    * The storage types that may be deleted, with one entry for each excess replica (BlockStoragePolicy.chooseExcess).
@@ -70,7 +70,7 @@ export interface PlacedBlock extends Pick<PlacementRequest, 'blockId' | 'blockSi
   readonly storages: readonly Storage[];
 }
 
-/** A replica should move from one storage to another of the same type. */
+/** A move of a replica from one storage to another of the same type. */
 export interface ReplicaMove {
   readonly source: Storage;
   readonly target: Storage;
@@ -78,20 +78,20 @@ export interface ReplicaMove {
 
 /**
  * Decides where replicas are placed and which ones are deleted. The result only depends on the arguments and the given
- * Chance.
+ * RandomSource.
  */
 export interface PlacementPolicy {
   /** Returns storages of different datanodes in pipeline order; fewer than requested when there are no more. */
   chooseTargets(request: PlacementRequest, nowMs: number): Storage[];
   /**
-   * On how many more racks a block on these storages needs a replica; 0 when it is well placed. A block group wants a
-   * rack for each of the storages, as far as there are racks.
+   * The number of additional racks that a block on these storages needs; 0 if the block is well placed. A block group
+   * needs one rack per storage, up to the number of racks.
    */
   missingRacks(storages: readonly Storage[], redundancy: Redundancy): number;
   chooseToDelete(request: DeleteRequest, nowMs: number): Storage[];
   /**
-   * The next move that brings a block closer to its position; undefined when there is none. Only a policy that gives each
-   * block a position has this method.
+   * The next move that brings a block closer to its ideal location; undefined when there is none. Only a policy that
+   * defines an ideal location for each block has this method.
    */
   nextMove?(block: PlacedBlock, nowMs: number): ReplicaMove | undefined;
 }

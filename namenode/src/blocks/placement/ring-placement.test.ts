@@ -46,8 +46,8 @@ test('the position depends on the id and not on the writer, and uses the racks e
     const position = targets(cluster, id);
     assert.deepEqual(position.map((i) => i % 3).sort(), [0, 1, 2]);
     assert.deepEqual(targets(cluster, id, { writer: cluster.blocks.locate('10.0.0.5', 'x') }), position);
-    const units = targets(cluster, id, { replicas: 9, striped: true });
-    assert.deepEqual(units.map((i) => i % 3).sort(), [0, 0, 0, 1, 1, 1, 2, 2, 2]);
+    const internalBlocks = targets(cluster, id, { replicas: 9, striped: true });
+    assert.deepEqual(internalBlocks.map((i) => i % 3).sort(), [0, 0, 0, 1, 1, 1, 2, 2, 2]);
   }
 });
 
@@ -86,7 +86,7 @@ test('re-replication and the deletion of excess replicas lead to the position', 
   }
 });
 
-test('only the replicas that belong on a new datanode are misplaced, and a slow or full holder keeps its own', () => {
+test('only the replicas that belong on a new datanode are misplaced, and a slow or full datanode keeps its own', () => {
   const cluster = ring().start(5).lead();
   for (const id of IDS) cluster.write(id, 3, ...targets(cluster, id));
   callSlow(cluster, 0);

@@ -14,9 +14,9 @@ import {
 import { Ring } from './ring.js';
 
 /**
- * Placement by consistent hashing: a block belongs on the datanodes that are nearest to it on the ring, on every rack once
- * before any rack twice. The writer's location and the load do not count. Which datanodes may take a replica at all, and
- * when a block is on too few racks, is decided as in the default policy.
+ * Placement by consistent hashing: a block belongs on the datanodes that are nearest to it on the ring, on every rack
+ * once before any rack twice. The writer's location and the load do not count. Which datanodes may take a replica at
+ * all, and when a block is on too few racks, is decided as in the default policy.
  */
 export class RingPlacement extends DefaultPlacement {
   private readonly ring = new Ring();
@@ -25,15 +25,19 @@ export class RingPlacement extends DefaultPlacement {
     return chooseToDelete(request, (deletable, left) => this.leastWanted(request.blockId, deletable, left));
   }
 
-  /** A block that is being repaired, or has a replica out of service, is left to the redundancy monitor. */
+  /**
+   * Returns the next move. A block that is being reconstructed, or has a replica out of service, is left to the
+   * redundancy monitor.
+   */
   nextMove(block: PlacedBlock, nowMs: number): ReplicaMove | undefined {
     const { blockId, blockSizeBytes, policy, redundancy, storages } = block;
     const { topology, exclusions } = this.world;
     const striped = isStriped(redundancy);
-    const holders = new Set(storages.map(({ datanode }) => datanode));
+    const locations = new Set(storages.map(({ datanode }) => datanode));
     // A short block group has fewer internal blocks than its width.
     const isSettled =
-      holders.size === storages.length && (striped ? holders.size <= widthOf(redundancy) : holders.size === redundancy);
+      locations.size === storages.length &&
+      (striped ? locations.size <= widthOf(redundancy) : locations.size === redundancy);
     if (!isSettled || !storages.every(({ datanode }) => datanode.inService)) return undefined;
     const { replicas, perRack } = rackLimit(topology, 0, widthOf(redundancy));
     const request = { ...PLAIN_REQUEST, blockId, blockSizeBytes, policy, replicas, striped };
@@ -42,7 +46,7 @@ export class RingPlacement extends DefaultPlacement {
     const position = new RingAttempt(this.world, request, perRack, nowMs, order, storages).run(replicas);
     const misplaced = storages.filter((storage) => !position.some(({ datanode }) => datanode === storage.datanode));
     for (const target of position) {
-      if (holders.has(target.datanode)) continue;
+      if (locations.has(target.datanode)) continue;
       const sources = misplaced.filter(({ type }) => type === target.type);
       const source = this.leastWanted(blockId, sources, [...storages, target]);
       if (source !== undefined) return { source, target };
@@ -55,7 +59,10 @@ export class RingPlacement extends DefaultPlacement {
     return new RingAttempt(this.world, request, perRack, nowMs, order, []).run(replicas);
   }
 
-  /** Of the candidates on the racks that have most of `all`, the one that is farthest from the block. */
+  /**
+   * The candidate that is farthest from the block on the ring, among those on the racks with the most storages of
+   * `all`.
+   */
   private leastWanted(blockId: BlockId, candidates: readonly Storage[], all: readonly Storage[]): Storage | undefined {
     const datanodes = candidates.map(({ datanode }) => datanode);
     const last = this.ring
@@ -66,7 +73,7 @@ export class RingPlacement extends DefaultPlacement {
   }
 }
 
-/** Takes datanodes in the order of the ring instead of drawing them. */
+/** A placement attempt that takes datanodes in ring order instead of at random. */
 class RingAttempt extends PlacementAttempt {
   private readonly order: readonly Datanode[];
   private readonly held: readonly Storage[];

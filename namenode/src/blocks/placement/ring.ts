@@ -2,16 +2,19 @@ import { blake3 } from '@rfs/base/checksum';
 import type { BlockId } from '@rfs/base/ids';
 import type { Datanode } from '../datanodes/datanode.js';
 
-/** The virtual nodes of each datanode. Its share of the ring is off by about 1 / sqrt of this. */
+/**
+ * The number of virtual nodes per datanode. A datanode's share of the ring deviates by about 1 / sqrt of this number.
+ */
 const VIRTUAL_NODES = 1024;
 /** The number of 32-bit positions in one digest. */
 const POSITIONS_PER_DIGEST = 8;
 
 /**
- * Consistent hashing (Karger et al., STOC 1997). Blocks and virtual nodes have 32-bit positions, from BLAKE3 of the block
- * id and of the datanode's uuid. The weights are those of the linear method (Schindelhauer and Schomaker, SPAA 2005): a
- * distance is divided by the datanode's capacity. So a datanode's distances do not depend on any other datanode, and
- * nothing is rebuilt when one joins, leaves or grows. A change of these hashes misplaces every stored block.
+ * Consistent hashing (Karger et al., STOC 1997). Blocks and virtual nodes have 32-bit positions, from BLAKE3 of the
+ * block id and of the datanode's uuid. The weights are those of the linear method (Schindelhauer and Schomaker, SPAA
+ * 2005): a distance is divided by the datanode's capacity. So a datanode's distances do not depend on any other
+ * datanode, and nothing is rebuilt when one joins, leaves or grows. A change of these hashes misplaces every stored
+ * block.
  */
 export class Ring {
   private readonly virtualNodes = new WeakMap<Datanode, Uint32Array>();
@@ -42,7 +45,7 @@ export class Ring {
   }
 }
 
-/** In ascending order. */
+/** The ring positions of a datanode's virtual nodes, in ascending order. */
 function positionsOf(uuid: string): Uint32Array {
   const positions = new Uint32Array(VIRTUAL_NODES);
   for (let first = 0; first < VIRTUAL_NODES; first += POSITIONS_PER_DIGEST) {

@@ -10,23 +10,31 @@ import { PLAIN_REQUEST, type PlacementPolicy } from './policy.js';
 
 const REPLICATION = 3;
 
-/** A cluster whose disks never fill up, with blocks of three replicas that are written from outside. */
+/**
+ * A cluster whose disks never fill up, with blocks of three replicas that are written by clients outside the cluster.
+ */
 export interface PlacementScenario {
-  /** At least four. */
+  /** The number of datanodes, at least four. */
   readonly datanodes: number;
   readonly racks: number;
-  /** The datanodes get these capacities in turn, within each rack. Only their ratios count. */
+  /** The capacities, assigned round-robin within each rack. Only their ratios matter. */
   readonly capacities: readonly number[];
   readonly blocks: number;
 }
 
-/** Shares are fractions of all replicas. */
+/** The result of a simulation. Shares are fractions of all replicas. */
 export interface PlacementOutcome {
-  /** The usage of the emptiest and of the fullest datanode; 1 is that of the cluster. */
+  /** The utilization of the emptiest and of the fullest datanode, relative to the cluster's. */
   readonly fill: { readonly min: number; readonly max: number };
-  /** One datanode joins: its share of the capacity, the share that the policy moves, and the part of this that goes elsewhere. */
+  /**
+   * The effect of adding one datanode: its share of the capacity, the share of replicas that move, and the share that
+   * moves to other datanodes.
+   */
   readonly join: { readonly capacityShare: number; readonly movedShare: number; readonly movedElsewhereShare: number };
-  /** One datanode is lost: the share that is copied, and the number of datanodes that get copies. */
+  /**
+   * The effect of losing one datanode: the share of replicas that are re-replicated, and the number of target
+   * datanodes.
+   */
   readonly loss: { readonly copiedShare: number; readonly targets: number };
   /** The probability that three random datanodes have all replicas of some block. */
   readonly lossProbability: number;

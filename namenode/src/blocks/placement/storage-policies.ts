@@ -15,7 +15,7 @@ function typesFor(storagePolicy: StoragePolicy, replication: number): StorageTyp
   return types;
 }
 
-/** Removes each type in `taken` once from `types`. Returns those that were not in it. */
+/** Removes each type in `taken` once from `types`. Returns the types in `taken` that were not in `types`. */
 function subtract(types: StorageType[], taken: readonly StorageType[]): StorageType[] {
   const rest: StorageType[] = [];
   for (const type of taken) {

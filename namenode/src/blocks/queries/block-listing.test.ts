@@ -93,9 +93,9 @@ test('a block group is listed with the internal block of each replica, and count
   const group = new TestGroup(cluster).write([4, 3, 2, 1, 0]);
   const [listed] = list(cluster, 3);
   assert.deepEqual([listed?.id, listed?.lengthBytes, listed?.policy], [group.id, group.lengthBytes, RS_3_2]);
-  assert.equal(listed?.replicaBytes, group.unit(1).lengthBytes);
+  assert.equal(listed?.replicaBytes, group.blockIndex(1).lengthBytes);
   assert.deepEqual(
-    listed.replicas.map(({ storage, unit }) => unit + indexOf(storage.datanode)),
+    listed.replicas.map(({ storage, blockIndex }) => blockIndex + indexOf(storage.datanode)),
     [4, 4, 4, 4, 4],
   );
 });

@@ -6,7 +6,10 @@ import { ALIVE, STALE_CONTENTS } from '../datanodes/storage-table.js';
 import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import { BlockState, type StorageType } from '../types.js';
 
-/** The most blocks in one listing, whatever size was requested. So an answer stays well below the limit of a frame. */
+/**
+ * The maximum number of blocks in one listing, regardless of the requested size, to keep the response below the frame
+ * limit.
+ */
 const MAX_BLOCKS = 50_000;
 /** The cost of finding a block's position on the ring, in slots for each datanode. */
 const RING_COST = 20;
@@ -20,7 +23,7 @@ export interface ListingRequest {
   readonly minBlockBytes: number;
   /** Only replicas on storages of this type; undefined for all. */
   readonly type: StorageType | undefined;
-  /** Only replicas that the placement policy wants on another datanode. */
+  /** Only replicas that the placement policy assigns to another datanode. */
   readonly misplaced?: boolean | undefined;
   /** Returns true for a block that was used recently. Such blocks are only listed when the others are not enough. */
   readonly isHot: (owner: InodeId) => boolean;
@@ -42,7 +45,7 @@ export interface ListedBlock {
 
 /**
  * Lists the blocks of one datanode that a balancer may move. It starts at a random block, and continues at the
- * beginning after the last one (BlockManager.getBlocksWithLocations). The block map has no lists of blocks by datanode,
+ * beginning after the last one (BlockManager.getBlocksWithLocations). The block map has no index of blocks by datanode,
  * so the listing goes through the whole map, in steps. The map may change between the steps, so a block may be missed.
  * No block is listed twice, except one that was removed and came back.
  */
@@ -96,7 +99,7 @@ export class BlockListing {
     const ref = this.ownRef(slot);
     if (ref < 0) return;
     this.unmet--;
-    // Nobody would delete the source of a move.
+    // Skip imported and hinted blocks: no nameservice would delete the source replica of a move.
     if (map.isImported(slot) || map.isHinted(slot)) return;
     if (map.stateOf(slot) !== BlockState.COMPLETE || map.lengthOf(slot) < this.request.minBlockBytes) return;
     if ((map.flagsAt(slot, ref) & NOT_GOOD) !== 0 || !this.isWanted(map.storageAt(slot, ref))) return;
@@ -106,7 +109,7 @@ export class BlockListing {
       lengthBytes: map.lengthOf(slot),
       policy: map.codingOf(slot),
       replicas: this.usable(slot),
-      replicaBytes: map.unitLength(slot, map.unitAt(slot, ref)),
+      replicaBytes: map.internalLength(slot, map.blockIndexAt(slot, ref)),
     };
     if (this.request.misplaced === true) {
       const target = this.targetOf(slot, block);
@@ -117,7 +120,7 @@ export class BlockListing {
     else this.add(block);
   }
 
-  /** A block has one move at a time, so only the listing of one of its datanodes has it. */
+  /** The target of the block's next move, if this datanode is the source. A block has only one move at a time. */
   private targetOf(slot: number, { id, policy, replicas, replicaBytes }: ListedBlock): Datanode | undefined {
     const { map, placement, topology, policyOf, nowMs } = this.context;
     if (replicaBytes === 0) return undefined;
@@ -162,7 +165,7 @@ export class BlockListing {
       if ((map.flagsAt(slot, ref) & (CORRUPT | EXCESS)) !== 0) continue;
       const index = map.storageAt(slot, ref);
       if (((table.bits[index] as number) & ALIVE) === 0) continue;
-      replicas.push({ storage: table.get(index) as Storage, unit: map.unitAt(slot, ref) });
+      replicas.push({ storage: table.get(index) as Storage, blockIndex: map.blockIndexAt(slot, ref) });
     }
     return replicas;
   }

@@ -8,19 +8,19 @@ import type { ParityMismatch } from '../groups/parity-mismatches.js';
 import { CORRUPT, EXCESS, MISMATCHED, RBW } from '../map/block-map.js';
 import type { ReplicaIncident } from '../redundancy/incident-history.js';
 
-/** One replica of a block, on a storage that is alive or expected back from maintenance. */
+/** One replica of a block, on a storage that is alive or expected to return from maintenance. */
 export interface InspectedReplica {
   readonly storage: Storage;
-  /** The internal block that it is a copy of; undefined for a replicated block. */
-  readonly unit: number | undefined;
-  /** Its id on its datanode. */
+  /** The index of the replica's internal block; undefined for a replicated block. */
+  readonly blockIndex: number | undefined;
+  /** The replica's id on its datanode. */
   readonly id: BlockId;
   readonly corrupt: boolean;
-  /** Why it is corrupt, with the names of CorruptReplicasMap.Reason. */
+  /** The reason why the replica is corrupt, named as in CorruptReplicasMap.Reason. */
   readonly reason: 'NONE' | 'GENSTAMP_MISMATCH' | 'SIZE_MISMATCH' | 'CORRUPTION_REPORTED';
-  /** Chosen for deletion. */
+  /** True if the replica is chosen for deletion. */
   readonly excess: boolean;
-  /** The replica is finalized, not corrupt, and not chosen for deletion. Its datanode may still be leaving. */
+  /** The replica is finalized, not corrupt, and not chosen for deletion. Its datanode may be leaving service. */
   readonly good: boolean;
 }
 
@@ -30,17 +30,17 @@ export interface BlockInspection {
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
   /**
-   * Set when good replicas have different digests: either it is still being checked which one is wrong, or that cannot
-   * be decided.
+   * Set if good replicas have different digests: verification is in progress, or could not identify the corrupt
+   * replica.
    */
   readonly dispute: DigestDispute | undefined;
   readonly parityMismatch: Pick<ParityMismatch, 'suspect'> | undefined;
   readonly redundancy: Redundancy;
   /** The storages that are about to receive copies. */
-  readonly ordered: readonly Storage[];
-  /** What happened to its replicas, oldest first, as far as this namenode has seen and still remembers it. */
+  readonly scheduled: readonly Storage[];
+  /** The incidents of the block's replicas that this namenode has observed and retained, oldest first. */
   readonly incidents: readonly ReplicaIncident[];
-  /** In the order of the block map. */
+  /** The replicas, in the order of the block map. */
   readonly replicas: readonly InspectedReplica[];
 }
 
@@ -62,16 +62,16 @@ export function inspect(context: BlockContext, block: BlockId): BlockInspection 
     const excess = (flags & EXCESS) !== 0;
     const odd = (flags & MISMATCHED) !== 0;
     const otherStamp = odd && replicas.stampAt(slot, ref) !== stamp;
-    const unit = map.isGroup(slot) ? map.unitAt(slot, ref) : undefined;
-    const isEmptyUnit = unit !== undefined && map.unitLength(slot, unit) === 0;
+    const blockIndex = map.isGroup(slot) ? map.blockIndexAt(slot, ref) : undefined;
+    const isEmptyInternalBlock = blockIndex !== undefined && map.internalLength(slot, blockIndex) === 0;
     found.push({
       storage,
-      unit,
+      blockIndex,
       id: map.replicaIdAt(slot, ref),
       corrupt,
       reason: reasonOf(corrupt, odd, otherStamp),
       excess,
-      good: !corrupt && !excess && !odd && !isEmptyUnit,
+      good: !corrupt && !excess && !odd && !isEmptyInternalBlock,
     });
   }
   return {
@@ -80,7 +80,7 @@ export function inspect(context: BlockContext, block: BlockId): BlockInspection 
     lengthBytes: map.lengthOf(slot),
     dispute: digests.disputeOf(slot),
     parityMismatch: context.parity.bySlot.get(slot),
-    ordered: context.pending.targetsOf(slot),
+    scheduled: context.pending.targetsOf(slot),
     incidents: context.history.of(block),
     redundancy: map.codingOf(slot) ?? map.replicationOf(slot),
     replicas: found,

@@ -5,7 +5,7 @@ import { ALIVE, MAINTENANCE } from '../datanodes/storage-table.js';
 import { CORRUPT, EXCESS, MISMATCHED, NOT_GOOD } from '../map/block-map.js';
 import { StorageType } from '../types.js';
 
-/** One storage of a datanode, as another thread knows it. */
+/** One storage of a datanode, as passed to another thread. */
 export interface Volume {
   /** "host:port" of the datanode's data port. */
   readonly datanode: string;
@@ -19,7 +19,7 @@ export interface Volume {
 /** The states of replicas, as numbers in {@link ReplicaLocations}. */
 export const REPLICA_STATES = ['good', 'corrupt', 'excess', 'writing'] as const;
 
-/** Where the replicas of some blocks are. It has no object for each block, so it can quickly go to another thread. */
+/** The replica locations of a set of blocks, in typed arrays that can be passed to another thread cheaply. */
 export interface ReplicaLocations {
   /** The replicas of block `i` are those from `starts[i]` to `starts[i + 1]`. */
   readonly starts: Uint32Array;
@@ -28,7 +28,7 @@ export interface ReplicaLocations {
   /** For each replica, the index of its state in REPLICA_STATES. */
   readonly states: Uint8Array;
   /** For each replica of a block group, its internal block. Otherwise 0. */
-  readonly units: Uint8Array;
+  readonly blockIndices: Uint8Array;
   /** For each block, the first eight bytes of its BLAKE3 digest as two numbers; 0 and 0 when it is unknown. */
   readonly digests: Uint32Array;
   /** For each block, the generation stamp that its digest belongs to. */
@@ -49,12 +49,12 @@ export class LocationScan {
   private readonly stamps: Float64Array;
   private volumes = new Uint16Array(64);
   private states = new Uint8Array(64);
-  private units = new Uint8Array(64);
+  private blockIndices = new Uint8Array(64);
   private readonly newVolumes = new Map<number, Volume>();
   private next = 0;
   private found = 0;
 
-  /** `known` has the volumes that the receiver of the answers knows. New ones are added. */
+  /** `known` has the volumes that the receiver of the results already knows. The scan adds new volumes to `known`. */
   constructor(context: BlockContext, blocks: Float64Array, known: Map<number, Storage>) {
     this.context = context;
     this.blocks = blocks;
@@ -81,7 +81,7 @@ export class LocationScan {
       newVolumes,
       volumes: this.volumes.slice(0, found),
       states: this.states.slice(0, found),
-      units: this.units.slice(0, found),
+      blockIndices: this.blockIndices.slice(0, found),
     };
   }
 
@@ -89,27 +89,27 @@ export class LocationScan {
     const { map, table } = this.context;
     const slot = map.slotOf(this.blocks[at] as BlockId);
     if (slot >= 0) {
-      this.digests[2 * at] = map.printHighOf(slot);
-      this.digests[2 * at + 1] = map.printLowOf(slot);
+      this.digests[2 * at] = map.fingerprintHighOf(slot);
+      this.digests[2 * at + 1] = map.fingerprintLowOf(slot);
       this.stamps[at] = map.stampOf(slot);
       for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
         const index = map.storageAt(slot, ref);
         const storage = table.get(index);
         if (storage === undefined || ((table.bits[index] as number) & (ALIVE | MAINTENANCE)) === 0) continue;
-        this.add(index, storage, stateOf(map.flagsAt(slot, ref)), map.unitAt(slot, ref));
+        this.add(index, storage, stateOf(map.flagsAt(slot, ref)), map.blockIndexAt(slot, ref));
       }
     }
     this.starts[at + 1] = this.found;
   }
 
-  private add(index: number, storage: Storage, state: number, unit: number): void {
+  private add(index: number, storage: Storage, state: number, blockIndex: number): void {
     if (this.found === this.volumes.length) {
       this.volumes = copied(this.volumes, new Uint16Array(this.found * 2));
       this.states = copied(this.states, new Uint8Array(this.found * 2));
-      this.units = copied(this.units, new Uint8Array(this.found * 2));
+      this.blockIndices = copied(this.blockIndices, new Uint8Array(this.found * 2));
     }
     this.volumes[this.found] = index;
-    this.units[this.found] = unit;
+    this.blockIndices[this.found] = blockIndex;
     this.states[this.found++] = state;
     if (this.known.get(index) === storage) return;
     this.known.set(index, storage);

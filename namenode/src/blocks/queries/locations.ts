@@ -4,7 +4,7 @@ import type { InternalBlockLocation, Storage } from '../datanodes/datanode.js';
 import { ALIVE, DECOMMISSIONED, DECOMMISSIONING, IN_MAINTENANCE, MAINTENANCE } from '../datanodes/storage-table.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
 import { distance, rackDistance } from '../datanodes/topology.js';
-import { readableUnits } from '../groups/group-locations.js';
+import { readableInternalBlocks } from '../groups/group-locations.js';
 import { CORRUPT, MISMATCHED, NOT_GOOD, RBW } from '../map/block-map.js';
 import type { BlockRecovery } from '../redundancy/block-recovery.js';
 import { BlockState } from '../types.js';
@@ -13,9 +13,15 @@ import { BlockState } from '../types.js';
 export interface BlockLocations {
   /** The nearest storage is first. Replicas on stale or decommissioning datanodes are last. */
   readonly storages: readonly Storage[];
-  /** For a block group: the internal block on each storage. They ascend, and the better one of two copies is first. */
-  readonly units?: readonly number[];
-  /** All known replicas are corrupt, or so many internal blocks that the others are not enough. They are still listed. */
+  /**
+   * For a block group: the internal block on each storage, in ascending order. Of two replicas, the preferred one is
+   * first.
+   */
+  readonly blockIndices?: readonly number[];
+  /**
+   * True if all known replicas are corrupt, or too many internal blocks to decode the group. The corrupt ones are
+   * listed.
+   */
   readonly corrupt: boolean;
 }
 
@@ -33,14 +39,17 @@ export class Locations {
     this.recovery = recovery;
   }
 
-  /** Undefined for a block that is not in the map. The distances are those of DatanodeManager.sortLocatedBlocks. */
+  /**
+   * The locations of a block; undefined if the block is not in the map. The distances are those of
+   * DatanodeManager.sortLocatedBlocks.
+   */
   of(block: BlockId, reader: ReaderLocation | undefined, listsShort: boolean): BlockLocations | undefined {
     const slot = this.context.map.slotOf(block);
     if (slot < 0) return undefined;
     const open = this.context.map.stateOf(slot) === BlockState.COMPLETE ? undefined : this.context.open.get(slot);
     if (this.context.map.isGroup(slot)) {
-      if (open !== undefined) return this.ofGroup(this.recovery.units(slot, open), false);
-      const { found, corrupt } = readableUnits(this.context, slot, listsShort);
+      if (open !== undefined) return this.ofGroup(this.recovery.internalBlocks(slot, open), false);
+      const { found, corrupt } = readableInternalBlocks(this.context, slot, listsShort);
       return this.ofGroup(found, corrupt);
     }
     if (open !== undefined) {
@@ -57,11 +66,17 @@ export class Locations {
   }
 
   private ofGroup(found: InternalBlockLocation[], corrupt: boolean): BlockLocations {
-    found.sort((a, b) => a.unit - b.unit || this.weight(a.storage, undefined) - this.weight(b.storage, undefined));
-    return { storages: found.map(({ storage }) => storage), units: found.map(({ unit }) => unit), corrupt };
+    found.sort(
+      (a, b) => a.blockIndex - b.blockIndex || this.weight(a.storage, undefined) - this.weight(b.storage, undefined),
+    );
+    return {
+      storages: found.map(({ storage }) => storage),
+      blockIndices: found.map(({ blockIndex }) => blockIndex),
+      corrupt,
+    };
   }
 
-  /** The replicas that have none of the flags in `without`, on living storages that are not in maintenance. */
+  /** The replicas that have none of the flags in `without`, on live storages that are not in maintenance. */
   private readable(slot: number, without: number): Storage[] {
     const { map, table } = this.context;
     const storages: Storage[] = [];

@@ -4,27 +4,27 @@ import { HAS_CORRUPT } from '../map/block-map.js';
 import type { SlotSet } from '../map/slot-set.js';
 import { Priority } from '../redundancy/low-redundancy-blocks.js';
 
-/** A block that waits for something, in the form for operators' lists (BlockManager.metaSave). */
+/** A block with pending work or corrupt replicas, as listed for operators (BlockManager.metaSave). */
 export interface MetaSaveBlock {
   readonly id: BlockId;
-  /** Its priority for copying: 0 is the most urgent. Undefined when no replica has to be copied. */
+  /** The reconstruction priority, with 0 the most urgent. Undefined if the block needs no reconstruction. */
   readonly level: number | undefined;
   /** No good replica is left. */
   readonly missing: boolean;
-  /** Excess or corrupt replicas cannot be deleted before a datanode has reported. */
+  /** True if excess or corrupt replicas cannot be deleted until a stale storage reports. */
   readonly postponed: boolean;
-  /** The number of ordered copies. */
-  readonly ordered: number;
-  /** When the last copy was ordered, in monotonic ms. */
-  readonly orderedMs: number;
+  /** The number of pending reconstructions. */
+  readonly scheduled: number;
+  /** The time at which the last reconstruction was scheduled, in monotonic ms. */
+  readonly scheduledMs: number;
   readonly corrupt: boolean;
-  /** Its good replicas differ from each other, or its parity does not match its data. */
+  /** True if the block's good replicas differ from each other, or its parity does not match its data. */
   readonly disputed: boolean;
 }
 
 /**
- * Checks `count` slots of the map from `from` on (0 at first), and calls `visit` with the blocks that wait for
- * something. Returns the slot where the next call continues, or -1 at the end.
+ * Checks `count` slots of the map from `from` on (0 at first), and calls `visit` with the blocks that have pending work
+ * or corrupt replicas. Returns the slot where the next call continues, or -1 at the end.
  */
 export function scanForMetaSave(
   { map, low, pending, digests, parity }: BlockContext,
@@ -38,19 +38,19 @@ export function scanForMetaSave(
     if (!map.inUse(slot)) continue;
     const level = low.priorityAt(slot);
     const corrupt = (map.marksOf(slot) & HAS_CORRUPT) !== 0;
-    const ordered = pending.size === 0 ? 0 : pending.countOf(slot);
+    const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
     const waits = postponed.size > 0 && postponed.has(slot);
     const disputed =
       (digests.disputedCount > 0 && digests.disputeOf(slot) !== undefined) ||
       (parity.size > 0 && parity.bySlot.has(slot));
-    if (level === Priority.NONE && !corrupt && ordered === 0 && !waits && !disputed) continue;
+    if (level === Priority.NONE && !corrupt && scheduled === 0 && !waits && !disputed) continue;
     visit({
       id: map.idOf(slot),
       level: level === Priority.NONE ? undefined : level,
       missing: low.isMissing(slot),
       postponed: waits,
-      ordered,
-      orderedMs: pending.sinceMsOf(slot),
+      scheduled,
+      scheduledMs: pending.sinceMsOf(slot),
       corrupt,
       disputed,
     });

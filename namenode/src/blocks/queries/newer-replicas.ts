@@ -13,8 +13,8 @@ export interface NewerReplicas extends BlockRef {
 }
 
 /**
- * After a restore, the replicas of a block that was appended to or truncated since have a newer generation stamp than the
- * namespace. Undefined if there are none, or if a replica of the namespace's version is left.
+ * After a restore, the replicas of a block that was appended to or truncated since have a newer generation stamp than
+ * the namespace. Undefined if there are none, or if a replica of the namespace's version is left.
  */
 export function newerReplicas(
   { map, table, replicas, maxStamp }: BlockContext,
@@ -31,7 +31,7 @@ export function newerReplicas(
     if (replica === undefined) return undefined;
     known.set(storage, replica);
   }
-  // Reports of stamps that the log had not given out are still queued.
+  // Reports of stamps that the log had not issued are still queued.
   for (const message of messages.peek(id)) {
     const { storage, storageIndex, state } = message;
     if (table.get(storageIndex) !== storage || !storage.datanode.alive) continue;

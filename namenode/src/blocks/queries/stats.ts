@@ -4,7 +4,7 @@ import { Priority } from '../redundancy/low-redundancy-blocks.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { BlockState, type BlockStats, type ClusterStats } from '../types.js';
 
-/** Totals over the live datanodes, and the redundancy counters. Sizes only include datanodes in service. */
+/** Totals over the live datanodes, and the redundancy counters. Sizes include only datanodes in service. */
 export function clusterStats(
   context: BlockContext,
   datanodes: DatanodeManager,
@@ -25,7 +25,7 @@ export function clusterStats(
   let writtenBytesPerSecond = 0;
   let deadDatanodes = 0;
   let pendingDeletionBlocks = 0;
-  let pendingDeletionUnits = 0;
+  let pendingDeletionInternalBlocks = 0;
   for (const datanode of datanodes.all()) {
     if (!datanode.alive) {
       deadDatanodes++;
@@ -35,8 +35,8 @@ export function clusterStats(
     readBytesPerSecond += datanode.traffic.readBytesPerSecond ?? 0;
     writtenBytesPerSecond += datanode.traffic.writtenBytesPerSecond ?? 0;
     pendingDeletionBlocks += datanode.invalidates.size;
-    pendingDeletionUnits += datanode.invalidates.units;
-    // Space on datanodes that are not in service, or that cannot be written to, does not count (DatanodeStats.add).
+    pendingDeletionInternalBlocks += datanode.invalidates.internalBlockCount;
+    // Space on datanodes that are not in service, and so accept no writes, does not count (DatanodeStats.add).
     if (datanode.adminState !== 'NORMAL') continue;
     capacityBytes += datanode.capacityBytes;
     if (datanode.isShuttingDown || !datanode.heartbeatSinceRegistration)
@@ -84,7 +84,7 @@ export function clusterStats(
     disputedBlocks: context.digests.disputedCount,
     parityMismatches: context.parity.size,
     rackDependentGroups: context.rackDependent.size,
-    // PERF: most callers do not read this, and it visits all open blocks.
+    // PERF: most callers do not read the tolerance, and computing it visits all open blocks.
     get tolerance() {
       tolerance ??= redundancy.tolerance.withOpenBlocks();
       return tolerance;
@@ -93,15 +93,15 @@ export function clusterStats(
       blocks: context.map.groupCount,
       lowRedundancyBlocks: low.groupCounts.subarray(0, Priority.MISSING).reduce((sum, count) => sum + count),
       highestPriorityLowRedundancyBlocks: low.groupCounts[Priority.HIGHEST] as number,
-      corruptReplicaBlocks: redundancy.corruptUnitGroups,
+      corruptReplicaBlocks: redundancy.corruptReplicaGroups,
       missingBlocks: low.groupCounts[Priority.MISSING] as number,
-      pendingDeletionBlocks: pendingDeletionUnits,
+      pendingDeletionBlocks: pendingDeletionInternalBlocks,
       bytesInFuture: context.future.internalBlockBytes,
     },
   };
 }
 
-/** The share of replicated blocks in the totals. */
+/** The counters of replicated blocks: the totals minus those of block groups. */
 export function replicatedStats(stats: ClusterStats): BlockStats {
   const rest = (name: keyof BlockStats): number => stats[name] - stats.groups[name];
   return {

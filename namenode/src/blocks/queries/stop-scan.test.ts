@@ -7,7 +7,7 @@ import { TestGroup } from '../groups/group.fixture.js';
 function endangered({ blocks }: TestCluster, ...stopping: readonly number[]): number {
   const datanodes = new Set(stopping.map((i) => blocks.datanodes.get(uuid(i)) as Datanode));
   let count = 0;
-  for (let slot = 0; slot >= 0; ) slot = blocks.scanEndangered(datanodes, slot, 1, () => count++);
+  for (let slot = 0; slot >= 0; ) slot = blocks.scanAtRisk(datanodes, slot, 1, () => count++);
   return count;
 }
 

@@ -1,16 +1,16 @@
 import type { InodeId } from '@rfs/base/ids';
-import { usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { countUnits } from '../groups/internal-block-counts.js';
+import { countIndices } from '../groups/internal-block-counts.js';
 import { NOT_GOOD } from '../map/block-map.js';
 
 /**
- * Checks `count` slots of the map from `from` on, and calls `visit` with the file of each block that is readable with the
- * stopping datanodes and not without them. A block that is being written counts as being on its pipeline. Returns the slot
- * where the next call continues, or -1 at the end.
+ * Checks `count` slots of the map from `from` on, and calls `visit` with the file of each block that is readable with
+ * the stopping datanodes and not without them. A block that is being written counts as being on its pipeline. Returns
+ * the slot where the next call continues, or -1 at the end.
  */
-export function scanEndangered(
+export function scanAtRisk(
   context: BlockContext,
   stopping: ReadonlySet<Datanode>,
   from: number,
@@ -21,10 +21,10 @@ export function scanEndangered(
   const end = Math.min(map.highSlot, from + count);
   // Sets of internal blocks. A replicated block has only number 0.
   let [leaving, staying] = [0, 0];
-  const add = (storage: Storage | undefined, unit: number): void => {
+  const add = (storage: Storage | undefined, blockIndex: number): void => {
     if (storage === undefined) return;
-    if (stopping.has(storage.datanode)) leaving |= 1 << unit;
-    else if (isDependable(context, storage)) staying |= 1 << unit;
+    if (stopping.has(storage.datanode)) leaving |= 1 << blockIndex;
+    else if (isReliable(context, storage)) staying |= 1 << blockIndex;
   };
   for (let slot = from; slot < end; slot++) {
     if (!map.inUse(slot)) continue;
@@ -32,23 +32,24 @@ export function scanEndangered(
     const construction = open.get(slot);
     if (construction === undefined) {
       for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-        if ((map.flagsAt(slot, ref) & NOT_GOOD) === 0) add(table.get(map.storageAt(slot, ref)), map.unitAt(slot, ref));
+        if ((map.flagsAt(slot, ref) & NOT_GOOD) === 0)
+          add(table.get(map.storageAt(slot, ref)), map.blockIndexAt(slot, ref));
       }
     } else {
       for (const [at, { storageId }] of construction.expected.entries())
-        add(table.withId(storageId), construction.unitAt(at));
+        add(table.withId(storageId), construction.blockIndexAt(at));
     }
     if (leaving === 0) continue;
     const policy = map.codingOf(slot);
     const needed =
-      policy === undefined ? 1 : construction ? policy.dataUnits : usedDataUnits(policy, map.lengthOf(slot));
-    if (countUnits(staying) < needed && countUnits(staying | leaving) >= needed) visit(map.inodeOf(slot));
+      policy === undefined ? 1 : construction ? policy.dataUnits : usedDataBlocks(policy, map.lengthOf(slot));
+    if (countIndices(staying) < needed && countIndices(staying | leaving) >= needed) visit(map.inodeOf(slot));
   }
   return end < map.highSlot ? end : -1;
 }
 
-/** The datanode runs and may not be switched off, and it has reported the storage since it registered. */
-function isDependable(context: BlockContext, { datanode, reportCount }: Storage): boolean {
+/** True if the datanode is running, is not allowed to shut down, and has reported the storage since it registered. */
+function isReliable(context: BlockContext, { datanode, reportCount }: Storage): boolean {
   const mayGo = datanode.adminState === 'DECOMMISSIONED' || datanode.adminState === 'IN_MAINTENANCE';
   return context.isRunning(datanode) && !mayGo && reportCount > 0;
 }

@@ -6,7 +6,7 @@ import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { UnderConstruction } from '../map/under-construction.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
-/** A recovery that has not ended after this many heartbeats is started again (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
+/** A recovery that has not completed after this many heartbeats is restarted (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
 const MAX_HEARTBEATS = 30;
 
 /** Makes datanodes agree on the length of a block whose writer is gone (lease recovery, truncate). */
@@ -20,10 +20,10 @@ export class BlockRecovery {
   }
 
   /**
-   * The block must be recovered and get `newStamp`. If this node is the leader that has ordered it, the recovery
-   * starts. See `blockRecoveryStarted` for the other arguments.
+   * Records that the block must be recovered with `newStamp`, and starts the recovery if this node is the leader that
+   * requested it. See `blockRecoveryStarted` for the other arguments.
    */
-  order(block: BlockId, newStamp: GenerationStamp, truncateBytes: number, copy: BlockId): void {
+  schedule(block: BlockId, newStamp: GenerationStamp, truncateBytes: number, copy: BlockId): void {
     const construction = this.find(block);
     if (construction === undefined) return;
     const id = copy === 0 ? block : copy;
@@ -36,8 +36,8 @@ export class BlockRecovery {
   }
 
   /**
-   * This node has become the leader. Its own orders from an earlier leadership count like those of other leaders:
-   * datanodes may have carried them out without this node knowing, and they carry out no order twice.
+   * Called when this node becomes the leader. Treats the recoveries of its earlier terms like those of other leaders: a
+   * datanode may have executed them without this node's knowledge, and never executes the same recovery twice.
    */
   disown(): void {
     for (const { recovery } of this.context.open.values()) {
@@ -46,9 +46,8 @@ export class BlockRecovery {
   }
 
   /**
-   * The files with a recovery that must be ordered again, because another leader has ordered it or because it has
-   * failed. HDFS repeats it only when the lease of the file's holder expires or a client asks for it, so a truncated
-   * file may stay open for 20 minutes.
+   * The files whose block recovery must be restarted, because it failed or another leader started it. HDFS retries only
+   * when the file's lease expires or a client requests recovery, so a truncated file may stay open for 20 minutes.
    */
   toRepeat(nowMs: number): InodeId[] {
     const inodes: InodeId[] = [];
@@ -70,28 +69,28 @@ export class BlockRecovery {
 
   /**
    * False when there is no recovery, when it takes too long (BlockManager.getBlockRecoveryTimeout), or when its primary
-   * datanode died or was restarted. The same is true when the primary is stale and another datanode is not.
+   * datanode died or was restarted. Also false when the primary is stale and another datanode is not.
    */
   private maySucceed(slot: number, construction: UnderConstruction, nowMs: number): boolean {
     if (construction.recovery === undefined) return false;
-    const { sinceMs, primary, sentTo: toldAs } = construction.recovery;
+    const { sinceMs, primary, sentTo: reportedAs } = construction.recovery;
     const { heartbeatIntervalMs, staleIntervalMs } = this.context.config;
     if (nowMs - sinceMs >= MAX_HEARTBEATS * heartbeatIntervalMs) return false;
     if (primary === undefined) return true;
-    if (!primary.alive || (toldAs !== undefined && toldAs !== primary.registration)) return false;
+    if (!primary.alive || (reportedAs !== undefined && reportedAs !== primary.registration)) return false;
     const isSilent = (datanode: Datanode): boolean => datanode.isStale(nowMs, staleIntervalMs);
     return !isSilent(primary) || this.locations(slot, construction).every(({ datanode }) => isSilent(datanode));
   }
 
   /**
-   * Chooses a datanode to lead an ordered recovery: the one with the latest heartbeat among those that were not asked
-   * yet (BlockUnderConstructionFeature.initializeBlockRecovery). Returns undefined when no recovery is ordered, or when
-   * no live datanode has a replica. Then the caller tries again later.
+   * Chooses the primary datanode of a scheduled recovery: the one with the latest heartbeat among those that were not
+   * tried yet (BlockUnderConstructionFeature.initializeBlockRecovery). Returns undefined when no recovery is scheduled,
+   * or when no live datanode has a replica. Then the caller tries again later.
    */
   start(block: BlockId): Datanode | undefined {
     const construction = this.find(block);
     if (construction?.recovery === undefined) return undefined;
-    // Two datanodes that lead the same recovery would disturb each other.
+    // Two primaries of the same recovery would interfere with each other.
     for (const { recoveries } of construction.tried) {
       const at = recoveries.indexOf(block);
       if (at >= 0) recoveries.splice(at, 1);
@@ -110,17 +109,22 @@ export class BlockRecovery {
     return primary;
   }
 
-  /** The datanodes that may lead a recovery. Apache's can pad a block group with zeros, so any other one is better. */
+  /**
+   * The candidates for the primary. An Apache datanode may pad a block group with zeros, so any rfs datanode is
+   * preferred.
+   */
   private candidates(slot: number, construction: UnderConstruction): Datanode[] {
-    const holders = this.locations(slot, construction).map(({ datanode }) => datanode);
-    if (!this.context.map.isGroup(slot)) return holders;
+    const datanodes = this.locations(slot, construction).map(({ datanode }) => datanode);
+    if (!this.context.map.isGroup(slot)) return datanodes;
     const guards = ({ alive, registration }: Datanode): boolean => alive && registration.guardsGroups === true;
-    if (holders.length === 0 || holders.some(guards)) return holders.filter(guards);
+    if (datanodes.length === 0 || datanodes.some(guards)) return datanodes.filter(guards);
     const others = [...this.datanodes.all()].filter(guards);
-    return others.length > 0 ? others : holders;
+    return others.length > 0 ? others : datanodes;
   }
 
-  /** Returns the recoveries that the datanode must lead, without those that have ended in the meantime. */
+  /**
+   * Returns the recoveries for which the datanode is the primary, excluding those that have completed in the meantime.
+   */
   pollCommands(datanode: Datanode): RecoveryItem[] {
     const items: RecoveryItem[] = [];
     const { map, config, nowMs } = this.context;
@@ -130,18 +134,18 @@ export class BlockRecovery {
       if (construction === undefined || recovery === undefined) continue;
       const slot = map.slotOf(id);
       const policy = map.codingOf(slot);
-      const all = this.units(slot, construction);
+      const all = this.internalBlocks(slot, construction);
       const fresh = all.filter(({ storage }) => !storage.datanode.isStale(nowMs, config.staleIntervalMs));
-      // Each internal block that is left out could make the recovered block group shorter.
-      const asked = fresh.length > 1 && policy === undefined ? fresh : all;
-      const locations = asked.map(({ storage }) => storage);
-      construction.asked = locations.map((at) => at.datanode);
+      // Each internal block that is omitted could make the recovered block group shorter.
+      const requested = fresh.length > 1 && policy === undefined ? fresh : all;
+      const locations = requested.map(({ storage }) => storage);
+      construction.requested = locations.map((at) => at.datanode);
       recovery.sentTo = datanode.registration;
       items.push({
         block: { id, stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) },
         newStamp: recovery.newStamp,
         locations,
-        group: policy && { policy, units: asked.map(({ unit }) => unit) },
+        group: policy && { policy, blockIndices: requested.map(({ blockIndex }) => blockIndex) },
         truncateTo: recovery.truncateTo,
       });
     }
@@ -150,23 +154,23 @@ export class BlockRecovery {
 
   /** The live storages that should have a replica with the current stamp, or have reported one. */
   locations(slot: number, construction: UnderConstruction): Storage[] {
-    return this.units(slot, construction).map(({ storage }) => storage);
+    return this.internalBlocks(slot, construction).map(({ storage }) => storage);
   }
 
-  /** The same with their internal blocks. One for each datanode and internal block. */
-  units(slot: number, construction: UnderConstruction): InternalBlockLocation[] {
+  /** Like `locations`, but with the internal block of each storage. Has one entry per datanode and internal block. */
+  internalBlocks(slot: number, construction: UnderConstruction): InternalBlockLocation[] {
     const stamp = this.context.map.stampOf(slot);
     const found: InternalBlockLocation[] = [];
     for (const replica of construction.reported) {
-      if (replica.stamp < stamp && !construction.expects(replica.storage, replica.unit)) continue;
+      if (replica.stamp < stamp && !construction.expects(replica.storage, replica.blockIndex)) continue;
       if (this.context.table.has(replica.storage)) found.push(replica);
     }
     for (const [at, ref] of construction.expected.entries()) {
       const storage = this.datanodes.storage(ref.datanodeUuid, ref.storageId);
-      const unit = construction.unitAt(at);
+      const blockIndex = construction.blockIndexAt(at);
       if (storage === undefined) continue;
-      if (!found.some((other) => other.storage.datanode === storage.datanode && other.unit === unit)) {
-        found.push({ storage, unit });
+      if (!found.some((other) => other.storage.datanode === storage.datanode && other.blockIndex === blockIndex)) {
+        found.push({ storage, blockIndex });
       }
     }
     return found.filter(({ storage }) => storage.datanode.alive && storage.health !== 'FAILED');

@@ -5,21 +5,19 @@ import type { BlockContext } from '../context.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { DeletionReason } from '../datanodes/invalidate-blocks.js';
-import { EXCESS, unitOf } from '../map/block-map.js';
+import { blockIndexOf, EXCESS } from '../map/block-map.js';
 import { type BlockRef, isCommitted } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
-import { isDispensable } from './deletion.js';
+import { isRedundant } from './deletion.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
 
-/** The most ids in one command to cache or to uncache. */
+/** The maximum number of ids in one cache or uncache command. */
 const CACHE_COMMAND_BLOCKS = 10_000;
 
-/** Limits how many outdated entries are skipped for one answer to a heartbeat. */
-const LOOKS_PER_ORDER = 4;
+/** Limits the number of outdated queue entries that are skipped for one heartbeat response. */
+const ENTRIES_PER_COMMAND = 4;
 
-/**
- * Turns the queued work of a datanode into the commands in the answer to a heartbeat (DatanodeManager.handleHeartbeat).
- */
+/** Turns the queued work of a datanode into the commands of a heartbeat response (DatanodeManager.handleHeartbeat). */
 export class CommandDispatcher {
   private readonly context: BlockContext;
   private readonly redundancy: RedundancyMonitor;
@@ -32,22 +30,22 @@ export class CommandDispatcher {
   }
 
   /**
-   * The answer has recoveries, copies as far as the datanode has free streams, and deletions. HDFS sends recoveries
-   * alone, so recoveries that fail again and again keep out all other work.
+   * Returns recoveries, as many transfers as the datanode has free streams, and deletions. HDFS sends recoveries alone,
+   * so that repeatedly failing recoveries starve all other work.
    */
   commands(datanode: Datanode, xmitsInProgress: number, nowMs: number): DatanodeCommand[] {
     const commands: DatanodeCommand[] = [];
     const recoveries = this.recovery.pollCommands(datanode);
     if (recoveries.length > 0) commands.push({ kind: 'recover', items: recoveries });
     const { maxReplicationStreams, replicationStreamsHardLimit } = this.context.config;
-    // A datanode that is being decommissioned has no other work, so it gets more copies
+    // A datanode that is being decommissioned has no other work, so it gets more transfers
     // (DatanodeManager.handleHeartbeat).
     const limit =
       datanode.adminState === 'DECOMMISSION_INPROGRESS' ? replicationStreamsHardLimit : maxReplicationStreams;
     const streams = Math.max(0, limit - xmitsInProgress);
     const items = datanode.transfers.splice(0, streams);
     if (items.length > 0) commands.push({ kind: 'transfer', items });
-    // One pull and one reconstruction are sent even if others take all free streams, so that they are never kept out.
+    // Send one pull and one reconstruction even if other work takes all free streams, so that neither kind starves.
     const streamsAfter = (taken: number) => Math.max(streams - taken, Math.min(streams, 1));
     const pulls = datanode.pulls.splice(0, streamsAfter(items.length));
     if (pulls.length > 0) commands.push({ kind: 'pull', items: pulls });
@@ -56,7 +54,7 @@ export class CommandDispatcher {
     const { known, unknown } = this.invalidates(datanode, nowMs);
     if (known.length > 0) commands.push({ kind: 'invalidate', blocks: known, unknown: false });
     if (unknown.length > 0) commands.push({ kind: 'invalidate', blocks: unknown, unknown: true });
-    // Memory is freed before more is needed.
+    // Uncache first, to free memory for the new blocks.
     const { toCache, toUncache } = datanode.cache;
     if (toUncache.length > 0) commands.push({ kind: 'uncache', blocks: toUncache.splice(0, CACHE_COMMAND_BLOCKS) });
     if (toCache.length > 0) commands.push({ kind: 'cache', blocks: toCache.splice(0, CACHE_COMMAND_BLOCKS) });
@@ -67,7 +65,7 @@ export class CommandDispatcher {
     return commands;
   }
 
-  /** The datanode could not pull the block, so it gets a plain transfer. */
+  /** Falls back to a plain transfer after the datanode failed to pull the block. */
   pullFailed(datanode: Datanode, id: BlockId): void {
     const { map, pending, pulls } = this.context;
     const slot = map.slotOf(id);
@@ -77,14 +75,17 @@ export class CommandDispatcher {
     this.redundancy.refresh(slot);
   }
 
-  /** The replicas that the datanode must check. It finalizes those that have this stamp and length, so both must be final. */
+  /**
+   * The replicas that the datanode must verify. The datanode finalizes a replica that matches the given stamp and
+   * length, so only committed blocks are listed.
+   */
   verifies(datanode: Datanode): BlockRef[] {
     const { map } = this.context;
     const blocks: BlockRef[] = [];
     for (const id of datanode.verifies.splice(0, this.context.config.invalidateLimit)) {
       const slot = map.slotOf(owningBlockId(id));
       if (slot >= 0 && isCommitted(map.stateOf(slot)))
-        blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.unitLength(slot, unitOf(id)) });
+        blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.internalLength(slot, blockIndexOf(id)) });
     }
     return blocks;
   }
@@ -95,8 +96,12 @@ export class CommandDispatcher {
     const known: BlockRef[] = [];
     const unknown: BlockRef[] = [];
     const limit = nowMs < this.context.config.deletesFromMs ? 0 : this.context.config.invalidateLimit;
-    const looks = Math.min(queue.size, limit * LOOKS_PER_ORDER);
-    for (let looked = 0; looked < looks && known.length + unknown.length < limit && queue.shift(); looked++) {
+    const maxExamined = Math.min(queue.size, limit * ENTRIES_PER_COMMAND);
+    for (
+      let examined = 0;
+      examined < maxExamined && known.length + unknown.length < limit && queue.shift();
+      examined++
+    ) {
       const { id, stamp, reason } = queue;
       if (reason === DeletionReason.SURPLUS && this.mustWait(id)) queue.push(id, stamp, reason);
       else if (this.isStillInvalid(datanode, id, reason))
@@ -105,7 +110,7 @@ export class CommandDispatcher {
     return { known, unknown };
   }
 
-  /** True while the block may be going to another nameservice, or has a replica that is not confirmed. */
+  /** True while the block may be moving to another nameservice, or has a replica that is not confirmed. */
   private mustWait(id: BlockId): boolean {
     const { map, federation } = this.context;
     if (federation === undefined) return false;
@@ -113,17 +118,18 @@ export class CommandDispatcher {
     return federation.isExporting || (slot >= 0 && map.isHinted(slot));
   }
 
-  /** Checks a deletion again at the last moment. An excess replica that is needed again stays. */
+  /** Revalidates a deletion just before it is sent. An excess replica that is needed again is kept. */
   private isStillInvalid(datanode: Datanode, id: BlockId, reason: DeletionReason): boolean {
     const { map, table, replicas } = this.context;
     const slot = map.slotOf(owningBlockId(id));
-    // The block of a surplus replica may have gone to another nameservice. If it was removed, there is another order.
+    // The block of an excess replica may have moved to another nameservice. If the block was removed, another deletion
+    // is queued.
     if (slot < 0) return reason !== DeletionReason.SURPLUS;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       if (table.owners[map.storageAt(slot, ref)] !== datanode.index || map.replicaIdAt(slot, ref) !== id) continue;
       const flags = map.flagsAt(slot, ref);
       if ((flags & EXCESS) === 0) return false;
-      if (!this.context.isPassive(slot) && isDispensable(this.context, slot, ref)) return true;
+      if (!this.context.isPassive(slot) && isRedundant(this.context, slot, ref)) return true;
       replicas.setFlags(slot, ref, flags & ~EXCESS);
       this.redundancy.refresh(slot);
       return false;

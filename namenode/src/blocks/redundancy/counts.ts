@@ -14,17 +14,21 @@ import { type BlockMap, CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 export class ReplicaCounts {
   /** Good replicas on datanodes in service. */
   live = 0;
-  /** How many of them are on storages whose content may have changed since the last report. */
+  /** The number of live replicas on stale storages, whose contents may have changed since the last report. */
   liveStale = 0;
   corrupt = 0;
   excess = 0;
   decommissioning = 0;
   decommissioned = 0;
   /**
-   * Replicas on datanodes that are in maintenance, are entering it, or have died in either state. They will come back.
+   * Replicas on datanodes that are in maintenance, are entering it, or have died in either state. They are expected to
+   * return.
    */
   maintenance = 0;
-  /** How many of them can be read: their datanodes are alive and not in maintenance yet. */
+  /**
+   * The number of maintenance replicas that are readable, because their datanodes are alive and still entering
+   * maintenance.
+   */
   maintenanceForRead = 0;
   /** Replicas on storages whose content may have changed since the last report. */
   stale = 0;
@@ -74,7 +78,7 @@ export class ReplicaCounts {
     return Math.max(expected - this.maintenance, Math.min(maintenanceMinimum, expected));
   }
 
-  /** Good replicas that can be read, and whose datanodes may not be switched off yet. */
+  /** Good replicas that can be read, and whose datanodes are not yet allowed to shut down. */
   get usable(): number {
     return this.live + this.decommissioning + this.maintenanceForRead;
   }

@@ -11,17 +11,17 @@ import { ReplicaCounts } from './counts.js';
 import type { LostStorageSweeper } from './lost-storage-sweeper.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
 
-/** The cost of checking a block that only datanodes in service have, as a share of one entry in the budget. */
+/** The cost, in budget entries, of checking a block whose replicas are all on datanodes in service. */
 const PASSED_BY = 0.25;
 
 const LEAVING = DECOMMISSIONING | ENTERING_MAINTENANCE;
 
 /**
  * Takes datanodes out of service (DatanodeAdminManager and its default monitor). A datanode is decommissioned once each
- * of its blocks has enough replicas in service elsewhere. A datanode that enters maintenance is expected back, so its
- * blocks only need the minimum for maintenance elsewhere (HDFS-7877). All such datanodes are checked together, in
- * passes over the block map that are divided into slices. If a block behind the cursor of a pass changes, `changed`
- * checks it again. So the result at the end of a pass is valid for that moment.
+ * of its blocks has enough replicas in service elsewhere. A datanode that enters maintenance is expected to return, so
+ * its blocks only need the minimum for maintenance elsewhere (HDFS-7877). All such datanodes are checked together, in
+ * passes over the block map that run in time slices. If a block behind the cursor of a pass changes, `changed` checks
+ * it again. So the result at the end of a pass is valid for that moment.
  */
 export class DatanodeAdminManager {
   private readonly context: BlockContext;
@@ -36,18 +36,17 @@ export class DatanodeAdminManager {
   /** The results of the running pass by datanode. Each pass starts with new ones. */
   private readonly tallies = new Map<Datanode, LeavingServiceStatus>();
   /**
-   * Datanodes whose state has changed directly since the last pass. Their replicas count differently now, and may be
-   * excess.
+   * The datanodes whose admin state changed without a pass. Their replicas now count differently, and may be excess.
    */
   private readonly moved = new Set<Datanode>();
-  /** This leader has released a datanode. */
+  /** True if this leader has marked a datanode as released: no block of this nameservice needs it. */
   private hasReleased = false;
-  /** When the first maintenance ends, in monotonic ms. */
+  /** The earliest end of a maintenance period, in monotonic ms. */
   private nextExpiryMs = Number.POSITIVE_INFINITY;
 
   constructor(
     context: BlockContext,
-    parts: {
+    deps: {
       readonly datanodes: DatanodeManager;
       readonly redundancy: RedundancyMonitor;
       readonly sweeper: LostStorageSweeper;
@@ -55,16 +54,15 @@ export class DatanodeAdminManager {
     },
   ) {
     this.context = context;
-    this.datanodes = parts.datanodes;
-    this.redundancy = parts.redundancy;
-    this.sweeper = parts.sweeper;
-    this.recovery = parts.recovery;
+    this.datanodes = deps.datanodes;
+    this.redundancy = deps.redundancy;
+    this.sweeper = deps.sweeper;
+    this.recovery = deps.recovery;
     this.redundancy.changed = (slot) => this.changed(slot);
   }
 
   /**
-   * Starts to decommission the datanode. A dead one counts as decommissioned at once, and is checked when it comes
-   * back.
+   * Starts to decommission the datanode. A dead one counts as decommissioned at once, and is checked when it returns.
    */
   startDecommission(datanode: Datanode): void {
     if (datanode.decommissioning) return;
@@ -73,8 +71,8 @@ export class DatanodeAdminManager {
   }
 
   /**
-   * Puts the datanode into maintenance until `untilMs` (monotonic). It is expected back with its replicas. A datanode
-   * that is dead or has no replicas that count is in maintenance at once (HeartbeatManager.startMaintenance).
+   * Puts the datanode into maintenance until `untilMs` (monotonic). The datanode is expected to return with its
+   * replicas. A datanode that is dead or decommissioned enters maintenance at once (HeartbeatManager.startMaintenance).
    */
   startMaintenance(datanode: Datanode, untilMs: number): void {
     datanode.maintenanceUntilMs = untilMs;
@@ -88,7 +86,7 @@ export class DatanodeAdminManager {
     this.moved.add(datanode);
   }
 
-  /** The datanode must stay, or serve again. */
+  /** Returns the datanode to service, ending its decommissioning or maintenance. */
   stop(datanode: Datanode): void {
     if (datanode.adminState === 'NORMAL') return;
     this.endKeeping(datanode);
@@ -97,7 +95,10 @@ export class DatanodeAdminManager {
     if (datanode.alive) this.moved.add(datanode);
   }
 
-  /** A dead datanode is back. It may have the only replicas of some blocks, whatever was decided without it. */
+  /**
+   * Resumes the decommissioning of a dead datanode that has returned, because it may have the only replicas of some
+   * blocks.
+   */
   revived(datanode: Datanode): void {
     if (datanode.adminState !== 'DECOMMISSIONED') return;
     this.move(datanode, 'DECOMMISSION_INPROGRESS');
@@ -108,7 +109,10 @@ export class DatanodeAdminManager {
     return [...this.datanodes.all()].filter((datanode) => this.isReleased(datanode));
   }
 
-  /** No block needs the datanode, also in other nameservices. Ignored if that is no longer true for this one. */
+  /**
+   * Completes decommissioning or entering maintenance, once no nameservice needs the datanode. Ignored if this
+   * nameservice needs the datanode again.
+   */
   finish(datanode: Datanode): void {
     if (!this.isReleased(datanode)) return;
     this.datanodes.setAdminState(datanode, datanode.underMaintenance ? 'IN_MAINTENANCE' : 'DECOMMISSIONED');
@@ -118,7 +122,7 @@ export class DatanodeAdminManager {
     return this.context.populating && leaves(datanode) && datanode.leavingServiceStatus?.isReleased === true;
   }
 
-  /** Checks up to four times `budget` blocks. Returns the rest of the budget. */
+  /** Checks up to four times `budget` blocks. Returns the remaining budget. */
   step(budget: number): number {
     const { context } = this;
     if (context.nowMs >= this.nextExpiryMs) this.expire();
@@ -140,7 +144,7 @@ export class DatanodeAdminManager {
     return left;
   }
 
-  /** A datanode that died under maintenance is no longer expected back, so its replicas are lost. */
+  /** Discards the replicas of a datanode that died during maintenance and is no longer expected to return. */
   private endKeeping(datanode: Datanode): void {
     if (!datanode.alive && datanode.underMaintenance) this.datanodes.loseStorages(datanode);
   }
@@ -152,7 +156,7 @@ export class DatanodeAdminManager {
     this.restart();
   }
 
-  /** Ends maintenance whose time is over, whether the datanode is back or not. */
+  /** Ends expired maintenance periods, whether or not the datanode has returned. */
   private expire(): void {
     let next = Number.POSITIVE_INFINITY;
     for (const datanode of this.datanodes.all()) {
@@ -169,7 +173,10 @@ export class DatanodeAdminManager {
     this.nextPassMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** A block may need a released datanode again, without `changed` seeing it: another datanode leaves, or this node does not lead. */
+  /**
+   * Revokes all releases. A block may need a released datanode again without a call of `changed`, if another datanode
+   * leaves service or this node is not the leader.
+   */
   private withdrawReleases(): void {
     if (!this.hasReleased) return;
     this.hasReleased = false;
@@ -196,7 +203,7 @@ export class DatanodeAdminManager {
     let left = 0;
     for (const [datanode, tally] of this.tallies) {
       datanode.leavingServiceStatus = tally;
-      tally.isReleased = tally.blocks === 0 && !tally.unsure && this.mayEnd(datanode);
+      tally.isReleased = tally.blocks === 0 && !tally.needsRecheck && this.mayEnd(datanode);
       if (tally.isReleased && this.context.federation === undefined) this.finish(datanode);
       else left++;
       this.hasReleased ||= tally.isReleased;
@@ -208,7 +215,7 @@ export class DatanodeAdminManager {
 
   /**
    * True when the datanode's replicas are known, and no replicas of lost storages are left in the map. A dead datanode
-   * must wait until no block has too few replicas, because those that only it had are among them
+   * must wait until no block has too few replicas, because the blocks that only this datanode stored are among those
    * (BlockManager.isNodeHealthyForDecommissionOrMaintenance).
    */
   private mayEnd(datanode: Datanode): boolean {
@@ -220,53 +227,55 @@ export class DatanodeAdminManager {
 
   /** Checks one block of the pass. Returns its cost in the budget. */
   private checkBlock(slot: number): number {
-    const holders = this.leavingHolders(slot);
-    if (holders.length === 0 && !this.onMoved(slot)) return PASSED_BY;
+    const datanodes = this.leavingDatanodes(slot);
+    if (datanodes.length === 0 && !this.onMoved(slot)) return PASSED_BY;
     this.redundancy.refresh(slot);
-    if (holders.length === 0 || this.context.isPassive(slot)) return 1;
+    if (datanodes.length === 0 || this.context.isPassive(slot)) return 1;
     const { counts } = this;
     counts.count(this.context.map, this.context.table, slot);
     const open = this.context.map.stateOf(slot) !== BlockState.COMPLETE;
     const owner = this.context.map.inodeOf(slot);
-    for (const datanode of holders) {
+    for (const datanode of datanodes) {
       if (this.isSufficient(slot, datanode)) continue;
       this.tallies.get(datanode)?.add(open, counts.live === 0 && counts.outOfService > 0, owner);
     }
     return 1;
   }
 
-  /** A block has changed. That matters if the running pass has already checked it, or a datanode waits for other nameservices. */
+  /**
+   * Rechecks a changed block, if the running pass has already checked it or a datanode waits for other nameservices.
+   */
   private changed(slot: number): void {
     const isChecked = slot < this.cursor && this.tallies.size > 0;
     if (!isChecked && (this.context.federation === undefined || !this.context.populating)) return;
-    const holders = this.leavingHolders(slot);
-    if (holders.length === 0 || this.context.isPassive(slot)) return;
+    const datanodes = this.leavingDatanodes(slot);
+    if (datanodes.length === 0 || this.context.isPassive(slot)) return;
     this.counts.count(this.context.map, this.context.table, slot);
-    for (const datanode of holders) {
+    for (const datanode of datanodes) {
       if (this.isSufficient(slot, datanode)) continue;
       const tally = isChecked ? this.tallies.get(datanode) : undefined;
-      if (tally !== undefined) tally.unsure = true;
+      if (tally !== undefined) tally.needsRecheck = true;
       if (datanode.leavingServiceStatus !== undefined) datanode.leavingServiceStatus.isReleased = false;
     }
   }
 
   /** The datanodes that are leaving service and that have a replica of the block, in any condition, or will get one. */
-  private leavingHolders(slot: number): Datanode[] {
+  private leavingDatanodes(slot: number): Datanode[] {
     const { map, table } = this.context;
-    let holders = NOBODY;
+    let datanodes = NOBODY;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
       if (((table.bits[index] as number) & LEAVING) === 0) continue;
       const datanode = table.get(index)?.datanode;
-      if (datanode !== undefined && !holders.includes(datanode)) holders = [...holders, datanode];
+      if (datanode !== undefined && !datanodes.includes(datanode)) datanodes = [...datanodes, datanode];
     }
-    if (map.stateOf(slot) === BlockState.COMPLETE) return holders;
+    if (map.stateOf(slot) === BlockState.COMPLETE) return datanodes;
     for (const { storage } of this.writtenAt(slot)) {
       const { datanode } = storage;
-      if (!leaves(datanode) || holders.includes(datanode)) continue;
-      holders = [...holders, datanode];
+      if (!leaves(datanode) || datanodes.includes(datanode)) continue;
+      datanodes = [...datanodes, datanode];
     }
-    return holders;
+    return datanodes;
   }
 
   private onMoved(slot: number): boolean {
@@ -282,10 +291,10 @@ export class DatanodeAdminManager {
   /**
    * True when enough replicas of the block are in service elsewhere. Either the block has its full number of replicas
    * with the right distribution, or it has as many as `dfs.replication`: otherwise a file with more replicas than there
-   * are datanodes would prevent the datanode from being decommissioned. For maintenance, the minimum for maintenance is enough. The
-   * last block of an open file only needs the minimum for a write (DatanodeAdminManager.isSufficient). Unlike in HDFS,
-   * replicas that the previous leader may have deleted only count after they are reported again. `counts` must be those
-   * of the block.
+   * are datanodes would prevent the datanode from being decommissioned. For maintenance, the minimum for maintenance is
+   * enough. The last block of an open file only needs the minimum for a write (DatanodeAdminManager.isSufficient).
+   * Unlike in HDFS, replicas that the previous leader may have deleted only count after they are reported again.
+   * `counts` must be those of the block.
    */
   private isSufficient(slot: number, leaving: Datanode): boolean {
     const { map, config, placement, topology } = this.context;
@@ -310,7 +319,7 @@ export class DatanodeAdminManager {
 
   private writtenAt(slot: number): InternalBlockLocation[] {
     const construction = this.context.open.get(slot);
-    return construction === undefined ? [] : this.recovery.units(slot, construction);
+    return construction === undefined ? [] : this.recovery.internalBlocks(slot, construction);
   }
 }
 

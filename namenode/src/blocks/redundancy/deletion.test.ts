@@ -16,7 +16,7 @@ test('a placement policy that chooses too many replicas stops the namenode befor
   assert.throws(() => cluster.write(1, 2, 0, 1, 2), AssertionFailure);
 });
 
-test('an order is withdrawn if the remaining replicas turn out to differ before it is sent', () => {
+test('a command is withdrawn if the remaining replicas turn out to differ before it is sent', () => {
   const cluster = new TestCluster().start(3).lead();
   cluster.write(1, 2, 0, 1, 2);
   const kept = cluster.blocks.inspect(BLOCK.id)!.replicas.filter(({ good }) => good);

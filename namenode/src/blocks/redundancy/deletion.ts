@@ -4,34 +4,34 @@ import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { DeletionReason } from '../datanodes/invalidate-blocks.js';
-import { isUnitDispensable } from '../groups/surplus-internal-blocks.js';
+import { isInternalBlockRedundant } from '../groups/surplus-internal-blocks.js';
 import { CORRUPT, EXCESS } from '../map/block-map.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
 
-// Every order to delete a replica is queued in this file. `tools/testing/checks` checks that.
+// Every replica deletion is queued in this file. `tools/testing/checks` enforces this rule.
 
 const counts = new ReplicaCounts();
 
 /**
- * Orders the deletion of an excess or corrupt replica on `datanode`. Stops the node if the replica is still needed: the
+ * Queues the deletion of an excess or corrupt replica on `datanode`. Stops the node if the replica is still needed: the
  * caller must have checked that (docs/explanation/deletions.md). Does nothing while the block's replicas are only
  * hints.
  */
-export function orderDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
+export function scheduleDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
   const { map, replicas } = context;
   if (map.isHinted(slot)) return;
   const id = map.replicaIdAt(slot, ref);
   replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | EXCESS);
   assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${idToText(id)}`);
-  assert(isDispensable(context, slot, ref), `the replica of blk_${idToText(id)} on ${datanode.name} is needed`);
+  assert(isRedundant(context, slot, ref), `the replica of blk_${idToText(id)} on ${datanode.name} is needed`);
   datanode.invalidates.push(id, replicas.stampAt(slot, ref), DeletionReason.SURPLUS);
-  context.deletedBytes += map.unitLength(slot, map.unitAt(slot, ref));
+  context.deletedBytes += map.internalLength(slot, map.blockIndexAt(slot, ref));
 }
 
 /**
- * Orders a deletion again, because the datanode still has the replica. Stops the node unless it was ordered before. Whether
- * the block can still do without the replica is checked when the order is sent.
+ * Queues a deletion again, because the datanode still has the replica. Stops the node unless the replica is already
+ * marked for deletion. Whether the replica is still dispensable is checked when the command is sent.
  */
 export function repeatDeletion(
   context: BlockContext,
@@ -49,19 +49,19 @@ export function repeatDeletion(
   datanode.invalidates.push(id, stamp, DeletionReason.SURPLUS);
 }
 
-/** Orders the deletion of a replica whose block a committed entry is removing. */
-export function orderRemovedDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
+/** Queues the deletion of a replica whose block a committed entry is removing. */
+export function scheduleRemovedDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
   const { map, replicas } = context;
-  context.deletedBytes += map.unitLength(slot, map.unitAt(slot, ref));
+  context.deletedBytes += map.internalLength(slot, map.blockIndexAt(slot, ref));
   datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref), DeletionReason.REMOVED);
 }
 
 /**
- * Orders the deletion of a replica whose block no file has. Stops the node unless the block is known to be gone: the map
- * is complete, and the log has given out this generation stamp. In a federation another log may have given it out, and
- * the caller must have asked all nameservices.
+ * Queues the deletion of a replica whose block belongs to no file. Stops the node unless the block is known to be gone:
+ * the map is complete, and the log has issued this generation stamp. In a federation another log may have issued the
+ * stamp, and the caller must have queried all nameservices.
  */
-export function orderOrphanDeletion(
+export function scheduleOrphanDeletion(
   context: BlockContext,
   id: BlockId,
   stamp: GenerationStamp,
@@ -79,19 +79,21 @@ export function orderOrphanDeletion(
 }
 
 /**
- * True when the block can do without a replica that is marked EXCESS. Without a good one, the block must still have its
- * full replication, on storages that have reported to this leader, and these replicas must not differ.
+ * True when the block does not need a replica that is marked EXCESS. To lose a good replica, the block must still have
+ * its full replication, on storages that have reported to this leader, and these replicas must not differ.
  */
-export function isDispensable(context: BlockContext, slot: number, ref: number): boolean {
+export function isRedundant(context: BlockContext, slot: number, ref: number): boolean {
   const { map, table, digests } = context;
-  if (map.isGroup(slot)) return isUnitDispensable(context, slot, ref);
+  if (map.isGroup(slot)) return isInternalBlockRedundant(context, slot, ref);
   if ((map.flagsAt(slot, ref) & CORRUPT) !== 0) return mayDeleteCorrupt(context, slot);
   if (map.stateOf(slot) !== BlockState.COMPLETE || digests.disputeOf(slot) !== undefined) return false;
   counts.count(map, table, slot);
   return counts.live - counts.liveStale >= Math.max(1, map.replicationOf(slot));
 }
 
-/** True when the block has its minimum of good, readable replicas, and all its storages have reported to this leader. */
+/**
+ * True when the block has its minimum of good, readable replicas, and all its storages have reported to this leader.
+ */
 export function mayDeleteCorrupt({ map, table, config }: BlockContext, slot: number): boolean {
   if (map.stateOf(slot) !== BlockState.COMPLETE) return false;
   counts.count(map, table, slot);

@@ -49,21 +49,21 @@ test('a replica that was damaged before its block got a new stamp is deleted wit
   assert.equal(bench.blocks.stats(bench.nowMs).corruptReplicaBlocks, 0);
 });
 
-test('a deletion is ordered again when its datanode does not report it, whether the replica is surplus or damaged', () => {
+test('a deletion is scheduled again when its datanode does not report it, whether the replica is surplus or damaged', () => {
   const bench = cluster(5);
   bench.write(B, 3, 0, 1, 2, 3);
   bench.write(8, 3, 0, 1, 2, 4);
   bench.blocks.reportBadBlock({ ...WHOLE, id: 8 as BlockId }, uuid(4), storageId(4));
-  const ordered = () => [...bench.heartbeats().values()].flatMap(deletions).sort();
-  const first = ordered();
+  const scheduled = () => [...bench.heartbeats().values()].flatMap(deletions).sort();
+  const first = scheduled();
   assert.deepEqual(first, [`${B}_${GS}`, `8_${GS}`]);
   bench.advance(PENDING_MS / 2);
-  assert.deepEqual(ordered(), []);
+  assert.deepEqual(scheduled(), []);
   bench.advance(PENDING_MS);
-  assert.deepEqual(ordered(), first);
+  assert.deepEqual(scheduled(), first);
 });
 
-test('a leader that has lost its role for a moment asks for new reports, because it deletes nothing before them', () => {
+test('a leader that has lost its role for a moment requests new reports, because it deletes nothing before them', () => {
   const bench = cluster(4);
   bench.write(B, 3, 0, 1, 2);
   bench.blocks.setLeader(false, bench.nowMs);
@@ -80,7 +80,7 @@ test('a leader that has lost its role for a moment asks for new reports, because
   assert.equal(bench.wantsReport(0), false);
 });
 
-test('a truncation goes on with another datanode when the one that leads it was restarted, or is silent', () => {
+test('a truncation continues with another datanode when the one that leads it was restarted, or is silent', () => {
   const bench = cluster(3);
   bench.write(B, 3, 0, 1, 2);
   truncate(bench, NEWER, 0, 1, 2);

@@ -5,20 +5,19 @@ import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { UnderConstruction } from '../map/under-construction.js';
 
 /**
- * The datanodes that a block was written to according to the log, grouped by what they can tell. If all datanodes that
- * were asked have no data, this only means something when all of them were asked.
+ * The datanodes that a block was written to according to the log, grouped by availability. If no queried datanode has
+ * data, that is conclusive only if all expected datanodes were queried.
  */
 export interface ExpectedLocations {
-  /** At least one datanode has received data of the block. */
+  /** True if the log records a pipeline for the block, so that a datanode may have received data. */
   readonly isWritten: boolean;
   /**
-   * The names of datanodes that are temporarily unreachable, or that were not asked yet. It will become known what they
-   * have.
+   * The names of the datanodes that are temporarily unreachable or were not queried yet. Their state will become known.
    */
   readonly awaited: readonly string[];
-  /** Dead datanodes. If they had data, it only comes back with them. */
+  /** The dead datanodes. Any data on them is available only if they return. */
   readonly dead: readonly { readonly datanode: Datanode; readonly storageId: string }[];
-  /** The ids of datanodes that should have registered by now, and are unknown. Perhaps others have replaced them. */
+  /** The ids of unknown datanodes that should have registered by now. They may have been replaced. */
   readonly gone: readonly string[];
 }
 
@@ -27,21 +26,22 @@ export const NO_EXPECTED_LOCATIONS: ExpectedLocations = { isWritten: false, awai
 export function expectedLocationsOf(
   { nowMs, listeningSinceMs, config }: BlockContext,
   datanodes: DatanodeManager,
-  { expected, asked }: UnderConstruction,
+  { expected, requested }: UnderConstruction,
 ): ExpectedLocations {
   const awaited: string[] = [];
   const dead: { datanode: Datanode; storageId: string }[] = [];
   const gone: string[] = [];
   for (const { datanodeUuid, storageId } of expected) {
-    // An internal block of a block group that has failed.
+    // Skip a failed internal block of a block group.
     if (datanodeUuid === '') continue;
     const datanode = datanodes.get(datanodeUuid);
     if (datanode === undefined) {
-      // The datanode was not heard from since this node can receive heartbeats.
+      // The datanode has not registered since this node started to receive heartbeats.
       const isLate = nowMs - listeningSinceMs >= heartbeatExpiryMs(config);
       (isLate ? gone : awaited).push(datanodeUuid);
     } else if (!datanode.alive) dead.push({ datanode, storageId });
-    else if (!asked.includes(datanode) || datanode.isStale(nowMs, config.staleIntervalMs)) awaited.push(datanode.name);
+    else if (!requested.includes(datanode) || datanode.isStale(nowMs, config.staleIntervalMs))
+      awaited.push(datanode.name);
   }
   return { isWritten: expected.length > 0, awaited, dead, gone };
 }

@@ -1,17 +1,18 @@
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
 import { DECOMMISSIONED } from '../datanodes/storage-table.js';
-import { hasUnit, type InternalBlockCounts, isReadable } from '../groups/internal-block-counts.js';
+import { hasIndex, type InternalBlockCounts, isReadable } from '../groups/internal-block-counts.js';
 import { NOT_GOOD } from '../map/block-map.js';
 import type { Tolerance } from '../types.js';
 
-/** Higher numbers are counted as this one, so that both numbers of a block fit into a byte. */
+/** Tolerated failures are capped at this value, so that a block's datanode and rack counts fit into one byte. */
 const MAX_FAILURES = 14;
 const NOT_COUNTED = 0;
 
 /**
- * Counts the complete blocks by the number of datanodes, and of racks, that may fail at once without making them unreadable.
- * Replicas on datanodes that are in maintenance or decommissioned do not count, because those may be switched off at any time.
+ * Counts the complete blocks by the number of datanodes, and of racks, that may fail at once without making them
+ * unreadable. Replicas on datanodes that are in maintenance or decommissioned do not count, because those may be shut
+ * down at any time.
  */
 export class FailureTolerance {
   private readonly context: BlockContext;
@@ -26,7 +27,7 @@ export class FailureTolerance {
     this.context = context;
   }
 
-  /** What the weakest complete blocks tolerate. Undefined without any. */
+  /** The failures that the least redundant complete blocks tolerate. Undefined if there are no complete blocks. */
   private get least(): Tolerance | undefined {
     const datanodes = this.blocksByDatanodes.findIndex((blocks) => blocks > 0);
     return datanodes < 0
@@ -35,8 +36,8 @@ export class FailureTolerance {
   }
 
   /**
-   * Like `least`, but also with the blocks that are being written, which count as being on their pipelines. It visits each of those.
-   * Undefined without blocks.
+   * Like `least`, but also visits every block under construction, whose replicas are assumed to be on its pipeline.
+   * Undefined if there are no blocks.
    */
   withOpenBlocks(): Tolerance | undefined {
     const { map, open, table } = this.context;
@@ -75,15 +76,18 @@ export class FailureTolerance {
     this.set(slot, codeOf(replicaCount - 1, rackCount - 1));
   }
 
-  /** Counts a block group. Only one replica of each internal block counts, so the result may be too low but never too high. */
+  /**
+   * Counts a block group. Only one replica of each internal block counts, so the result may be too low but never too
+   * high.
+   */
   countGroup(slot: number, { wanted, minimum }: InternalBlockCounts): void {
     const { map } = this.context;
-    const holders = new Map<number, Storage['datanode']>();
+    const hosts = new Map<number, Storage['datanode']>();
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const [unit, storage] = [map.unitAt(slot, ref), this.usableStorage(slot, ref)];
-      if (storage !== undefined && hasUnit(wanted, unit)) holders.set(unit, storage.datanode);
+      const [blockIndex, storage] = [map.blockIndexAt(slot, ref), this.usableStorage(slot, ref)];
+      if (storage !== undefined && hasIndex(wanted, blockIndex)) hosts.set(blockIndex, storage.datanode);
     }
-    const datanodes = [...holders.values()];
+    const datanodes = [...hosts.values()];
     const racks = datanodes.map(({ rack }) => rack);
     this.set(slot, wanted === 0 ? NOT_COUNTED : codeOf(tolerated(datanodes, minimum), tolerated(racks, minimum)));
   }
@@ -124,7 +128,10 @@ function codeOf(datanodes: number, racks: number): number {
   return 1 + Math.max(0, Math.min(datanodes, MAX_FAILURES)) + 16 * Math.max(0, Math.min(racks, MAX_FAILURES));
 }
 
-/** How many failure domains may fail, the fullest first, so that `minimum` internal blocks stay. Each is given by its domain. */
+/**
+ * The number of failure domains that may fail, the fullest first, while `minimum` internal blocks remain. `domains` has
+ * the domain of each internal block.
+ */
 function tolerated(domains: readonly unknown[], minimum: number): number {
   const sizes = [...new Set(domains)].map((one) => domains.filter((other) => other === one).length);
   let left = domains.length;

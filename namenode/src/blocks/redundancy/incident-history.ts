@@ -1,32 +1,32 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { Datanode } from '../datanodes/datanode.js';
 
-/** Something that happened to a replica, as operators see it. */
+/** An event in the history of a replica, for operators. */
 export interface ReplicaIncident {
   /**
    * DIED: the datanode with the last good replica of the block died. VOLUME_FAILED: one of its volumes failed. GONE:
-   * the datanode deleted the replica, or no longer has it. REPORTED_CORRUPT: a reader or datanode found wrong data in
-   * it. ODD: its length or stamp differs from that of the block.
+   * the datanode deleted the replica, or no longer has it. REPORTED_CORRUPT: a reader or datanode found corrupt data in
+   * the replica. ODD: the replica's length or stamp differs from that of the block.
    */
   readonly kind: 'DIED' | 'VOLUME_FAILED' | 'GONE' | 'REPORTED_CORRUPT' | 'ODD';
   /** "ip:port" of the datanode that had the replica. */
   readonly datanode: string;
   /** Monotonic ms. */
   readonly atMs: number;
-  /** When the datanode was last heard from, in monotonic ms. */
+  /** The time of the datanode's last heartbeat, in monotonic ms. */
   readonly lastHeardMs: number;
-  /** Who reported it; empty when that is unknown or when it was not reported. */
+  /** The reporter of the incident; empty if unknown or if the incident was not reported. */
   readonly by: string;
 }
 
-/** The most blocks with recorded incidents, and the most incidents of one block. The oldest ones are dropped first. */
+/** The maximum number of blocks with recorded incidents, and of incidents per block. The oldest are dropped first. */
 const BLOCKS = 10_000;
 const INCIDENTS = 8;
 const NONE: readonly ReplicaIncident[] = [];
 
 /**
- * The history of blocks with problems, for operators who ask for the reason. It contains only what this namenode has
- * seen since its start, and its size is limited. No decision depends on it.
+ * The incident history of unhealthy blocks, for diagnosis by operators. The history is bounded, and covers only what
+ * this namenode has observed since startup. No decision depends on it.
  */
 export class IncidentHistory {
   private readonly blocks = new Map<BlockId, ReplicaIncident[]>();
@@ -52,7 +52,7 @@ export class IncidentHistory {
     }
   }
 
-  /** The block was removed, or has all its replicas again. So its history no longer explains anything. */
+  /** Discards the history of a block that was removed or is fully replicated again. */
   forget(block: BlockId): void {
     if (this.blocks.size > 0) this.blocks.delete(block);
   }

@@ -5,8 +5,9 @@ import type { RedundancyMonitor } from './redundancy-monitor.js';
 const INDEXES = 65536;
 
 /**
- * Removes the replicas of lost storages from the map, in slices. One pass over all blocks handles all storages that
- * were lost before it started. These replicas stop counting at once, because their storage number has no bits any more.
+ * Removes the replicas of lost storages from the map, incrementally. One pass over all blocks handles all storages that
+ * were lost before it started. These replicas stop counting at once, because the StorageTable bits of their storage
+ * index are cleared.
  */
 export class LostStorageSweeper {
   private readonly context: BlockContext;
@@ -28,7 +29,7 @@ export class LostStorageSweeper {
     return this.running.length + this.waiting.length > 0;
   }
 
-  /** The replicas of this number must be removed. After that, the number may be used again. */
+  /** Schedules the removal of all replicas with this storage index. The index may be reused afterwards. */
   add(index: number, empty: boolean): void {
     const owner = this.context.table.get(index)?.datanode;
     this.context.table.detach(index);
@@ -37,7 +38,7 @@ export class LostStorageSweeper {
     if (owner !== undefined && !empty) this.owners.set(index, owner);
   }
 
-  /** Checks up to four times `budget` blocks. Returns the rest of the budget. */
+  /** Checks up to four times `budget` blocks. Returns the remaining budget. */
   step(budget: number): number {
     let left = budget;
     while (left > 0 && this.active) {

@@ -12,19 +12,19 @@ export const Priority = {
 } as const;
 export type Priority = (typeof Priority)[keyof typeof Priority];
 
-/** What became of a block that was taken from a queue. */
+/** The result of scheduling a block that was taken from a queue. */
 export type Outcome = 'ordered' | 'waits' | 'no target';
 
 const WORKED_LEVELS = 4;
 const LEVEL_SHIFT = 4;
 
 /**
- * The number of queues, the most urgent first. Each priority has two. The second has the deferred blocks, for which no
- * target was found, so that other blocks never wait behind them.
+ * The number of queues, ordered by urgency. Each priority has two queues. The second holds the deferred blocks, for
+ * which no target was found, so that other blocks never wait behind them.
  */
 export const QUEUES = 2 * WORKED_LEVELS;
 
-/** The priority of a block with too few good replicas, as in LowRedundancyBlocks.getPriorityContiguous. */
+/** The priority of a block with too few good replicas or racks (LowRedundancyBlocks.getPriorityContiguous). */
 export function priorityOf(live: number, outOfService: number, expected: number): Priority {
   if (live >= expected) return Priority.BADLY_DISTRIBUTED;
   if (live === 0) {
@@ -42,7 +42,7 @@ export function priorityOf(live: number, outOfService: number, expected: number)
  */
 export class LowRedundancyBlocks {
   readonly counts = new Int32Array(6);
-  /** The part of `counts` that is block groups. */
+  /** Like `counts`, but only for block groups. */
   readonly groupCounts = new Int32Array(6);
   private readonly map: BlockMap;
   private readonly rings: SlotRing[] = [];
@@ -98,7 +98,7 @@ export class LowRedundancyBlocks {
     return (bits >>> LEVEL_SHIFT) - 1 === level ? slot : -1;
   }
 
-  /** The number of blocks with too few good replicas, but at least one (getLowRedundancyBlocks). */
+  /** The number of blocks with too few good replicas or racks, excluding missing blocks (getLowRedundancyBlocks). */
   get lowCount(): number {
     return this.at(0) + this.at(1) + this.at(2) + this.at(3);
   }

@@ -3,13 +3,13 @@ import type { Datanode, Storage } from '../datanodes/datanode.js';
 interface Pending {
   sinceMs: number;
   readonly targets: Storage[];
-  /** The datanode that was told to copy; undefined when a client is still writing the replicas. */
+  /** The source datanode of the transfer; undefined if a client is still writing the replicas. */
   source: Datanode | undefined;
 }
 
 /**
- * Copies that are ordered but not reported yet, by slot. Replicas that are still being written when a block is
- * completed are here too.
+ * The reconstructions that are scheduled but not yet reported, by slot. Includes replicas that were still being written
+ * when their block was completed.
  */
 export class PendingReconstruction {
   /** How many blocks `expire` has removed. */
@@ -34,7 +34,7 @@ export class PendingReconstruction {
     this.bySlot.set(slot, pending);
   }
 
-  /** The datanode has reported the block. */
+  /** Removes the datanode from the block's pending targets, because it has reported the block. */
   arrived(slot: number, datanode: Datanode): void {
     const pending = this.bySlot.get(slot);
     if (pending === undefined) return;
@@ -45,8 +45,8 @@ export class PendingReconstruction {
   }
 
   /**
-   * Removes the copies that a lost datanode had to make or to receive. Returns their slots, which must be checked
-   * again.
+   * Removes the pending reconstructions whose source or target was a lost datanode. Returns their slots, which must be
+   * rechecked.
    */
   abandon(datanode: Datanode): number[] {
     const slots: number[] = [];
@@ -64,7 +64,7 @@ export class PendingReconstruction {
     return this.bySlot.get(slot)?.targets.length ?? 0;
   }
 
-  /** When the last copy was ordered, in monotonic ms; 0 when there is none. */
+  /** The time at which the block's last reconstruction was scheduled, in monotonic ms; 0 if none is pending. */
   sinceMsOf(slot: number): number {
     return this.bySlot.get(slot)?.sinceMs ?? 0;
   }
@@ -77,7 +77,10 @@ export class PendingReconstruction {
     this.bySlot.delete(slot);
   }
 
-  /** Removes the copies that have waited longer than `timeoutMs`. Returns their slots, which must be checked again. */
+  /**
+   * Removes the reconstructions that have been pending longer than `timeoutMs`. Returns their slots, which must be
+   * checked again.
+   */
   expire(nowMs: number, timeoutMs: number): number[] {
     const expired: number[] = [];
     for (const [slot, pending] of this.bySlot) {

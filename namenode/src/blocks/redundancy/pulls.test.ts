@@ -6,11 +6,11 @@ import { indexOf, storageId, TestCluster, uuid } from '../cluster.fixture.js';
 const BLOCK = { id: 1 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
 const TIMEOUT_MS = 300_001;
 
-/** The block has three replicas wanted, and is on `holders`. The datanodes in `apache` cannot pull. */
-function clusterOf(count: number, holders: number[], apache: number[] = [], minPulledCopyBytes = 100): TestCluster {
+/** The block has three replicas wanted, and is on `sources`. The datanodes in `apache` cannot pull. */
+function clusterOf(count: number, sources: number[], apache: number[] = [], minPulledCopyBytes = 100): TestCluster {
   const cluster = new TestCluster({ redundancyIntervalMs: 0, minPulledCopyBytes }).start(count);
   for (let i = 0; i < count; i++) cluster.register(i, { pulls: !apache.includes(i) });
-  cluster.lead().write(1, 3, ...holders);
+  cluster.lead().write(1, 3, ...sources);
   return cluster;
 }
 
@@ -21,7 +21,7 @@ function orders(cluster: TestCluster): string[] {
     commands.flatMap((command) => {
       if (command.kind === 'transfer') return `copy to ${indexOf(command.items[0]!.targets[0]!.datanode)}`;
       if (command.kind !== 'pull') return `${command.kind} at ${i}`;
-      return `${i} pulls from ${command.items[0]!.holders.map(({ datanode }) => indexOf(datanode)).sort()}`;
+      return `${i} pulls from ${command.items[0]!.sources.map(({ datanode }) => indexOf(datanode)).sort()}`;
     }),
   );
 }
@@ -103,7 +103,7 @@ test('a replica that is repaired while its deletion is on the way does not count
   assert.deepEqual([orders(cluster), cluster.where(1)], [[], [0, 1, 2]]);
 });
 
-test('a copy is pulled only if the block is long, and the target and two holders are of rfs', () => {
+test('a copy is pulled only if the block is long, and the target and two sources are rfs datanodes', () => {
   assert.deepEqual(orders(clusterOf(3, [0, 1])), ['2 pulls from 0,1']);
   for (const cluster of [clusterOf(3, [0, 1], [2]), clusterOf(3, [0, 1], [0]), clusterOf(3, [0, 1], [], 101)]) {
     assert.deepEqual(orders(cluster), ['copy to 2']);

@@ -8,10 +8,13 @@ import { type LowRedundancyBlocks, Priority } from './low-redundancy-blocks.js';
 import type { PendingReconstruction } from './pending-reconstruction.js';
 import { isSuspect } from './suspect-replicas.js';
 
-/** A datanode that has missed this many heartbeats gets no pulls. It may be down, and other datanodes can copy at once. */
-const SILENT_HEARTBEATS = 3;
+/**
+ * A datanode that has missed this many heartbeats is sent no pull commands. It may be down, and other datanodes can
+ * copy at once.
+ */
+const MAX_MISSED_HEARTBEATS = 3;
 
-/** What pulls need of the block manager's context. */
+/** The subset of the block manager's context that Pulls needs. */
 interface PullContext {
   readonly config: BlockManagerConfig;
   readonly random: RandomSource;
@@ -27,13 +30,14 @@ const isGood = (flags: number): boolean => (flags & NOT_GOOD) === 0;
 const isDamaged = (flags: number): boolean => (flags & (CORRUPT | EXCESS)) === CORRUPT;
 
 /**
- * Orders pulls: a datanode fetches ranges of a block from all holders. A repair is a pull by a datanode with a damaged or
- * outdated replica, which fetches only what differs. After a failure, the block gets plain transfers and deletions as in
- * HDFS until it is healthy. Only datanodes of rfs take part, and no block groups. See docs/explanation/repair.md.
+ * Schedules pulls, in which a datanode fetches ranges of a block from all datanodes that store a replica. A repair is a
+ * pull by a datanode with a corrupt or outdated replica, and fetches only the ranges that differ. After a failure, the
+ * block falls back to plain transfers and deletions, as in HDFS, until it is healthy. Pulls require rfs datanodes, and
+ * do not apply to block groups. See docs/explanation/repair.md.
  */
 export class Pulls {
   private readonly context: PullContext;
-  /** The slots of blocks that are not healthy, and for which a pull has failed or an order has timed out. */
+  /** The slots of blocks that are not healthy, and for which a pull has failed or a reconstruction has timed out. */
   private readonly failures = new Set<number>();
   /** The datanodes that may have pulls in their queues. */
   private readonly queued = new Set<Datanode>();
@@ -42,58 +46,64 @@ export class Pulls {
     this.context = context;
   }
 
-  /** True when the block's damaged replicas must stay, because a repair is cheaper than a copy. */
+  /** True when the block's corrupt replicas must be kept, because a repair is cheaper than a copy. */
   mayRepair(slot: number): boolean {
-    return !this.failures.has(slot) && this.damaged(slot).length > 0 && this.holders(slot, isGood).length > 0;
+    return !this.failures.has(slot) && this.damaged(slot).length > 0 && this.sources(slot, isGood).length > 0;
   }
 
-  /** Orders the repair of one replica from the good ones. Returns false when that is not possible now. */
-  orderRepair(slot: number): boolean {
+  /** Schedules the repair of one replica from the good ones. Returns false when that is not possible now. */
+  scheduleRepair(slot: number): boolean {
     if (!this.mayRepair(slot)) return false;
     const onTheWay = this.context.pending.targetsOf(slot);
     const target = this.damaged(slot).find((storage) => !onTheWay.includes(storage) && this.hasRoom(storage));
-    if (target !== undefined) this.order(slot, target, this.holders(slot, isGood));
+    if (target !== undefined) this.schedule(slot, target, this.sources(slot, isGood));
     return target !== undefined;
   }
 
   /**
-   * Orders a repair that the queues never ask for: one that has failed before, or one from other damaged replicas if
-   * there is no good one. It is called with each check of the block's suspect replicas, so less and less often.
+   * Schedules a repair that the reconstruction queues never request: a retry of a failed repair, or a repair from other
+   * corrupt replicas if no good replica exists. Called with each verification of the block's suspect replicas, and so
+   * with exponential backoff.
    */
-  orderLastResort(slot: number): void {
+  scheduleLastResort(slot: number): void {
     const { low, map, pending, random } = this.context;
     if (map.isGroup(slot) || low.priorityAt(slot) === Priority.NONE) return;
     if (pending.countOf(slot) > 0 || this.mayRepair(slot)) return;
-    const good = this.holders(slot, isGood);
-    const holders = good.length > 0 ? good : this.holders(slot, isSuspect);
-    const othersThan = ({ datanode }: Storage) => holders.filter((holder) => holder.datanode !== datanode);
+    const good = this.sources(slot, isGood);
+    const sources = good.length > 0 ? good : this.sources(slot, isSuspect);
+    const othersThan = ({ datanode }: Storage) => sources.filter((holder) => holder.datanode !== datanode);
     const targets = this.damaged(slot).filter((one) => othersThan(one).length > 0 && !this.isSilent(one.datanode));
     if (targets.length === 0) return;
     const target = targets[random.below(targets.length)] as Storage;
-    this.order(slot, target, othersThan(target));
+    this.schedule(slot, target, othersThan(target));
   }
 
-  /** Orders new replicas on all targets. Returns false, and orders nothing, when a plain transfer is the better way. */
-  orderCopies(slot: number, targets: readonly Storage[]): boolean {
+  /**
+   * Schedules pulls of new replicas on all targets. Returns false, and schedules nothing, if a plain transfer is
+   * preferable.
+   */
+  scheduleCopies(slot: number, targets: readonly Storage[]): boolean {
     const { map, config } = this.context;
     if (map.lengthOf(slot) < config.minPulledCopyBytes || this.failures.has(slot)) return false;
-    const holders = this.holders(slot, isGood);
-    if (holders.length < 2 || !targets.every((target) => canPull(target) && this.hasRoom(target))) return false;
-    for (const target of targets) this.order(slot, target, holders);
+    const sources = this.sources(slot, isGood);
+    if (sources.length < 2 || !targets.every((target) => canPull(target) && this.hasRoom(target))) return false;
+    for (const target of targets) this.schedule(slot, target, sources);
     return true;
   }
 
-  /** An order for the block was not carried out. */
+  /** Records that a pull or transfer of the block has failed. */
   failed(slot: number): void {
     if (!this.context.map.isGroup(slot)) this.failures.add(slot);
   }
 
-  /** The block is healthy, or is removed from the map. */
+  /** Clears the recorded failure of a block that is healthy or is removed from the map. */
   forget(slot: number): void {
     if (this.failures.size > 0) this.failures.delete(slot);
   }
 
-  /** Takes back the pulls that silent datanodes have not fetched. Returns their slots, which must be checked again. */
+  /**
+   * Cancels the pulls that are still queued for unresponsive datanodes. Returns their slots, which must be rechecked.
+   */
   withdraw(): number[] {
     const { map, pending } = this.context;
     const slots: number[] = [];
@@ -109,9 +119,9 @@ export class Pulls {
     return slots;
   }
 
-  private order(slot: number, target: Storage, holders: readonly Storage[]): void {
+  private schedule(slot: number, target: Storage, sources: readonly Storage[]): void {
     const { map, pending, nowMs } = this.context;
-    target.datanode.pulls.push({ block: map.blockOf(slot), holders, storageType: target.type });
+    target.datanode.pulls.push({ block: map.blockOf(slot), sources, storageType: target.type });
     this.queued.add(target.datanode);
     pending.add(slot, [target], nowMs);
   }
@@ -120,8 +130,8 @@ export class Pulls {
     return this.storagesWith(slot, isDamaged).filter(({ datanode }) => datanode.inService);
   }
 
-  /** Ranges of replicas that are known to differ must not be mixed, so there are no holders then. */
-  private holders(slot: number, matches: (flags: number) => boolean): Storage[] {
+  /** The storages to pull from. Empty if replicas are known to differ, because their ranges must not be mixed. */
+  private sources(slot: number, matches: (flags: number) => boolean): Storage[] {
     if (this.context.digests.disputeOf(slot) !== undefined) return [];
     return this.storagesWith(slot, matches).filter(
       ({ datanode }) => datanode.alive && datanode.adminState !== 'IN_MAINTENANCE',
@@ -143,7 +153,7 @@ export class Pulls {
   }
 
   private isSilent(datanode: Datanode): boolean {
-    return datanode.isStale(this.context.nowMs, SILENT_HEARTBEATS * this.context.config.heartbeatIntervalMs);
+    return datanode.isStale(this.context.nowMs, MAX_MISSED_HEARTBEATS * this.context.config.heartbeatIntervalMs);
   }
 }
 

@@ -6,23 +6,22 @@ import { GroupReconstruction } from '../groups/group-reconstruction.js';
 import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
-import { mayDeleteCorrupt, orderDeletion } from './deletion.js';
+import { mayDeleteCorrupt, scheduleDeletion } from './deletion.js';
 import { type Outcome, Priority, QUEUES } from './low-redundancy-blocks.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
 import { isSuspect } from './suspect-replicas.js';
 
-/** The most blocks of one queue that one round checks without a result. The next round continues behind them. */
+/** The maximum number of blocks per queue that one round skips. The next round continues after them. */
 const MAX_SKIPS = 1000;
-/** The cost of choosing targets for a block, in entries of the budget. */
+/** The cost of choosing targets for a block, in budget entries. */
 const PLACEMENT_COST = 10;
-/** A damaged replica may only make room for a new one if there are at least this many good ones. */
+/** A corrupt replica is deleted to make room for a new one only if at least this many good replicas exist. */
 const SPARE_REPLICAS = 2;
 
 /**
- * Orders copies of blocks with too few good replicas, the most endangered first
- * (BlockManager.computeReconstructionWork). A round visits every queue until it has ordered enough, so blocks that
- * cannot be repaired never keep out those that can.
- * This is the re-replication of under-replicated blocks.
+ * Schedules the re-replication of under-replicated blocks, the most endangered first
+ * (BlockManager.computeReconstructionWork). A round visits every queue until it has scheduled enough work, so that
+ * blocks that cannot be reconstructed never starve the others.
  */
 export class ReconstructionScheduler {
   private readonly context: BlockContext;
@@ -31,9 +30,11 @@ export class ReconstructionScheduler {
   private readonly counts = new ReplicaCounts();
   /** The queue that the running round has reached; QUEUES when none is running. */
   private queue = QUEUES;
-  /** How many more blocks the round may order copies of. */
+  /** The number of blocks that the round may still schedule. */
   private blocksLeft = 0;
-  /** How many more entries it takes from this queue, and how many of them it may skip. */
+  /**
+   * The number of entries that the round may still take from the current queue, and the number that it may still skip.
+   */
   private entriesLeft = 0;
   private skipsLeft = 0;
 
@@ -48,7 +49,7 @@ export class ReconstructionScheduler {
     return this.queue < QUEUES;
   }
 
-  /** Begins a round that orders copies of up to `limit` blocks. Blocks that cannot be copied now do not count. */
+  /** Starts a round that schedules up to `limit` blocks. Blocks that cannot be reconstructed now do not count. */
   begin(limit: number): void {
     this.blocksLeft = limit;
     this.enter(0);
@@ -69,7 +70,7 @@ export class ReconstructionScheduler {
           low.enqueue(slot, false);
           continue;
         }
-        const outcome = map.isGroup(slot) ? this.groups.orderFor(slot) : this.orderFor(slot);
+        const outcome = map.isGroup(slot) ? this.groups.scheduleWork(slot) : this.scheduleWork(slot);
         if (outcome === 'ordered') this.blocksLeft--;
         else this.skipsLeft--;
         low.enqueue(slot, outcome === 'no target');
@@ -84,7 +85,7 @@ export class ReconstructionScheduler {
     this.skipsLeft = MAX_SKIPS;
   }
 
-  /** Orders copies again that did not arrive in time. */
+  /** Requeues the blocks whose reconstruction has timed out. */
   expire(): void {
     const { config, pending, pulls, map } = this.context;
     for (const slot of pulls.withdraw()) this.redundancy.refresh(slot);
@@ -95,13 +96,13 @@ export class ReconstructionScheduler {
     }
   }
 
-  /** If a lost datanode had to make or to receive copies, other datanodes do it now. */
+  /** Requeues the reconstructions whose source or target was a lost datanode. */
   abandon(datanode: Datanode): void {
     const { map, pending } = this.context;
     for (const slot of pending.abandon(datanode)) if (map.inUse(slot)) this.redundancy.refresh(slot);
   }
 
-  private orderFor(slot: number): Outcome {
+  private scheduleWork(slot: number): Outcome {
     const { map, pending, pulls, placement, low, table, config } = this.context;
     const source = map.stateOf(slot) === BlockState.COMPLETE ? this.source(slot, low.priorityAt(slot)) : undefined;
     if (source === undefined) return 'waits';
@@ -114,7 +115,7 @@ export class ReconstructionScheduler {
     const missingRacks = placement.missingRacks(spread, expected);
     const wanted = live.length < serving ? serving - live.length - onTheWay.length : missingRacks;
     if (wanted <= 0) return 'waits';
-    if (live.length < serving && this.counts.corrupt > 0 && pulls.orderRepair(slot)) {
+    if (live.length < serving && this.counts.corrupt > 0 && pulls.scheduleRepair(slot)) {
       this.redundancy.refresh(slot);
       return 'ordered';
     }
@@ -133,9 +134,9 @@ export class ReconstructionScheduler {
       targets.every((target) => map.find(slot, target.index) < 0),
       'the target of a reconstruction already has a replica',
     );
-    // Ordering adds the targets to `onTheWay`.
+    // Computed first, because scheduling adds the targets to `onTheWay`.
     const isEnough = live.length + onTheWay.length + targets.length >= serving;
-    if (!pulls.orderCopies(slot, targets)) {
+    if (!pulls.scheduleCopies(slot, targets)) {
       source.transfers.push({ block: map.blockOf(slot), targets });
       pending.add(slot, targets, this.context.nowMs, source);
     }
@@ -145,9 +146,9 @@ export class ReconstructionScheduler {
   }
 
   /**
-   * There is no datanode for another replica. If one of them has a damaged replica of the block, that one is deleted, and
-   * the next copy goes there. In HDFS such a block never gets its replicas back, for example a block with three replicas
-   * on three datanodes.
+   * Handles the case that no datanode can take another replica: deletes a corrupt replica, so that the next transfer
+   * can target its datanode. In HDFS such a block stays under-replicated, for example a block with three replicas on
+   * three datanodes.
    */
   private makeRoom(slot: number): void {
     const { map, table, suspects } = this.context;
@@ -157,7 +158,7 @@ export class ReconstructionScheduler {
       if ((flags & (CORRUPT | EXCESS)) !== CORRUPT || (isSuspect(flags) && !suspects.isCertain(slot))) continue;
       const datanode = table.get(map.storageAt(slot, ref))?.datanode;
       if (datanode?.inService !== true) continue;
-      orderDeletion(this.context, slot, ref, datanode);
+      scheduleDeletion(this.context, slot, ref, datanode);
       return;
     }
   }
@@ -193,8 +194,8 @@ export class ReconstructionScheduler {
 
   /**
    * Chooses the datanode to copy from: a random one below its limit of streams. For the most endangered blocks the hard
-   * limit applies. Decommissioned datanodes may have been switched off, so they are only used when there are no others, not
-   * even busy ones (chooseSourceDatanodes).
+   * limit applies. Decommissioned datanodes may have been shut down, so they are only used when there are no others,
+   * not even busy ones (chooseSourceDatanodes).
    */
   private source(slot: number, level: number): Datanode | undefined {
     const { map, table, config, random } = this.context;

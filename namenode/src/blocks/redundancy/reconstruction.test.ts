@@ -85,7 +85,7 @@ test('a block that is only on one rack gets a replica on another one, and then i
   assert.ok(left.includes(target));
 });
 
-test('a copy whose target or source dies is ordered again at once', () => {
+test('a copy whose target or source dies is scheduled again at once', () => {
   const cluster = mixed('HOT', [DISK, DISK, DISK, DISK, DISK]);
   cluster.write(1, 3, 0, 1);
   cluster.advance(1);
@@ -158,10 +158,10 @@ test('a replica that stays damaged is checked again, less and less often', () =>
   const cluster = new TestCluster({ redundancyIntervalMs: 0, pendingTimeoutMs: 1000 }).start(1).lead();
   cluster.write(1, 1, 0);
   cluster.blocks.reportBadBlock({ id: 1, stamp: 1001, lengthBytes: 100 } as BlockRef, uuid(0), storageId(0));
-  const asked: number[] = [];
+  const requested: number[] = [];
   for (let second = 0; second < 20; second++) {
     cluster.advance(1000);
-    if (cluster.verifies(0).length > 0) asked.push(second);
+    if (cluster.verifies(0).length > 0) requested.push(second);
   }
-  assert.deepEqual(asked, [0, 1, 3, 7, 15]);
+  assert.deepEqual(requested, [0, 1, 3, 7, 15]);
 });

@@ -3,7 +3,7 @@ import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { ALIVE, MAINTENANCE, SERVICE_MASK, STALE_CONTENTS } from '../datanodes/storage-table.js';
 import { dependsOnRack, priorityOfGroup } from '../groups/group-redundancy.js';
 import { InternalBlockCounts } from '../groups/internal-block-counts.js';
-import { surplusUnit } from '../groups/surplus-internal-blocks.js';
+import { surplusInternalBlock } from '../groups/surplus-internal-blocks.js';
 import {
   CORRUPT,
   EXCESS,
@@ -19,7 +19,7 @@ import { SlotSet } from '../map/slot-set.js';
 import { excessTypes } from '../placement/index.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
-import { orderDeletion } from './deletion.js';
+import { scheduleDeletion } from './deletion.js';
 import { FailureTolerance } from './failure-tolerance.js';
 import { Priority, priorityOf } from './low-redundancy-blocks.js';
 import { isSuspect } from './suspect-replicas.js';
@@ -29,18 +29,21 @@ import { isSuspect } from './suspect-replicas.js';
  * map. Only counters and the block's position in the queues are stored. Checking a block again changes nothing.
  */
 export class RedundancyMonitor {
-  /** The number of complete blocks with at least the minimum of readable replicas, or a reopened one, for the safe mode. */
+  /**
+   * The number of complete blocks with at least the minimum of readable replicas, or with a reopened replica, for the
+   * safe mode.
+   */
   safeBlocks = 0;
   corruptReplicaBlocks = 0;
-  /** How many of them are block groups. */
-  corruptUnitGroups = 0;
+  /** The number of `corruptReplicaBlocks` that are block groups. */
+  corruptReplicaGroups = 0;
   /**
    * Slots with excess or corrupt replicas that cannot be deleted yet, because a storage with stale contents must
    * report first.
    */
   readonly postponed = new SlotSet();
   /**
-   * The next slot of the scan that checks every block when this node starts or stops to repair redundancy, and when
+   * The next slot of the scan that checks every block when this node starts or stops maintaining redundancy, and when
    * racks change; infinite when no such scan is running.
    */
   scan = Number.POSITIVE_INFINITY;
@@ -50,14 +53,17 @@ export class RedundancyMonitor {
   private readonly context: BlockContext;
   private readonly reopened = new SlotSet();
   private readonly counts = new ReplicaCounts();
-  private readonly units = new InternalBlockCounts();
+  private readonly internalBlocks = new InternalBlockCounts();
 
   constructor(context: BlockContext) {
     this.context = context;
     this.tolerance = new FailureTolerance(context);
   }
 
-  /** `added` is the datanode whose report is the reason. `hint` is the datanode that should lose its replica first. */
+  /**
+   * Re-evaluates a block. `added` is the datanode whose report triggered the call. `hint` is the datanode whose replica
+   * should be deleted first.
+   */
   refresh(slot: number, added?: Datanode, hint?: Datanode): void {
     this.context.digests.compare(slot);
     if (this.context.isPassive(slot)) this.evaluatePassive(slot);
@@ -67,7 +73,7 @@ export class RedundancyMonitor {
   }
 
   /**
-   * The block has one more good replica, on `storage`. PERF: after a start, this happens for every replica. Nearly always
+   * Handles an additional good replica on `storage`. PERF: after startup, this happens for every replica. Nearly always
    * the only effect is that the block may be safe now, and the scan will check the block anyway.
    */
   replicaAdded(slot: number, storage: Storage, hint: Datanode | undefined): void {
@@ -85,8 +91,9 @@ export class RedundancyMonitor {
   }
 
   /**
-   * A replica of this complete block is newer or longer than the block, or open again. The safe mode waits for no other:
-   * a writer's token outlives the close, so any user can do this to all replicas of their own blocks.
+   * Counts a complete block as safe because one of its replicas is newer, longer or open again. Safe mode must not wait
+   * for other replicas: a writer's block token outlives the close, so any user can reopen all replicas of their own
+   * blocks.
    */
   replicaReopened(slot: number): void {
     this.reopened.set(slot, true);
@@ -94,17 +101,17 @@ export class RedundancyMonitor {
   }
 
   /**
-   * From this slot on, a further good replica on `storage` only makes a complete block safe. Infinite while this is true
-   * for no block.
+   * The first slot from which an additional good replica on `storage` has no effect except to make a complete block
+   * safe. Infinity if the fast path applies to no block.
    */
   fastPathFrom(storage: Storage): number {
     const { table, replicas, digests, populating } = this.context;
-    const calm =
+    const isSettled =
       ((table.bits[storage.index] as number) & SERVICE_MASK) === ALIVE &&
       replicas.excessCount === 0 &&
       replicas.otherCount === 0 &&
       digests.disputedCount === 0;
-    if (!calm) return Number.POSITIVE_INFINITY;
+    if (!isSettled) return Number.POSITIVE_INFINITY;
     return populating ? this.scan : 0;
   }
 
@@ -128,7 +135,7 @@ export class RedundancyMonitor {
     low.set(slot, this.priorityFor(slot, expected));
     const live = counts.live;
     let waits = false;
-    // While replicas differ, an excess one may be the only right one.
+    // While replicas differ, an excess one may be the only correct one.
     const differ = this.context.digests.disputeOf(slot) !== undefined;
     if (live > expected && !differ) waits = this.processExcess(slot, expected, added, hint);
     if (counts.corrupt > 0 && !this.awaitsRepair(slot, expected)) {
@@ -145,12 +152,16 @@ export class RedundancyMonitor {
   }
 
   private evaluateGroup(slot: number, hint: Datanode | undefined): void {
-    const { context, units } = this;
+    const { context, internalBlocks } = this;
     const { map, low, table, history, populating } = context;
     if (!populating) this.cancelDeletions(slot);
-    units.count(context, slot);
+    internalBlocks.count(context, slot);
     const complete = map.stateOf(slot) === BlockState.COMPLETE;
-    this.updateCounters(slot, complete && (!units.isLost || this.reopened.has(slot)), units.corruptReplicas > 0);
+    this.updateCounters(
+      slot,
+      complete && (!internalBlocks.isLost || this.reopened.has(slot)),
+      internalBlocks.corruptReplicas > 0,
+    );
     if (!populating || !complete) {
       this.tolerance.forget(slot);
       context.rackDependent.set(slot, false);
@@ -158,16 +169,18 @@ export class RedundancyMonitor {
       return;
     }
     while (!map.isHinted(slot)) {
-      const ref = surplusUnit(context, slot, units, hint);
+      const ref = surplusInternalBlock(context, slot, internalBlocks, hint);
       if (ref < 0) break;
-      orderDeletion(context, slot, ref, (table.get(map.storageAt(slot, ref)) as Storage).datanode);
-      units.count(context, slot);
+      scheduleDeletion(context, slot, ref, (table.get(map.storageAt(slot, ref)) as Storage).datanode);
+      internalBlocks.count(context, slot);
     }
-    low.set(slot, priorityOfGroup(context, slot, units));
-    context.rackDependent.set(slot, dependsOnRack(context, slot, units));
-    this.tolerance.countGroup(slot, units);
-    if (units.live === units.wanted && units.corruptReplicas === 0) history.forget(map.idOf(slot));
-    if (units.hasStale && (units.duplicated !== 0 || units.corruptReplicas > 0)) this.postponed.set(slot, true);
+    low.set(slot, priorityOfGroup(context, slot, internalBlocks));
+    context.rackDependent.set(slot, dependsOnRack(context, slot, internalBlocks));
+    this.tolerance.countGroup(slot, internalBlocks);
+    if (internalBlocks.live === internalBlocks.wanted && internalBlocks.corruptReplicas === 0)
+      history.forget(map.idOf(slot));
+    if (internalBlocks.hasStale && (internalBlocks.duplicated !== 0 || internalBlocks.corruptReplicas > 0))
+      this.postponed.set(slot, true);
     else if (this.postponed.size > 0) this.postponed.set(slot, false);
   }
 
@@ -177,7 +190,7 @@ export class RedundancyMonitor {
     this.context.low.set(slot, Priority.NONE);
     this.context.rackDependent.set(slot, false);
     this.tolerance.forget(slot);
-    // The block may be passive only because a remote store has not said who owns it.
+    // The block may be passive only because a remote store has not yet returned its owner.
     if (!this.context.map.isImported(slot)) this.postponed.set(slot, true);
   }
 
@@ -212,16 +225,16 @@ export class RedundancyMonitor {
     this.safeBlocks += (safe ? 1 : 0) - ((marks & SAFE) === 0 ? 0 : 1);
     const moreCorrupt = (hasCorrupt ? 1 : 0) - ((marks & HAS_CORRUPT) === 0 ? 0 : 1);
     this.corruptReplicaBlocks += moreCorrupt;
-    if ((marks & GROUP) !== 0) this.corruptUnitGroups += moreCorrupt;
+    if ((marks & GROUP) !== 0) this.corruptReplicaGroups += moreCorrupt;
     this.context.map.setMarks(slot, wanted);
   }
 
   private priorityFor(slot: number, expected: number): Priority {
     const { pending, topology } = this.context;
     const counts = this.counts;
-    const ordered = pending.size === 0 ? 0 : pending.countOf(slot);
-    if (counts.live + ordered >= counts.wanted(expected, this.context.config.maintenanceMinReplication)) {
-      if (ordered > 0 || !topology.everMultiRack || expected < 2) return Priority.NONE;
+    const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
+    if (counts.live + scheduled >= counts.wanted(expected, this.context.config.maintenanceMinReplication)) {
+      if (scheduled > 0 || !topology.everMultiRack || expected < 2) return Priority.NONE;
       if (this.context.placement.missingRacks(this.spread(slot), expected) === 0) return Priority.NONE;
     }
     return priorityOf(counts.live, counts.outOfService, expected);
@@ -241,7 +254,7 @@ export class RedundancyMonitor {
     return storages;
   }
 
-  /** The good replicas that count for the distribution over racks. Replicas under maintenance count too. */
+  /** The good replicas that count for the distribution over racks. Replicas in maintenance count too. */
   spread(slot: number): Storage[] {
     const { map, table } = this.context;
     const storages = this.liveStorages(slot, true);
@@ -253,10 +266,7 @@ export class RedundancyMonitor {
     return storages;
   }
 
-  /**
-   * Marks excess replicas and orders their deletion. Returns true when some could not be decided because of stale
-   * contents.
-   */
+  /** Marks excess replicas and queues their deletion. Returns true if stale storages postpone the decision. */
   private processExcess(
     slot: number,
     expected: number,
@@ -273,15 +283,16 @@ export class RedundancyMonitor {
       );
       const request = { blockId: map.idOf(slot), candidates, keep: expected, excessTypes: types, added, hint };
       for (const storage of placement.chooseToDelete(request, this.context.nowMs)) {
-        orderDeletion(this.context, slot, map.find(slot, storage.index), storage.datanode);
+        scheduleDeletion(this.context, slot, map.find(slot, storage.index), storage.datanode);
       }
     }
     return this.counts.stale > 0;
   }
 
   /**
-   * The deletion orders ended with the leadership. Without this, the old marks would hide good replicas. The same is true
-   * for reports of readers about damage: only the leader gets them, and has them checked.
+   * Clears the EXCESS flags, which would hide good replicas, because queued deletions are dropped when leadership ends.
+   * On a follower, also clears corruption reported by readers: only the leader receives such reports and has them
+   * verified.
    */
   private cancelDeletions(slot: number): void {
     const { map, replicas, leader } = this.context;
@@ -291,7 +302,7 @@ export class RedundancyMonitor {
     }
   }
 
-  /** True when the block needs another replica, and a damaged one can become it. */
+  /** True when the block needs another replica, and a corrupt replica can be repaired to provide it. */
   private awaitsRepair(slot: number, expected: number): boolean {
     const { config, pulls } = this.context;
     return this.counts.live < this.counts.wanted(expected, config.maintenanceMinReplication) && pulls.mayRepair(slot);
@@ -308,8 +319,8 @@ export class RedundancyMonitor {
   }
 
   /**
-   * Orders the deletion of corrupt replicas, or only of those with an outdated stamp. Returns true when stale contents
-   * prevent it.
+   * Queues the deletion of corrupt replicas, or only of those with an outdated stamp. Returns true when stale storages
+   * prevent the deletion.
    */
   private invalidateCorrupt(slot: number, onlyOutdated: boolean): boolean {
     const { map, replicas, table } = this.context;
@@ -320,7 +331,7 @@ export class RedundancyMonitor {
       const storage = table.get(map.storageAt(slot, ref));
       if (storage === undefined) continue;
       if (this.counts.stale > 0) return true;
-      orderDeletion(this.context, slot, ref, storage.datanode);
+      scheduleDeletion(this.context, slot, ref, storage.datanode);
     }
     return false;
   }

@@ -1,15 +1,16 @@
 import { CORRUPT, EXCESS, MISMATCHED } from '../map/block-map.js';
 import type { Replicas } from '../map/replicas.js';
 
-/**
- * The longest wait between two checks. A replica that stays damaged is checked less and less often, down to once a day.
- */
+/** The maximum interval between verifications. A replica that stays corrupt is verified with exponential backoff. */
 const LONGEST_WAIT_MS = 24 * 3_600_000;
 
 /** The number of blocks that are checked in one round. */
 const ROUND_LIMIT = 1000;
 
-/** A replica that is still damaged when it must be checked for this time was read by its datanode, and is really damaged. */
+/**
+ * A replica that is still corrupt after this many verification requests has been read by its datanode, and is certainly
+ * corrupt.
+ */
 const CERTAIN_CHECKS = 2;
 
 interface Check {
@@ -19,9 +20,9 @@ interface Check {
 }
 
 /**
- * Replicas that were reported as damaged, but are kept because there are not enough others. The fault may have been on
- * the reader's side. So their datanodes are asked to check them, and a replica that matches its checksums counts as
- * good again. HDFS never does that.
+ * Replicas that were reported as corrupt, but are kept because there are too few others. The fault may have been on the
+ * reader's side, so the datanodes verify these replicas, and a replica that matches its checksums counts as good again.
+ * HDFS never does this.
  */
 export class SuspectReplicas {
   private readonly replicas: Replicas;
@@ -32,27 +33,33 @@ export class SuspectReplicas {
     this.replicas = replicas;
   }
 
-  /** A replica of the block was reported as damaged, or can only now be checked. */
+  /**
+   * Schedules an immediate verification, because a replica of the block was reported as corrupt or has become
+   * verifiable.
+   */
   add(slot: number): void {
     this.checks.set(slot, { dueMs: Number.NEGATIVE_INFINITY, waitMs: 0, checks: 0 });
   }
 
-  /** The same replica was reported again. Its datanode does that after each check, so this is no reason for another one. */
+  /**
+   * Handles a repeated report of a replica. The datanode reports after each verification, so a repeat does not reset
+   * the backoff.
+   */
   addIfAbsent(slot: number): void {
     if (!this.checks.has(slot)) this.add(slot);
   }
 
-  /** True when the datanodes have had enough time to find out that the reports about the block were wrong. */
+  /** True if the datanodes have had enough time to refute the corruption reports about the block. */
   isCertain(slot: number): boolean {
     return (this.checks.get(slot)?.checks ?? 0) >= CERTAIN_CHECKS;
   }
 
-  /** The block is removed from the map. */
+  /** Cancels the verification of a block that is removed from the map. */
   forget(slot: number): void {
     if (this.checks.size > 0) this.checks.delete(slot);
   }
 
-  /** Returns true when the replica was reported as damaged. It is good again now. */
+  /** Marks a suspect replica as good. Returns false if the replica was not suspect. */
   clearSuspicion(slot: number, ref: number): boolean {
     const flags = this.replicas.map.flagsAt(slot, ref);
     if (!isSuspect(flags)) return false;
@@ -61,15 +68,15 @@ export class SuspectReplicas {
   }
 
   /**
-   * Asks datanodes to check the replicas that are due, and returns the slots of their blocks. `firstWaitMs` is the time
-   * until the second check.
+   * Requests verification of the replicas that are due, and returns the slots of their blocks. `firstWaitMs` is the
+   * time until the second verification.
    */
-  order(nowMs: number, firstWaitMs: number): number[] {
+  schedule(nowMs: number, firstWaitMs: number): number[] {
     const slots: number[] = [];
     let left = Math.min(this.checks.size, ROUND_LIMIT);
     for (const [slot, look] of this.checks) {
       if (left-- === 0) break;
-      // Blocks that were checked go to the end.
+      // Move each visited block to the end of the queue.
       this.checks.delete(slot);
       if (nowMs >= look.dueMs) {
         if (!this.requestVerification(slot)) continue;
@@ -83,7 +90,7 @@ export class SuspectReplicas {
     return slots;
   }
 
-  /** Returns false when the block has no such replica any more. */
+  /** Requests verification of the block's suspect replicas. Returns false if there are none. */
   private requestVerification(slot: number): boolean {
     const { map, table } = this.replicas;
     let found = false;
@@ -97,7 +104,7 @@ export class SuspectReplicas {
 }
 
 /**
- * True for a replica that is only corrupt because it was reported: its stamp and length are right, and it is not chosen
+ * True for a replica that is marked corrupt only because of a report: its stamp and length match, and it is not chosen
  * for deletion.
  */
 export function isSuspect(flags: number): boolean {

@@ -19,7 +19,9 @@ export class BlockReportLeaseManager {
     this.lengthMs = lengthMs;
   }
 
-  /** Returns a lease id, which is never 0, or 0 when no lease is free. A datanode that asks again gets a new lease. */
+  /**
+   * Returns a lease id, which is never 0, or 0 when no lease is free. A datanode that requests again gets a new lease.
+   */
   request(datanode: Datanode, nowMs: number): number {
     this.leases.delete(datanode);
     for (const [holder, lease] of this.leases) {
@@ -42,7 +44,7 @@ export class BlockReportLeaseManager {
     return false;
   }
 
-  /** The datanode has finished its report, or is gone. */
+  /** Releases the lease of a datanode that has finished its report or is lost. */
   release(datanode: Datanode): void {
     this.leases.delete(datanode);
   }

@@ -2,7 +2,7 @@ import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { Failure } from '@rfs/base/failure';
 import { isId } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
-import type { HeartbeatAnswer } from '../datanodes/commands.js';
+import type { HeartbeatResult } from '../datanodes/commands.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { MAX_CACHED_REPLICAS } from '../datanodes/datanode-cache.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
@@ -24,7 +24,7 @@ import type { BlockReportLeaseManager } from './block-report-lease-manager.js';
 import type { FullReportProcessor, ReportDone } from './full-report-processor.js';
 import type { ReportProcessor } from './report-processor.js';
 
-const REGISTER: HeartbeatAnswer = {
+const REGISTER: HeartbeatResult = {
   commands: [{ kind: 'register' }],
   fullReportLeaseId: 0,
   verify: [],
@@ -46,7 +46,7 @@ export class DatanodeHandler {
 
   constructor(
     context: BlockContext,
-    parts: {
+    deps: {
       readonly datanodes: DatanodeManager;
       readonly leases: BlockReportLeaseManager;
       readonly adminManager: DatanodeAdminManager;
@@ -57,16 +57,16 @@ export class DatanodeHandler {
     },
   ) {
     this.context = context;
-    this.datanodes = parts.datanodes;
-    this.leases = parts.leases;
-    this.adminManager = parts.adminManager;
-    this.dispatcher = parts.dispatcher;
-    this.reports = parts.reports;
-    this.reportProcessor = parts.reportProcessor;
-    this.safeMode = parts.safeMode;
+    this.datanodes = deps.datanodes;
+    this.leases = deps.leases;
+    this.adminManager = deps.adminManager;
+    this.dispatcher = deps.dispatcher;
+    this.reports = deps.reports;
+    this.reportProcessor = deps.reportProcessor;
+    this.safeMode = deps.safeMode;
   }
 
-  /** Refuses a datanode whose uuid another one has (REFUSED). */
+  /** Registers a datanode. Fails with REFUSED if another running datanode has the same uuid. */
   register(registration: DatanodeRegistration, nowMs: number): Datanode | Failure {
     this.context.nowMs = nowMs;
     const refused = checkRegistration(this.context, this.datanodes, registration);
@@ -79,10 +79,10 @@ export class DatanodeHandler {
   }
 
   /**
-   * `ip` is the address of the socket. A datanode that is unknown, dead or has moved is told to register. One whose
-   * storages cannot be accepted counts as dead, and the answer has the reason.
+   * Handles a heartbeat. `ip` is the socket's remote address. A datanode that is unknown, dead or has moved is told to
+   * register. A datanode whose storages cannot be accepted counts as dead, and the response has the reason.
    */
-  heartbeat(uuid: string, ip: string, xferPort: number, report: HeartbeatReport, nowMs: number): HeartbeatAnswer {
+  heartbeat(uuid: string, ip: string, xferPort: number, report: HeartbeatReport, nowMs: number): HeartbeatResult {
     this.context.nowMs = nowMs;
     const datanode = this.datanodes.get(uuid);
     if (datanode === undefined || !this.datanodes.isRegistered(uuid, ip, xferPort)) return REGISTER;
@@ -100,20 +100,20 @@ export class DatanodeHandler {
       this.context.parity.reported(datanode, report.parity, nowMs);
     const mayReport = report.requestFullReportLease && !this.reports.isFull;
     const fullReportLeaseId = mayReport ? this.leases.request(datanode, nowMs) : 0;
-    const leads = this.context.leader && report.withholdOrders !== true;
-    const obeys = leads && !this.safeMode.on;
+    const leads = this.context.leader && report.withholdCommands !== true;
+    const acceptsCommands = leads && !this.safeMode.on;
     return {
-      commands: obeys ? this.dispatcher.commands(datanode, report.xmitsInProgress, nowMs) : [],
+      commands: acceptsCommands ? this.dispatcher.commands(datanode, report.xmitsInProgress, nowMs) : [],
       fullReportLeaseId,
-      verify: obeys && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
+      verify: acceptsCommands && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
       wantsReport: leads && datanode.owesReport,
     };
   }
 
   /**
    * Queues the storage reports of one RPC call. `tick` processes them. `done` is called once for each of them. Refuses
-   * an unregistered sender (UNREGISTERED: answer with a register command), an expired lease (INVALID_REPORT_LEASE)
-   * and storages that cannot be accepted (REFUSED).
+   * an unregistered sender (UNREGISTERED: respond with a register command), an expired lease (INVALID_REPORT_LEASE) and
+   * storages that cannot be accepted (REFUSED).
    */
   fullReport(
     uuid: string,
@@ -142,8 +142,9 @@ export class DatanodeHandler {
   }
 
   /**
-   * Processes the incremental report of one storage at once. Refuses an unregistered sender (UNREGISTERED), and a storage
-   * that cannot be accepted (REFUSED). A report about a failed storage is ignored: it was queued before the failure.
+   * Processes the incremental report of one storage at once. Refuses an unregistered sender (UNREGISTERED), and a
+   * storage that cannot be accepted (REFUSED). A report about a failed storage is ignored: it was queued before the
+   * failure.
    */
   incrementalReport(
     uuid: string,
@@ -156,7 +157,7 @@ export class DatanodeHandler {
     if (datanode?.alive !== true) return new Failure('UNREGISTERED', `datanode ${uuid} is not registered`);
     let target = datanode.storage(storage.id);
     if (target === undefined) {
-      // Failed storages are missing in heartbeats. If this is a new one instead, its first full report has the replicas.
+      // Heartbeats omit failed storages. If this storage is new instead, its first full report will list the replicas.
       if (datanode.heartbeatSinceRegistration && datanode.failedVolumes > 0) return undefined;
       const refused = checkStorages(this.context, datanode, [storage]);
       if (refused !== undefined) return refused;
@@ -170,7 +171,7 @@ export class DatanodeHandler {
     return undefined;
   }
 
-  /** Takes the ids of all replicas that a datanode has cached. Refuses more than a datanode can have (REFUSED). */
+  /** Records the ids of all replicas that a datanode has cached. Fails with REFUSED if there are implausibly many. */
   cacheReport(uuid: string, blocks: readonly number[]): Failure | undefined {
     if (blocks.length > MAX_CACHED_REPLICAS) {
       return new Failure('REFUSED', `a cache report may have at most ${MAX_CACHED_REPLICAS} blocks`);
@@ -179,11 +180,11 @@ export class DatanodeHandler {
     return undefined;
   }
 
-  /** Processes digests that a datanode already had. Returns a failure if some are malformed. */
-  processDigests(uuid: string, parts: readonly ReplicaDigests[]): Failure | undefined {
+  /** Processes the digests of a datanode's existing replicas. Returns a failure if any are malformed. */
+  processDigests(uuid: string, deps: readonly ReplicaDigests[]): Failure | undefined {
     const datanode = this.datanodes.get(uuid);
     let failure: Failure | undefined;
-    for (const digests of parts) {
+    for (const digests of deps) {
       const storage = datanode?.storage(digests.storageId);
       if (storage !== undefined) failure ??= processDigests(this.context, storage, digests);
     }
@@ -192,7 +193,7 @@ export class DatanodeHandler {
 }
 
 /**
- * Processes a part of the digests that a datanode has for its replicas. Digests are ignored if the map does not know
+ * Processes one chunk of the digests that a datanode has for its replicas. Digests are ignored if the map does not know
  * the replica, or knows it with another stamp or length; the datanode will send them again. Returns a failure for
  * malformed entries.
  */

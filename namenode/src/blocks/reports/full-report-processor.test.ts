@@ -56,9 +56,9 @@ test('incremental reports after the mark have priority over the older entries, w
 
 test('after a restart, the first reports of all datanodes give the right sums, whatever the slices are', () => {
   const blocks = 12;
-  const holders = fc.array(fc.subarray([0, 1, 2, 3]), { minLength: blocks, maxLength: blocks });
+  const sources = fc.array(fc.subarray([0, 1, 2, 3]), { minLength: blocks, maxLength: blocks });
   fc.assert(
-    fc.property(holders, fc.integer({ min: 1, max: 9 }), fc.constantFrom(0, 0.5, 1), (places, slice, threshold) => {
+    fc.property(sources, fc.integer({ min: 1, max: 9 }), fc.constantFrom(0, 0.5, 1), (places, slice, threshold) => {
       const cluster = new TestCluster({ safeModeThreshold: threshold, replicationWorkMultiplier: 0 }).start(4);
       for (let id = 1; id <= blocks; id++) cluster.restore(id);
       cluster.blocks.endRebuild(1001 as GenerationStamp);

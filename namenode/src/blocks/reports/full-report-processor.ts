@@ -4,7 +4,8 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
-import { EPOCH_MASK, NO_STORAGE, RBW, unitOf } from '../map/block-map.js';
+import { blockIndexOf, EPOCH_MASK, NO_STORAGE, RBW } from '../map/block-map.js';
+import { MAX_LOOKUPS } from '../map/id-index.js';
 import { type FullReport, ReplicaState } from '../types.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
 import type { ReportProcessor } from './report-processor.js';
@@ -12,29 +13,32 @@ import type { ReportProcessor } from './report-processor.js';
 /** Called once a storage's report has been processed, or was found malformed or outdated. */
 export type ReportDone = (failure: Failure | undefined) => void;
 
-/** This many entries are decoded together. */
-const BATCH_ENTRIES = 128;
-/** No lease for a report is given while the reports in memory have this size. That is about nine million replicas. */
+/**
+ * No block report lease is granted while the reports in memory reach this size, which is about nine million replicas.
+ */
 const MAX_HELD_BYTES = 128 << 20;
-/** The cost of looking at a block, as a share of one entry in the budget. */
-const LOOK = 0.25;
+/** The cost of examining a block, in budget entries. */
+const SCAN_COST = 0.25;
 
 interface Job {
   readonly storage: Storage;
-  /** The storage's number when the report arrived. If the storage has another number now, the report is outdated. */
+  /** The storage's index when the report arrived. If the index has changed since, the report is outdated. */
   readonly index: number;
   readonly epoch: number;
   cursor: ReportCursor;
   onReplica: FullReport['onReplica'];
   sizeBytes: number;
   done: ReportDone;
-  /** There was a heartbeat since this node became the leader, so the content of the report is newer than that. */
+  /**
+   * True if the storage sent a heartbeat after this node became the leader, so that the report postdates the change of
+   * leader.
+   */
   fresh: boolean;
   started: boolean;
 }
 
 /**
- * Processes full reports, one after another, in slices.
+ * Processes full reports, one after another, in time slices.
  *
  * When a report arrives, the storage's epoch is increased. Every replica has the epoch of its last report, in two bits.
  * Incremental reports that arrive later set the new epoch, and have priority over the older entries of the full report.
@@ -42,22 +46,27 @@ interface Job {
  * not reported, and are removed from the map. For each storage, at most one report is being processed and one is
  * waiting. So the two newest epochs are never mistaken for old ones.
  *
- * Finding the replicas that were not reported takes a pass over the whole map, so several reports share one. It begins when no
- * other report waits, or when the other reports have taken as long as the pass will.
+ * Finding the replicas that were not reported takes a pass over the whole map, so several reports share one pass. The
+ * pass begins when no other report waits, or when the other reports have taken as long as the pass will.
  */
 export class FullReportProcessor {
   private readonly context: BlockContext;
   private readonly reportProcessor: ReportProcessor;
   private readonly queue: Job[] = [];
-  /** The reports that lack replicas, by storage number. `isIncomplete` has 1 for the same numbers. */
+  /** The reports that omit known replicas, by storage index. `isIncomplete` is 1 at the same indexes. */
   private readonly incomplete = new Map<number, Job>();
   private readonly isIncomplete = new Uint8Array(NO_STORAGE);
   /** The number of entries that were processed while `incomplete` had reports. */
-  private entriesMeanwhile = 0;
+  private entriesWhileIncomplete = 0;
   /** The next slot of the pass; 0 while none runs. */
   private sweep = 0;
   private heldBytes = 0;
-  private readonly entries = new ReportEntries(BATCH_ENTRIES);
+  private readonly entries = new ReportEntries(MAX_LOOKUPS);
+  /**
+   * The block of each entry, and its slot. Only the log adds and removes blocks, so the slots stay valid during a step.
+   */
+  private readonly blockIds = new Float64Array(MAX_LOOKUPS);
+  private readonly slots = new Int32Array(MAX_LOOKUPS);
 
   constructor(context: BlockContext, reportProcessor: ReportProcessor) {
     this.context = context;
@@ -69,7 +78,10 @@ export class FullReportProcessor {
     return this.queue.length + this.incomplete.size;
   }
 
-  /** True while datanodes should keep their reports. Otherwise all would be in memory while the map is rebuilt. */
+  /**
+   * True while datanodes should delay their reports. Otherwise all reports would accumulate in memory while the map is
+   * rebuilt.
+   */
   get isFull(): boolean {
     return this.heldBytes >= MAX_HELD_BYTES;
   }
@@ -98,17 +110,17 @@ export class FullReportProcessor {
     this.queue.push({ storage, index, epoch, cursor, onReplica, sizeBytes, done, fresh, started: false });
   }
 
-  /** The reports that have arrived so far do not end the staleness of their storages. */
+  /** Marks the reports received so far as outdated, so that they do not clear the stale flag of their storages. */
   outdate(): void {
     for (const job of [...this.queue, ...this.incomplete.values()]) job.fresh = false;
   }
 
-  /** Processes up to `budget` entries. Returns the rest of the budget. Does nothing while the map is being rebuilt. */
+  /** Processes up to `budget` entries. Returns the remaining budget. Does nothing while the map is being rebuilt. */
   step(budget: number): number {
     let left = budget;
     while (left > 0 && this.waiting > 0 && !this.context.rebuilding) {
       const job = this.queue[0];
-      const isPassDue = this.sweep > 0 || this.entriesMeanwhile > LOOK * this.context.map.highSlot;
+      const isPassDue = this.sweep > 0 || this.entriesWhileIncomplete > SCAN_COST * this.context.map.highSlot;
       if (job === undefined || isPassDue || this.incomplete.has(job.index)) left = this.sweepUnreported(left);
       else if (this.isOutdated(job)) this.finish(job, undefined);
       else left = this.processEntries(job, left);
@@ -130,8 +142,9 @@ export class FullReportProcessor {
       this.finish(job, new Failure('IO', `block report of ${job.storage.id}: ${error.message}`));
       return budget;
     }
+    this.findSlots(count);
     for (let at = 0; at < count; at++) this.processEntry(job, at);
-    if (this.incomplete.size > 0) this.entriesMeanwhile += count;
+    if (this.incomplete.size > 0) this.entriesWhileIncomplete += count;
     if (count > 0) return Math.max(budget - count, 0);
     if (unreported(job) === 0) this.succeed(job);
     else {
@@ -140,6 +153,12 @@ export class FullReportProcessor {
       this.isIncomplete[job.index] = 1;
     }
     return budget;
+  }
+
+  private findSlots(count: number): void {
+    const { blockIds, entries } = this;
+    for (let at = 0; at < count; at++) blockIds[at] = owningBlockId(entries.ids[at] as BlockId);
+    this.context.map.slotsOf(blockIds, count, this.slots);
   }
 
   private processEntry(job: Job, at: number): void {
@@ -151,14 +170,14 @@ export class FullReportProcessor {
     const { storage, epoch } = job;
     const { map, leader } = this.context;
     if (Number.isNaN(id)) return;
-    const slot = map.slotOf(owningBlockId(id));
+    const slot = this.slots[at] as number;
     const deleted = storage.deletedSinceMark;
     if (deleted !== undefined && deleted.size > 0 && deleted.has(id)) return;
     job.onReplica?.(id);
     if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
     if (slot < 0 && storage.reportCount === 0 && leader && !this.context.isUnissued(stamp)) return;
     if (slot >= 0) {
-      const ref = map.find(slot, storage.index, unitOf(id));
+      const ref = map.find(slot, storage.index, blockIndexOf(id));
       const isNewer = ref >= 0 && isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch);
       if (isNewer && !this.isFinished(storage, slot, ref, stamp, state)) return;
     }
@@ -167,24 +186,24 @@ export class FullReportProcessor {
 
   /**
    * True when the last incremental report said that the replica is being written, and the full report has it finalized.
-   * Then the full report is newer, whatever the epochs say: it has replaced another one that was waiting, or the
+   * Then the full report is newer, regardless of the epochs: it has replaced another one that was waiting, or the
    * incremental report had to wait for its block.
    */
   private isFinished(storage: Storage, slot: number, ref: number, stamp: number, state: ReplicaState): boolean {
     const { map, open } = this.context;
     if (state !== ReplicaState.FINALIZED || (map.flagsAt(slot, ref) & RBW) === 0) return false;
-    return stamp >= (open.get(slot)?.of(storage, map.unitAt(slot, ref))?.stamp ?? map.stampOf(slot));
+    return stamp >= (open.get(slot)?.of(storage, map.blockIndexAt(slot, ref))?.stamp ?? map.stampOf(slot));
   }
 
-  /** Removes the replicas that are missing in the incomplete reports. */
+  /** Removes the replicas that the reports in `incomplete` omit. */
   private sweepUnreported(budget: number): number {
     const { map } = this.context;
     let left = budget;
     while (left > 0 && this.sweep < map.highSlot && this.incomplete.size > 0) {
       const slot = this.sweep++;
-      left -= LOOK;
+      left -= SCAN_COST;
       if (!map.inUse(slot)) continue;
-      while (this.removeUnreported(slot)) left -= 1 - LOOK;
+      while (this.removeUnreported(slot)) left -= 1 - SCAN_COST;
     }
     if (this.sweep >= map.highSlot) {
       for (const job of this.incomplete.values()) {
@@ -194,7 +213,7 @@ export class FullReportProcessor {
     }
     if (this.incomplete.size === 0) {
       this.sweep = 0;
-      this.entriesMeanwhile = 0;
+      this.entriesWhileIncomplete = 0;
     }
     return left;
   }
@@ -214,10 +233,13 @@ export class FullReportProcessor {
     return false;
   }
 
-  /** The datanode may have left a hinted replica out because it believes in the former owner. A check will tell. */
+  /**
+   * Removes an unreported replica. A hinted replica is checked instead: the datanode may have omitted it because it
+   * still attributes the replica to the source nameservice.
+   */
   private dropUnreported(slot: number, ref: number, { storage, epoch }: Job): void {
     const { map, replicas, checks } = this.context;
-    if (map.isHinted(slot)) checks.ask(slot, storage.datanode, map.replicaIdAt(slot, ref));
+    if (map.isHinted(slot)) checks.request(slot, storage.datanode, map.replicaIdAt(slot, ref));
     if (map.isHinted(slot) || map.isImported(slot)) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
     else this.reportProcessor.removeReplica(slot, ref, storage);
   }
@@ -234,7 +256,7 @@ export class FullReportProcessor {
     this.finish(job, undefined);
   }
 
-  /** `job` is an incomplete one, or the first of the queue. */
+  /** Completes `job`, which is in `incomplete` or at the head of the queue. */
   private finish(job: Job, failure: Failure | undefined): void {
     if (this.incomplete.delete(job.index)) this.isIncomplete[job.index] = 0;
     else this.queue.shift();

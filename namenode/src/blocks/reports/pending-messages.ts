@@ -9,14 +9,14 @@ export interface QueuedMessage {
   readonly id: BlockId;
   readonly storage: Storage;
   /**
-   * The storage's number when it reported. If the storage was lost since then, it has another number, and the message
-   * is outdated.
+   * The storage's index at the time of the report. If the storage was lost since, the index differs and the message is
+   * outdated.
    */
   readonly storageIndex: number;
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly state: ReplicaState | undefined;
-  readonly print: Fingerprint | undefined;
+  readonly fingerprint: Fingerprint | undefined;
 }
 
 /**
@@ -41,7 +41,7 @@ export class PendingDatanodeMessages {
     const block = owningBlockId(message.id);
     const queue = this.byBlock.get(block);
     const last = queue?.findLast(({ id, storage }) => id === message.id && storage === message.storage);
-    if (last !== undefined && saysTheSame(last, message)) return true;
+    if (last !== undefined && isSameMessage(last, message)) return true;
     if (this.count >= this.limit) return false;
     if (queue === undefined) this.byBlock.set(block, [message]);
     else queue.push(message);
@@ -64,7 +64,7 @@ export class PendingDatanodeMessages {
     return queue;
   }
 
-  /** The storage has sent a newer report about its replica. Its older messages up to that stamp are removed. */
+  /** Removes the storage's queued messages about a replica, up to `stamp`, because a newer report has arrived. */
   supersede(id: BlockId, storage: Storage, stamp: GenerationStamp): void {
     if (this.count === 0) return;
     const block = owningBlockId(id);
@@ -87,7 +87,9 @@ export class PendingDatanodeMessages {
   }
 }
 
-function saysTheSame(a: QueuedMessage, b: QueuedMessage): boolean {
+function isSameMessage(a: QueuedMessage, b: QueuedMessage): boolean {
   const sameReplica = a.stamp === b.stamp && a.lengthBytes === b.lengthBytes && a.state === b.state;
-  return sameReplica && a.storageIndex === b.storageIndex && (b.print === undefined || a.print !== undefined);
+  return (
+    sameReplica && a.storageIndex === b.storageIndex && (b.fingerprint === undefined || a.fingerprint !== undefined)
+  );
 }

@@ -49,7 +49,7 @@ export class ReportCursor {
 
   /** Reads at most `most` entries. Returns their number, which is 0 at the end. */
   read(into: ReportEntries, most: number): number {
-    // A damaged header may have a negative number, or one that is not whole.
+    // A corrupt header may have a negative or non-integer count.
     const count = Math.min(most, into.ids.length, this.total - this.entry);
     if (!Number.isInteger(count) || count < 0) throw new MalformedBytes(`a block report of ${this.total} entries`);
     const { reader } = this;
@@ -124,7 +124,7 @@ export class ReportCursor {
 function decode(reader: ByteReader, into: ReportEntries, at: number): void {
   into.ids[at] = reader.zigzagId();
   const length = reader.varint64();
-  // PERF: the remainder of such a large number takes as long as the rest of the entry.
+  // PERF: the modulo operation on such a large number takes as long as decoding the rest of the entry.
   into.lengths[at] = length < LENGTH_LIMIT ? length : length % LENGTH_LIMIT;
   into.stamps[at] = reader.varint64();
   into.states[at] = stateOf(reader.varint32() & STATE_MASK);

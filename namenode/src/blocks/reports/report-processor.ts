@@ -2,8 +2,8 @@ import { type BlockId, type GenerationStamp, LAST_RESERVED_BLOCK_ID } from '@rfs
 import { groupNumberOf, internalBlockId, isStripedId, owningBlockId, widthOf } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { CONFIRMED, CORRUPT, EPOCH_MASK, EXCESS, HINTED, MISMATCHED, RBW, unitOf } from '../map/block-map.js';
-import { orderOrphanDeletion, repeatDeletion } from '../redundancy/deletion.js';
+import { blockIndexOf, CONFIRMED, CORRUPT, EPOCH_MASK, EXCESS, HINTED, MISMATCHED, RBW } from '../map/block-map.js';
+import { repeatDeletion, scheduleOrphanDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { isSuspect } from '../redundancy/suspect-replicas.js';
 import type { BlockRef, Fingerprint, IncrementalEntry } from '../types.js';
@@ -30,9 +30,9 @@ export class ReportProcessor {
   }
 
   /**
-   * The storage has a replica of the block in `slot`; -1 is an unknown block. `epoch` is that of the full report that
-   * contains the replica, or else the storage's. `hint` is the datanode whose replica is deleted first if there are too
-   * many now. `print` is the digest of a finalized replica, if it was reported.
+   * Processes a storage's report of a replica of the block in `slot`, which is -1 for an unknown block. `epoch` is that
+   * of the full report that contains the replica, or else the storage's. `hint` is the datanode whose replica is
+   * deleted first if there are too many now. `fingerprint` is the digest of a finalized replica, if it was reported.
    */
   processReplica(
     slot: number,
@@ -43,28 +43,35 @@ export class ReportProcessor {
     state: ReplicaState,
     epoch: number,
     hint?: Datanode,
-    print?: Fingerprint,
+    fingerprint?: Fingerprint,
   ): void {
     const { map, replicas } = this.context;
     if (slot < 0) {
-      this.unknown(storage, id, stamp, lengthBytes, state, print);
+      this.unknown(storage, id, stamp, lengthBytes, state, fingerprint);
       return;
     }
-    const unit = unitOf(id);
-    const ref = map.find(slot, storage.index, unit);
+    const blockIndex = blockIndexOf(id);
+    const ref = map.find(slot, storage.index, blockIndex);
     if (this.isAhead(stamp)) {
       if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
-      this.enqueue(storage, id, stamp, lengthBytes, state, print);
+      this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
       return;
     }
     this.messages.supersede(id, storage, stamp);
     const policy = map.codingOf(slot);
     const verdict =
-      policy !== undefined && unit >= widthOf(policy)
+      policy !== undefined && blockIndex >= widthOf(policy)
         ? 'corrupt'
-        : checkReplica(map.stateOf(slot), map.stampOf(slot), map.unitLength(slot, unit), state, stamp, lengthBytes);
+        : checkReplica(
+            map.stateOf(slot),
+            map.stampOf(slot),
+            map.internalLength(slot, blockIndex),
+            state,
+            stamp,
+            lengthBytes,
+          );
     if (verdict !== 'finalized' && !this.context.populating && map.stateOf(slot) === BlockState.COMPLETE) {
-      const hasAllBytes = stamp >= map.stampOf(slot) && lengthBytes >= map.unitLength(slot, unit);
+      const hasAllBytes = stamp >= map.stampOf(slot) && lengthBytes >= map.internalLength(slot, blockIndex);
       if (hasAllBytes) this.redundancy.replicaReopened(slot);
     }
     switch (verdict) {
@@ -75,17 +82,17 @@ export class ReportProcessor {
       case 'unfinalized':
         if (!this.context.leader) {
           if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
-          this.enqueue(storage, id, stamp, lengthBytes, state, print);
+          this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
           return;
         }
-        if (verdict === 'corrupt') this.corrupt(slot, storage, unit, ref, stamp, lengthBytes, epoch);
-        else this.unfinalized(slot, storage, unit, ref, epoch);
+        if (verdict === 'corrupt') this.corrupt(slot, storage, blockIndex, ref, stamp, lengthBytes, epoch);
+        else this.unfinalized(slot, storage, blockIndex, ref, epoch);
         return;
       case 'writing':
-        this.writing(slot, storage, unit, ref, stamp, lengthBytes, epoch);
+        this.writing(slot, storage, blockIndex, ref, stamp, lengthBytes, epoch);
         return;
       case 'finalized':
-        this.finalized(slot, storage, unit, ref, stamp, lengthBytes, epoch, hint, print);
+        this.finalized(slot, storage, blockIndex, ref, stamp, lengthBytes, epoch, hint, fingerprint);
     }
   }
 
@@ -113,30 +120,30 @@ export class ReportProcessor {
       ReplicaState.FINALIZED,
       storage.epoch,
       hint,
-      entry.print,
+      entry.fingerprint,
     );
     if (entry.verified) this.verified(storage, id, stamp);
   }
 
-  /** The storage has deleted its replica. */
+  /** Processes the report that the storage has deleted its replica. */
   deleted(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
     const { map } = this.context;
     storage.deletedSinceMark?.add(id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0) {
-      if (this.mayStillCome(stamp)) this.enqueue(storage, id, stamp, 0, undefined, undefined);
+      if (this.mayBeFutureStamp(stamp)) this.enqueue(storage, id, stamp, 0, undefined, undefined);
       else this.messages.supersede(id, storage, stamp);
       return;
     }
     this.messages.supersede(id, storage, stamp);
-    const ref = map.find(slot, storage.index, unitOf(id));
+    const ref = map.find(slot, storage.index, blockIndexOf(id));
     if (ref >= 0) this.removeReplica(slot, ref, storage);
   }
 
   /** Removes a replica from the map. */
   removeReplica(slot: number, ref: number, storage: Storage | undefined): void {
     const { history, map, open, replicas, nowMs } = this.context;
-    if (storage !== undefined) open.get(slot)?.forget(storage, map.unitAt(slot, ref));
+    if (storage !== undefined) open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
     replicas.drop(slot, ref);
     this.redundancy.refresh(slot);
     if (storage !== undefined && this.redundancy.hasNone(slot))
@@ -144,14 +151,14 @@ export class ReportProcessor {
   }
 
   /**
-   * A reader or datanode found wrong data in a replica (reportBadBlocks). Unknown replicas and other stamps are
-   * ignored.
+   * Marks a replica that a reader or datanode reported as corrupt (reportBadBlocks). Unknown replicas and other stamps
+   * are ignored.
    */
   markCorrupt(storage: Storage, block: BlockRef, by: string): void {
     const { map, replicas, history, suspects, nowMs } = this.context;
     const slot = map.slotOf(owningBlockId(block.id));
     if (slot < 0) return;
-    const ref = map.find(slot, storage.index, unitOf(block.id));
+    const ref = map.find(slot, storage.index, blockIndexOf(block.id));
     if (ref < 0 || replicas.stampAt(slot, ref) !== block.stamp) return;
     const flags = map.flagsAt(slot, ref);
     replicas.setFlags(slot, ref, flags | CORRUPT);
@@ -161,13 +168,13 @@ export class ReportProcessor {
     this.redundancy.refresh(slot);
   }
 
-  /** The datanode has checked the replica that it has just reported, and it is good. */
+  /** Records that the datanode has successfully verified the replica that it just reported. */
   private verified(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
     const { map, digests, pending, suspects } = this.context;
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
     digests.verified(slot, storage);
-    const ref = map.find(slot, storage.index, unitOf(id));
+    const ref = map.find(slot, storage.index, blockIndexOf(id));
     if (ref < 0 || !suspects.clearSuspicion(slot, ref)) return;
     pending.arrived(slot, storage.datanode);
     this.redundancy.refresh(slot);
@@ -185,28 +192,38 @@ export class ReportProcessor {
     const { map, table } = this.context;
     for (const message of queue) {
       if (table.get(message.storageIndex) !== message.storage) continue;
-      const { id, storage, stamp, lengthBytes, state, print } = message;
+      const { id, storage, stamp, lengthBytes, state, fingerprint } = message;
       if (state === undefined) this.deleted(storage, id, stamp);
       else
-        this.processReplica(map.slotOf(block), storage, id, stamp, lengthBytes, state, storage.epoch, undefined, print);
+        this.processReplica(
+          map.slotOf(block),
+          storage,
+          id,
+          stamp,
+          lengthBytes,
+          state,
+          storage.epoch,
+          undefined,
+          fingerprint,
+        );
     }
   }
 
   /**
-   * If the block came from another nameservice, the report may be from before that, and the former owner may have had the
-   * replica deleted since. So the datanode must confirm it.
+   * Adds a reported replica. For an imported block the datanode must confirm the replica: the report may predate the
+   * import, and the source nameservice may have deleted the replica since.
    */
-  private add(slot: number, storage: Storage, unit: number, flags: number, epoch: number, hint?: Datanode): void {
+  private add(slot: number, storage: Storage, blockIndex: number, flags: number, epoch: number, hint?: Datanode): void {
     const { map, replicas, checks } = this.context;
-    replicas.add(slot, storage, unit, flags, epoch);
+    replicas.add(slot, storage, blockIndex, flags, epoch);
     if ((map.marksOf(slot) & (HINTED | CONFIRMED)) !== 0)
-      checks.ask(slot, storage.datanode, internalBlockId(map.idOf(slot), unit), hint);
+      checks.request(slot, storage.datanode, internalBlockId(map.idOf(slot), blockIndex), hint);
   }
 
   private writing(
     slot: number,
     storage: Storage,
-    unit: number,
+    blockIndex: number,
     ref: number,
     stamp: GenerationStamp,
     lengthBytes: number,
@@ -214,44 +231,45 @@ export class ReportProcessor {
   ): void {
     const { map, open, replicas } = this.context;
     const construction = open.get(slot);
-    const before = construction?.of(storage, unit);
+    const before = construction?.of(storage, blockIndex);
     const late = before?.finalized === true && before.stamp >= stamp;
     if (ref >= 0 && late) {
       replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
       return;
     }
-    construction?.addReported(storage, unit, stamp, lengthBytes, false);
-    if (ref < 0) this.add(slot, storage, unit, RBW, epoch);
+    construction?.addReported(storage, blockIndex, stamp, lengthBytes, false);
+    if (ref < 0) this.add(slot, storage, blockIndex, RBW, epoch);
     else replicas.touch(slot, ref, storage, RBW, epoch);
   }
 
   private finalized(
     slot: number,
     storage: Storage,
-    unit: number,
+    blockIndex: number,
     ref: number,
     stamp: GenerationStamp,
     lengthBytes: number,
     epoch: number,
     hint: Datanode | undefined,
-    print: Fingerprint | undefined,
+    fingerprint: Fingerprint | undefined,
   ): void {
     const { map, open, pending, replicas, digests, suspects } = this.context;
-    if (open.size > 0) open.get(slot)?.addReported(storage, unit, stamp, lengthBytes, true);
+    if (open.size > 0) open.get(slot)?.addReported(storage, blockIndex, stamp, lengthBytes, true);
     const before = ref < 0 ? 0 : map.flagsAt(slot, ref);
-    // A damaged replica is reported like a good one. Its repair is only done when it is reported as verified.
+    // A corrupt replica is reported like a good one, so its repair is complete only when it is reported as verified.
     if (pending.size > 0 && (!isSuspect(before) || (before & RBW) !== 0)) pending.arrived(slot, storage.datanode);
     if (ref < 0) {
-      this.add(slot, storage, unit, 0, epoch, hint);
-      if (print !== undefined) digests.record(slot, map.find(slot, storage.index, unit), print.high, print.low);
+      this.add(slot, storage, blockIndex, 0, epoch, hint);
+      if (fingerprint !== undefined)
+        digests.record(slot, map.find(slot, storage.index, blockIndex), fingerprint.high, fingerprint.low);
       this.redundancy.replicaAdded(slot, storage, hint);
     } else {
-      // An order to delete the replica may be on its way. It still fits if a repair has kept the stamp.
+      // A delete command for the replica may be in flight, and still applies if a repair has kept the stamp.
       const outdated = RBW | MISMATCHED | CORRUPT | (replicas.stampAt(slot, ref) === stamp ? 0 : EXCESS);
       const healed = before & ~((before & MISMATCHED) !== 0 ? outdated : RBW);
       replicas.touch(slot, ref, storage, healed, epoch);
-      if (print !== undefined) digests.record(slot, ref, print.high, print.low);
-      // Reports of damage from the time when the replica was being written can be checked now.
+      if (fingerprint !== undefined) digests.record(slot, ref, fingerprint.high, fingerprint.low);
+      // Corruption that was reported while the replica was being written can be verified now.
       if ((before & RBW) !== 0 && isSuspect(healed)) suspects.add(slot);
       if ((healed & ~EPOCH_MASK) === (before & ~EPOCH_MASK)) {
         if ((healed & EXCESS) !== 0 && this.context.populating)
@@ -267,7 +285,7 @@ export class ReportProcessor {
   private corrupt(
     slot: number,
     storage: Storage,
-    unit: number,
+    blockIndex: number,
     ref: number,
     stamp: GenerationStamp,
     lengthBytes: number,
@@ -275,17 +293,19 @@ export class ReportProcessor {
   ): void {
     const { open, replicas, history, map, nowMs } = this.context;
     history.record(map.idOf(slot), 'ODD', storage.datanode, nowMs);
-    open.get(slot)?.forget(storage, unit);
-    if (ref < 0) this.add(slot, storage, unit, CORRUPT | MISMATCHED, epoch);
+    open.get(slot)?.forget(storage, blockIndex);
+    if (ref < 0) this.add(slot, storage, blockIndex, CORRUPT | MISMATCHED, epoch);
     else replicas.touch(slot, ref, storage, CORRUPT | MISMATCHED, epoch);
-    replicas.setMismatch(slot, map.find(slot, storage.index, unit), stamp, lengthBytes);
+    replicas.setMismatch(slot, map.find(slot, storage.index, blockIndex), stamp, lengthBytes);
     this.redundancy.refresh(slot);
   }
 
-  /** The replica counts as suspect, so its datanode is asked to verify it. That also finalizes it. */
-  private unfinalized(slot: number, storage: Storage, unit: number, ref: number, epoch: number): void {
+  /**
+   * Marks an unfinalized replica as suspect, so that its datanode verifies it. Verification also finalizes the replica.
+   */
+  private unfinalized(slot: number, storage: Storage, blockIndex: number, ref: number, epoch: number): void {
     const { map, replicas, suspects } = this.context;
-    if (ref < 0) this.add(slot, storage, unit, CORRUPT, epoch);
+    if (ref < 0) this.add(slot, storage, blockIndex, CORRUPT, epoch);
     else replicas.touch(slot, ref, storage, CORRUPT | (map.flagsAt(slot, ref) & EXCESS), epoch);
     suspects.add(slot);
     this.redundancy.refresh(slot);
@@ -297,26 +317,26 @@ export class ReportProcessor {
     stamp: GenerationStamp,
     lengthBytes: number,
     state: ReplicaState,
-    print: Fingerprint | undefined,
+    fingerprint: Fingerprint | undefined,
   ): void {
-    if (this.mayStillCome(stamp)) {
-      this.enqueue(storage, id, stamp, lengthBytes, state, print);
+    if (this.mayBeFutureStamp(stamp)) {
+      this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
       return;
     }
     this.messages.supersede(id, storage, stamp);
     if (!this.context.populating) return;
-    if (this.context.federation === undefined) orderOrphanDeletion(this.context, id, stamp, storage.datanode);
+    if (this.context.federation === undefined) scheduleOrphanDeletion(this.context, id, stamp, storage.datanode);
     else this.context.orphans.nominate(storage.datanode, id, stamp);
   }
 
-  private mayStillCome(stamp: GenerationStamp): boolean {
+  private mayBeFutureStamp(stamp: GenerationStamp): boolean {
     return this.context.rebuilding || (this.isAhead(stamp) && this.context.isOwnStamp(stamp));
   }
 
   /**
-   * The applied log has not given out this stamp yet. So the reported version of the block is still to come, and the
-   * replica must not be compared with the present version. This also applies to a node that thinks it leads: another
-   * one may already lead, and this node may learn about it only later.
+   * True if the applied log has not issued this stamp yet. The reported version of the block is then still to be
+   * applied, and the replica must not be compared with the current version. This also holds for a node that considers
+   * itself the leader, because it may have been deposed without knowing.
    */
   private isAhead(stamp: GenerationStamp): boolean {
     return this.context.isUnissued(stamp);
@@ -328,10 +348,10 @@ export class ReportProcessor {
     stamp: GenerationStamp,
     lengthBytes: number,
     state: ReplicaState | undefined,
-    print: Fingerprint | undefined,
+    fingerprint: Fingerprint | undefined,
   ): void {
     if (this.context.isOwnStamp(stamp)) this.raiseHighest(id, stamp);
-    const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, print };
+    const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, fingerprint };
     if (this.messages.add(message)) return;
     storage.contentsStale = true;
     this.context.table.refresh(storage);

@@ -1,7 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { ReplicaWatcher } from '../types.js';
 
-/** The complete() and addBlock() calls that wait for the report of a block's replica. */
+/** The complete() and addBlock() calls that wait for a replica of a block to be reported. */
 export class Watchers {
   private readonly byBlock = new Map<BlockId, ReplicaWatcher[]>();
 
@@ -23,7 +23,7 @@ export class Watchers {
     if (list.length === 0) this.byBlock.delete(block);
   }
 
-  /** Calls all watchers of the block. They may remove themselves during this. */
+  /** Calls all watchers of the block. A watcher may remove itself during the call. */
   wake(block: BlockId): void {
     if (this.byBlock.size === 0) return;
     const list = this.byBlock.get(block);

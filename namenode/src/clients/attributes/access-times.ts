@@ -7,7 +7,7 @@ const COLLECT_MS = 1000;
 /** The maximum number of files in one command. If more were read, the others wait until they are read again. */
 const MAX_FILES = 10_000;
 
-/** Sends the leader the files that were read here. It may do nothing. */
+/** Sends the ids of the files read on this node to the leader, on a best-effort basis. */
 export type SendAccessTimes = (inodeIds: number[]) => void;
 
 /**

@@ -68,8 +68,8 @@ export const quotas = {
       check: (request, deps, caller) => {
         const wrong = checkNumbers(request) ?? checkType(request, deps);
         if (wrong === undefined) return undefined;
-        // HDFS checks the caller first. For a call without mistakes, this is done when it is applied: a repeated call gets its
-        // first answer, even if owners may not set quotas any more.
+        // HDFS checks the caller first. For a valid request, the caller is checked when the command is applied, so that
+        // a retry gets the original response even if owners may no longer set quotas.
         return checkMaySetQuota(deps.machine.limits, caller, commandOf(request)) ?? wrong;
       },
       command: commandOf,

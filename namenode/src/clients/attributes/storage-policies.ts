@@ -22,7 +22,7 @@ export interface StoragePolicyDeps extends ChangeDeps {
   readonly config: ClientsConfig;
 }
 
-/** Refuses a caller whom the settings do not allow to do this with storage policies. */
+/** Refuses the caller if the configuration does not allow them this operation on storage policies. */
 export function mayChange(
   verb: 'set' | 'unset' | 'satisfy',
   deps: StoragePolicyDeps,
@@ -112,8 +112,8 @@ export const storagePolicies = {
     }),
   },
   /**
-   * Marks the inode, as HDFS does, and the leader's TieringService does the work. The value differs for each request, so
-   * the end of the work for an earlier one does not take the mark away.
+   * Marks the inode, as HDFS does; the leader's TieringService does the work. The value is unique per request, so
+   * completing an earlier request does not remove the mark.
    */
   satisfyStoragePolicy: {
     ...attributeChange('satisfyStoragePolicy', 'AT_MOST_ONCE'),

@@ -15,10 +15,10 @@ function setUp(skipped: string[] = [], contextLength?: number) {
   return { lines, log: new AuditLog({ machine, clock, write }, { skipped, contextLength }) };
 }
 
-const answers: unknown[] = [];
+const responses: unknown[] = [];
 const sink = {
-  reply: (answer: unknown) => void answers.push(answer),
-  fail: (refusal: unknown) => void answers.push(refusal),
+  reply: (response: unknown) => void responses.push(response),
+  fail: (refusal: unknown) => void responses.push(refusal),
 };
 const context = { ...internalContext('ann\n', '10.0.0.7'), protocol: undefined, callerContext: 'job "é" of ann' };
 
@@ -33,11 +33,11 @@ test('contexts of callers are cut after they are escaped, and no name of a user 
 
 test('the log leaves out commands of the list, the own calls of the filesystem, and calls that failed', () => {
   const { log, lines } = setUp(['getfileinfo']);
-  answers.length = 0;
+  responses.length = 0;
   const gone = failure('FileNotFoundException', 'gone');
   log.watch(callOf('getFileInfo').audit, { src: '/a' }, context, sink).reply(1);
   log.watch(callOf('delete').audit, { src: '/a' }, internalContext('ann'), sink).reply(2);
   log.watch(callOf('delete').audit, { src: '/a' }, context, sink).fail(gone);
   log.watch(callOf('renewLease').audit, {}, context, sink).reply(3);
-  assert.deepEqual([lines, answers], [[], [1, 2, gone, 3]]);
+  assert.deepEqual([lines, responses], [[], [1, 2, gone, 3]]);
 });

@@ -18,14 +18,17 @@ import type { AuditRule } from './rule.js';
 export interface AuditDeps {
   readonly machine: Pick<StateMachine, 'tree' | 'misses'>;
   readonly clock: Clock;
-  /** Takes a line with its line feed, and must not wait. */
+  /** Writes a line, including its line feed. Must not block. */
   readonly write: (line: string) => void;
 }
 
 export interface AuditSettings {
-  /** Commands without lines (dfs.namenode.audit.log.debug.cmdlist). */
+  /** Commands that are not logged (dfs.namenode.audit.log.debug.cmdlist). */
   readonly skipped: readonly string[];
-  /** The longest context of a caller that is written; undefined if none is (hadoop.caller.context.*). */
+  /**
+   * The maximum length of a logged caller context; undefined if caller contexts are not logged
+   * (hadoop.caller.context.*).
+   */
   readonly contextLength: number | undefined;
 }
 
@@ -44,7 +47,7 @@ export class AuditLog {
     this.settings = settings;
   }
 
-  /** The sink that a handler must answer, so that the call is written to the log once its result is known. */
+  /** Wraps a handler's reply sink, so that the call is logged once its result is known. */
   watch<Response>(
     rule: AnyRule | 'NONE',
     request: unknown,
@@ -92,7 +95,7 @@ export class AuditLog {
     return `${status.owner}:${status.group}:${modeText(status.mode)}`;
   }
 
-  /** Undefined also while a remote store is away: the line is then written without attributes. */
+  /** Also undefined while a remote store is unavailable. The line is then written without attributes. */
   private statusOf(path: string): FileStatus | undefined {
     const status = this.deps.machine.misses.orMiss(() =>
       getFileInfo(treeAt(this.deps.machine.tree, path), NOBODY, path, false),
@@ -100,7 +103,7 @@ export class AuditLog {
     return status instanceof RowMiss || isFailure(status) ? undefined : status;
   }
 
-  /** Where a file or directory will be after a move. A move to a directory leads into it. */
+  /** The path of a file or directory after a move. If the destination is a directory, the entry is moved into it. */
   private shownAfterMove({ src, dst }: Move): string {
     const into = this.statusOf(dst)?.kind === InodeKind.DIRECTORY;
     return into ? `${dst === '/' ? '' : dst}/${src.slice(src.lastIndexOf('/') + 1)}` : dst;
@@ -182,7 +185,7 @@ class WatchedCall implements ReplySink<unknown> {
   }
 }
 
-/** A call whose receiver takes answers as encoded bytes. No rule for such an answer looks into it. */
+/** A watched call whose sink accepts encoded responses. The audit rules of such calls do not inspect the response. */
 class WatchedBytesCall extends WatchedCall {
   replyBytes(response: Uint8Array, stateId: number): void {
     this.record(response);

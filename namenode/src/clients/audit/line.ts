@@ -9,7 +9,7 @@ export interface AuditedCall {
   readonly destination: string | undefined;
   /** owner:group:rwxr-xr-x */
   readonly attributes: string | undefined;
-  /** What the caller says about themselves, such as the name of a job; undefined when it is not written. */
+  /** The caller context, such as the name of a job; undefined if it is not logged. */
   readonly callerContext: string | undefined;
 }
 
@@ -30,7 +30,7 @@ export function auditLine(call: AuditedCall): string {
   );
 }
 
-/** Twice the longest path that can be created. With megabytes in a line, a few calls would push all others out. */
+/** Twice the longest path that can be created. With megabytes per line, a few calls would displace all other lines. */
 const MAX_PATH_LENGTH = 16_000;
 
 function pathText(path: string | undefined): string {

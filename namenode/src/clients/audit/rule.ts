@@ -1,4 +1,4 @@
-/** One line for a part of a call. */
+/** The audit line for one path of a call. */
 export interface AuditedLine {
   readonly allowed: boolean;
   readonly source: string;
@@ -10,22 +10,24 @@ export interface AuditedLine {
  */
 export interface AuditRule<Request, Response> {
   readonly command: string | ((request: Request) => string);
-  /** `answer` is undefined for refused calls. Without a source the line says null. */
-  readonly source?: (request: Request, answer: Response | undefined) => string | undefined;
-  readonly destination?: (request: Request, answer: Response | undefined) => string | undefined;
+  /** `response` is undefined for refused calls. Without a source the line says null. */
+  readonly source?: (request: Request, response: Response | undefined) => string | undefined;
+  readonly destination?: (request: Request, response: Response | undefined) => string | undefined;
   /**
-   * The path whose owner and permissions after the call are in the line. `MOVED` is the destination, or the entry in it if
-   * it was a directory before the call.
+   * The path whose owner and permissions after the call are in the line. `MOVED` is the destination, or the entry in
+   * the destination if that was a directory before the call.
    */
   readonly shown?: 'SOURCE' | 'DESTINATION' | 'MOVED';
-  /** What the line of an answered call says: allowed or not. If undefined, there is no line. By default: allowed. */
-  readonly allowed?: (answer: Response) => boolean | undefined;
+  /**
+   * Whether a successful call is logged as allowed (the default). If the result is undefined, the call is not logged.
+   */
+  readonly allowed?: (response: Response) => boolean | undefined;
   /** The lines of a call that is about several paths. */
-  readonly lines?: (request: Request, answer: Response) => readonly AuditedLine[];
+  readonly lines?: (request: Request, response: Response) => readonly AuditedLine[];
 }
 
-/** For `AuditRule.allowed`: a call that changes nothing when it answers false gets no line then. */
+/** For `AuditRule.allowed`: a call that returns false has changed nothing and is not logged. */
 export const onlyTrue = ({ result }: { readonly result: boolean }): true | undefined => result || undefined;
 
-/** For `AuditRule.allowed`: an answered call gets no line. */
+/** For `AuditRule.allowed`: successful calls are not logged. */
 export const onlyRefusals = (): undefined => undefined;

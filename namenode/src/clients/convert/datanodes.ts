@@ -51,9 +51,9 @@ interface Shown {
 }
 
 /**
- * The state of the datanode at its last heartbeat. The returned message is shared, so it must not be changed.
- * PERF: every located block contains about three datanodes, whose numbers change only every few seconds. So the message
- * is made once. When it is used again, it is also encoded only once.
+ * The state of the datanode at its last heartbeat. The returned message is shared and must not be modified. PERF: every
+ * located block contains about three datanodes, whose statistics change only every few seconds. So the message is built
+ * once, and encoded only once if it is reused.
  */
 export function datanodeInfoMessage(datanode: Datanode, offset: ClockOffset): DatanodeInfoProto {
   const { registration, lastUpdateMs, lastReportMs, adminState } = datanode;
@@ -132,7 +132,7 @@ export function volumeFailures(message: VolumeFailureSummaryProto | undefined): 
   return { directories, lastMs, lostBytes: estimatedCapacityLostTotal };
 }
 
-/** What a datanode has measured of others. Numbers that make no sense are left out. */
+/** The slow peers that a datanode has reported. Invalid measurements are omitted. */
 export function slowPeers(messages: readonly SlowPeerReportProto[]): NonNullable<HeartbeatReport['slowPeers']> {
   return messages
     .map(({ dataNodeId = '', aggregateLatency = 0, median = 0, mad = 0, upperLimitLatency = 0 }) => ({

@@ -6,7 +6,7 @@ import {
   internalBlockBytes,
   internalBlockId,
   policyMessage,
-  usedDataUnits,
+  usedDataBlocks,
   withLengths,
 } from '@rfs/protocol/erasure-coding';
 import { failure, retriable } from '@rfs/protocol/exceptions';
@@ -23,21 +23,21 @@ export interface LocationSource {
   readonly clock: ClockOffset;
   readonly tokens: TokenSource;
   readonly reader: ReaderLocation | undefined;
-  /** This node leads, so no other node knows more about replicas. */
+  /** True on the leader, which has the most complete knowledge of replicas. */
   readonly leads: boolean;
   /** The caller can wait for datanodes that are restarting: see {@link RESTARTING}. */
   readonly mayWait: boolean;
-  /** The caller salvages a file, and also wants the internal blocks that have lost their end. */
+  /** True if the caller salvages a file and also wants truncated internal blocks. */
   readonly listsShort?: boolean | undefined;
 }
 
-/** The answer for a reader that may wait, while all datanodes with one of the blocks have announced that they stop. */
+/** The failure for a reader that may wait, while all datanodes that store one of the blocks are shutting down. */
 export const RESTARTING = failure('RetriableException', 'All datanodes with a block of the file are being restarted.');
 
 /** A storage in the form that messages need. */
 type Place = Pick<Storage, 'datanode' | 'id' | 'type'>;
 
-/** A block as a client is told of it. */
+/** A block as it is returned to a client. */
 interface GrantedBlock {
   readonly id: number;
   readonly stamp: number;
@@ -96,7 +96,7 @@ function withLayout(group: LocatedBlockProto, policy: ErasureCodingPolicy): Loca
 
 /**
  * Adds the locations to a file's blocks. If this node has just started and knows no replica of a complete block yet,
- * the client must ask again: an empty list would cause a BlockMissingException in the user's code. A follower leaves a
+ * the client must retry: an empty list would cause a BlockMissingException in the user's code. A follower leaves a
  * block without locations to the leader (FSNamesystem.checkBlockLocationsWhenObserver), because the applied index says
  * nothing about block reports.
  */
@@ -114,8 +114,9 @@ export function locatedBlocks(source: LocationSource, found: FileBlocks): Locate
     if (isFailure(located)) return located;
     last = located;
   }
-  // Unless the last block is complete, clients add the length of one of its replicas to that of the file. For a block group
-  // that is the length of an internal block, with which they would decode wrongly. So the file ends before an open group.
+  // Unless the last block is complete, clients add the length of one of its replicas to the file's length. For a block
+  // group that is the length of an internal block, which would make them decode incorrectly. So the file ends before an
+  // open group.
   const isGroup = last !== undefined && found.file.ecPolicy !== undefined;
   return {
     fileLength: found.fileLengthBytes,
@@ -138,13 +139,13 @@ function locate(
   const locations = source.blocks.locations(placed.id, source.reader, source.listsShort);
   const isComplete = placed.state === BlockState.COMPLETE;
   const live = locations?.storages ?? [];
-  // Datanodes that will stop come last, so if the first one stops, all of them do.
+  // Datanodes that are shutting down are sorted last, so if the first one is shutting down, all are.
   if (source.mayWait && live[0]?.datanode.isShuttingDown === true) return RESTARTING;
   const storages = isComplete || ecPolicy ? live : [...live, ...silentWriters(source, placed)];
   // A group with too few internal blocks is as unreadable as a block without a replica.
   const isUnreadable =
     isComplete && ecPolicy
-      ? new Set(locations?.units).size < usedDataUnits(ecPolicy, placed.lengthBytes)
+      ? new Set(locations?.blockIndices).size < usedDataBlocks(ecPolicy, placed.lengthBytes)
       : storages.length === 0;
   if (isUnreadable && !source.leads) {
     return failure(
@@ -157,7 +158,7 @@ function locate(
       failure('SafeModeException', `Zero blocklocations for block ${idToText(placed.id)}. Name node is in safe mode.`),
     );
   }
-  // A reader asks the datanodes for the length of a block that is being written.
+  // A reader queries the datanodes for the length of a block that is being written.
   const maxBytes = isComplete ? placed.lengthBytes : Math.max(placed.lengthBytes, blockSizeBytes);
   const located = locatedBlock(
     source,
@@ -169,14 +170,16 @@ function locate(
   const isLost = isComplete && (storages.length === 0 || located.corrupt);
   if (isLost && source.blocks.newerReplicas(placed.id) !== undefined) return { ...located, rfsHasNewerReplicas: true };
   if (ecPolicy === undefined) return located;
-  const units = locations?.units ?? [];
-  const isCached = storages.map(({ datanode }, at) => datanode.cache.has(internalBlockId(placed.id, units[at] ?? 0)));
-  return withLayout(locatedGroup(source, { ...located, isCached }, units, maxBytes), ecPolicy);
+  const blockIndices = locations?.blockIndices ?? [];
+  const isCached = storages.map(({ datanode }, at) =>
+    datanode.cache.has(internalBlockId(placed.id, blockIndices[at] ?? 0)),
+  );
+  return withLayout(locatedGroup(source, { ...located, isCached }, blockIndices, maxBytes), ecPolicy);
 }
 
 /**
- * Dead datanodes that a block was written to. They are added at the end: the other datanodes may tell a reader that
- * they have no data, and without the dead ones it would conclude that the block is empty.
+ * The dead datanodes that a block was written to. They are appended to its locations, because the live datanodes may
+ * report no data, and without the dead ones a reader would conclude that the block is empty.
  */
 function silentWriters({ blocks }: LocationSource, { id }: BlockAtOffset): Place[] {
   return blocks
@@ -193,8 +196,8 @@ function isSomewhere({ blocks }: LocationSource, block: BlockId): boolean {
  * Refuses a reader whose file ends in a block that was written, but none of whose datanodes is known. Without a
  * location, clients would assume that the block is empty.
  */
-export function lastBlockRefusal(source: LocationSource, { last }: FileBlocks, answer: LocatedBlocksProto) {
-  if (last === undefined || answer.isLastBlockComplete || answer.lastBlock?.locs.length !== 0) return undefined;
+export function lastBlockRefusal(source: LocationSource, { last }: FileBlocks, response: LocatedBlocksProto) {
+  if (last === undefined || response.isLastBlockComplete || response.lastBlock?.locs.length !== 0) return undefined;
   if (!isSomewhere(source, last.id)) return undefined;
   return failure('IOException', `No datanode is known that has the last block of the file, blk_${idToText(last.id)}`);
 }

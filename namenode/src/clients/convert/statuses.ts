@@ -24,7 +24,7 @@ export function listingMessage({ entries, remaining }: Listing): DirectoryListin
   return { partialListing: entries.map((status) => statusMessage(status)), remainingEntries: remaining };
 }
 
-/** The status of an inode as a message for clients. `locations` is only given when the client asked for locations. */
+/** The status of an inode as a message for clients. `locations` is only given when the client requested locations. */
 export function statusMessage(status: FileStatus, locations?: LocatedBlocksProto): HdfsFileStatusProto {
   return {
     fileType: status.kind,

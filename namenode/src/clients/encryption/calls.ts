@@ -60,17 +60,17 @@ export const encryptionZones = {
           if (cipher === undefined) return refuse(`Key ${keyName} doesn't exist.`);
           const suite = SUITES.get(cipher);
           if (suite === undefined) return refuse(`Invalid cipher suite name: ${cipher}`);
-          // The key may be a new one with the name of a deleted one. One EDEK shows that this namenode may use it.
+          // The key may have been deleted and recreated. Fetching one EDEK verifies that this namenode may use it.
           edeks.drain(keyName);
           edeks.take(keyName, (edek) => {
             if (isFailure(edek)) return sink.fail(edek);
-            const answer = new ReplyingSink(sink, nothing);
+            const response = new ReplyingSink(sink, nothing);
             deps.proposer.propose(
               CommandKind.CREATE_ENCRYPTION_ZONE,
               { path: src, keyName, suite },
               caller,
               context,
-              answer,
+              response,
             );
           });
         });
@@ -91,19 +91,20 @@ export const encryptionZones = {
       if (edeks === undefined) {
         return sink.fail(failure('IOException', 'No key provider configured, re-encryption operation is rejected'));
       }
-      const answer = new ReplyingSink(sink, nothing);
+      const response = new ReplyingSink(sink, nothing);
       if (request.action === ReencryptActionProto.CANCEL_REENCRYPT) {
-        return proposer.propose(CommandKind.CANCEL_REENCRYPTION, { path }, caller, context, answer);
+        return proposer.propose(CommandKind.CANCEL_REENCRYPTION, { path }, caller, context, response);
       }
       const zone = getZoneRoot(deps.machine.tree, caller, path);
-      // The log refuses it too, unless this repeats a call that has succeeded.
-      if (isFailure(zone)) return proposer.propose(CommandKind.START_REENCRYPTION, { path }, caller, context, answer);
-      // A fresh EDEK tells the newest version without the right to read keys. Later creates get that version too.
+      // The state machine refuses the command too, unless this is a retry of a successful call.
+      if (isFailure(zone)) return proposer.propose(CommandKind.START_REENCRYPTION, { path }, caller, context, response);
+      // A fresh EDEK reveals the newest key version without permission to read keys. Later creates use that version
+      // too.
       edeks.drain(zone.info.keyName);
       edeks.take(zone.info.keyName, (edek) => {
         if (isFailure(edek)) return sink.fail(edek);
         const { ezKeyVersionName } = edek;
-        proposer.propose(CommandKind.START_REENCRYPTION, { path, ezKeyVersionName }, caller, context, answer);
+        proposer.propose(CommandKind.START_REENCRYPTION, { path, ezKeyVersionName }, caller, context, response);
       });
     },
   },

@@ -25,7 +25,7 @@ export function handleWithEdek<Deps extends CreateInZoneDeps>(
     const refusal = refusalOf(create, request, deps, caller, context);
     if (refusal !== undefined) return sink.fail(refusal);
     const fetched = (edek: Edek | Failure) => {
-      // A repeated call goes on without an EDEK, because the retry cache may have its answer.
+      // A retried call continues without an EDEK, because the retry cache may have its response.
       if (isFailure(edek) && context.retryCount <= 0 && !context.resendCount) return sink.fail(edek);
       const handler = isFailure(edek) ? plain : encrypted(edek);
       resume(() => handler(deps, request, { ...context, receivedMs: clock.monotonicMs() }, caller, sink, resume));

@@ -13,19 +13,19 @@ export interface EdekCacheSettings {
   readonly expiryMs: number;
 }
 
-type Taker = (edek: Edek | Failure) => void;
+type EdekCallback = (edek: Edek | Failure) => void;
 
 /** The EDEKs of one key. */
 interface Queue {
   /** The oldest come first. */
   ready: { readonly edek: Edek; readonly untilMs: number }[];
-  waiting: Taker[];
+  waiting: EdekCallback[];
   isFetching: boolean;
 }
 
-/** The most calls that may wait for the EDEKs of one key. */
+/** The maximum number of calls that may wait for the EDEKs of one key. */
 const MAX_WAITING = 10_000;
-/** The most keys with cached EDEKs. The one that was added first makes room. */
+/** The maximum number of keys with cached EDEKs. The oldest key is evicted first. */
 const MAX_KEYS = 1000;
 
 /**
@@ -44,15 +44,15 @@ export class EdekCache {
     this.clock = clock;
   }
 
-  /** Gives `done` an EDEK of the key: at once if one is cached, otherwise when the KMS has answered. */
-  take(keyName: string, done: Taker): void {
+  /** Gives `done` an EDEK of the key: at once if one is cached, otherwise when the KMS has responded. */
+  take(keyName: string, done: EdekCallback): void {
     const queue = this.queueOf(keyName);
     const nowMs = this.clock.monotonicMs();
     while (queue.ready[0] !== undefined && queue.ready[0].untilMs < nowMs) queue.ready.shift();
     const next = queue.ready.shift();
     if (next !== undefined) done(next.edek);
     else if (queue.waiting.length < MAX_WAITING) queue.waiting.push(done);
-    else done(failure('RetriableException', `Too many calls wait for the key provider ${this.provider.uri}`));
+    else done(failure('RetriableException', `Too many calls are waiting for the key provider ${this.provider.uri}`));
     this.refill(keyName, queue);
   }
 
@@ -88,7 +88,7 @@ export class EdekCache {
       queue.isFetching = false;
       if (isFailure(edeks)) {
         // Clients would take a ConnectException as the namenode's own, and fail over.
-        const text = `The namenode gets no encrypted key of ${keyName} from the key provider: ${edeks.message}`;
+        const text = `The namenode cannot get an encrypted key for ${keyName} from the key provider: ${edeks.message}`;
         for (const done of queue.waiting.splice(0)) done(failure('IOException', text));
         return;
       }

@@ -8,7 +8,7 @@ import { type Edek, RELEASE } from '../../namespace/index.js';
 import { TestGroup } from '../../node/group.fixture.js';
 import type { KeyProvider } from './key-provider.js';
 
-/** A KMS whose answers a test can hold back. The first byte of an encrypted key is the number of its version. */
+/** A KMS whose responses a test can hold back. The first byte of an encrypted key is the number of its version. */
 class FakeKms implements KeyProvider {
   readonly uri = 'kms://http@kms:9600/kms';
   version = 0;
@@ -22,11 +22,11 @@ class FakeKms implements KeyProvider {
 
   generate(keyName: string, count: number, done: (edeks: Edek[] | Failure) => void): void {
     const ivs = Array.from({ length: count }, () => new Uint8Array(16).fill(++this.made));
-    this.answer(keyName, ivs, done);
+    this.respond(keyName, ivs, done);
   }
 
   reencrypt(keyName: string, edeks: readonly Edek[], done: (edeks: Edek[] | Failure) => void): void {
-    this.answer(
+    this.respond(
       keyName,
       edeks.map(({ iv }) => iv),
       done,
@@ -36,14 +36,14 @@ class FakeKms implements KeyProvider {
   release(): void {
     const held = this.held ?? [];
     this.held = undefined;
-    for (const answer of held) answer();
+    for (const respond of held) respond();
   }
 
-  private answer(keyName: string, ivs: Uint8Array[], done: (edeks: Edek[] | Failure) => void): void {
+  private respond(keyName: string, ivs: Uint8Array[], done: (edeks: Edek[] | Failure) => void): void {
     const [key, ezKeyVersionName] = [new Uint8Array(16).fill(this.version), `${keyName}@${this.version}`];
-    const answer = (): void => done(this.refusal ?? ivs.map((iv) => ({ key, iv, ezKeyVersionName })));
-    if (this.held === undefined) answer();
-    else this.held.push(answer);
+    const respond = (): void => done(this.refusal ?? ivs.map((iv) => ({ key, iv, ezKeyVersionName })));
+    if (this.held === undefined) respond();
+    else this.held.push(respond);
   }
 }
 
@@ -78,7 +78,7 @@ function setUp() {
   return { kms, group, call, ok, mkdir, zone, create, infoOf, reencrypt, status };
 }
 
-test('a file in a zone has its own EDEK in every answer about it, but not below /.reserved/raw', () => {
+test('a file in a zone has its own EDEK in every response about it, but not below /.reserved/raw', () => {
   const { ok, create, infoOf } = setUp();
   const info = create('/z/d/f', { callId: 7 }).response?.fs?.fileEncryptionInfo;
   assert.deepEqual([info?.keyName, info?.ezKeyVersionName, info?.suite], ['k', 'k@0', 2]);
@@ -162,15 +162,15 @@ test('a create is refused if its client cannot encrypt, or if its zone has chang
   const { held } = kms;
   kms.held = undefined;
   zone('/z', 'l');
-  for (const answer of held) answer();
+  for (const respond of held) respond();
   assert.equal(waiting.refusal?.code, 'RetryStartFileException');
 });
 
 test('without its KMS, a zone takes files only as long as there are cached EDEKs', () => {
   const { kms, create } = setUp();
   kms.refusal = failure('ConnectException', 'no answer');
-  const answers = Array.from({ length: 5 }, (_, i) => create(`/z/${i}`).refusal?.code);
-  assert.deepEqual(answers, [undefined, undefined, undefined, 'IOException', 'IOException']);
+  const responses = Array.from({ length: 5 }, (_, i) => create(`/z/${i}`).refusal?.code);
+  assert.deepEqual(responses, [undefined, undefined, undefined, 'IOException', 'IOException']);
 });
 
 test('a copy below /.reserved/raw takes the zone and the EDEKs with it, and they cannot be damaged', () => {
@@ -218,7 +218,7 @@ test('a snapshot has the zones and EDEKs of its time', () => {
   assert.equal(ok('getEZForPath', { src: '/top/.snapshot/s/later' }).zone, undefined);
 });
 
-test('a re-encryption goes on under the next leader, and leaves out nested zones', () => {
+test('a re-encryption continues under the next leader, and leaves out nested zones', () => {
   const { kms, group, ok, call, zone, create, infoOf, reencrypt, status } = setUp();
   const files = ['a', 'b/a', 'b/c/a', 'b/c/b', 'b/d', 'b-x', 'c', 'e/a', 'f', 'g'].map((name) => `/z/${name}`);
   zone('/z/d', 'k');

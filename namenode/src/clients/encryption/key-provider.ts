@@ -12,6 +12,6 @@ export interface KeyProvider {
   cipherOf(keyName: string, done: (cipher: string | undefined | Failure) => void): void;
   /** Exactly `count` new EDEKs, encrypted with the newest version of the key. */
   generate(keyName: string, count: number, done: (edeks: Edek[] | Failure) => void): void;
-  /** The same data keys in the same order, encrypted with the newest version of the key. */
+  /** Re-encrypts the data keys of `edeks` with the newest version of the key, preserving their order. */
   reencrypt(keyName: string, edeks: readonly Edek[], done: (edeks: Edek[] | Failure) => void): void;
 }

@@ -8,7 +8,7 @@ import { getFileInfo } from '../../namespace/index.js';
 import { withPolicy, write } from '../../namespace/ops/erasure-coding/striped.fixture.js';
 import { type ConversionDeps, conversion } from './conversion.js';
 
-/** The answer to the check before a conversion, with two datanodes. Those that are not in `own` are Apache's. */
+/** The response to the check before a conversion, with two datanodes. Those that are not in `own` are Apache's. */
 function check(own: readonly number[], needsLayoutChecks: boolean): string {
   const harness = withPolicy();
   write(harness, '/f', []);
@@ -22,18 +22,18 @@ function check(own: readonly number[], needsLayoutChecks: boolean): string {
     checkStartup: () => undefined,
   };
   const { id: fileId } = getFileInfo(machine.tree, callerOf('root'), '/f') as { id: number };
-  const answers: string[] = [];
+  const responses: string[] = [];
   conversion.rfsSwapBlocks.handler(
     deps as ConversionDeps,
     { fileId, needsLayoutChecks },
     {} as CallContext,
     callerOf('root'),
     {
-      reply: () => void answers.push('accepted'),
-      fail: ({ message }) => void answers.push(message),
+      reply: () => void responses.push('accepted'),
+      fail: ({ message }) => void responses.push(message),
     },
   );
-  return answers.join();
+  return responses.join();
 }
 
 test("a conversion that relies on the datanodes' checks is refused while one of them is Apache's", () => {

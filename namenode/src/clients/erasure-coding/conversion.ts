@@ -38,7 +38,7 @@ function checkDatanodes({ datanodes }: BlockManager): Failure | undefined {
   );
 }
 
-/** The call that ends a conversion. Without a copy, it tells whether one is worth writing. */
+/** The call that completes a conversion. Without a copy, it reports whether writing one is worthwhile. */
 export const conversion = {
   rfsSwapBlocks: {
     route: 'AT_MOST_ONCE',

@@ -11,8 +11,8 @@ export interface InotifyDeps {
 }
 
 /**
- * The calls of Hadoop's inotify client (DFSInotifyEventInputStream). Transaction ids are indexes of the log. An answer
- * without events has -1 as its first and last id, and then the client asks again later.
+ * The calls of Hadoop's inotify client (DFSInotifyEventInputStream). Transaction ids are indexes of the log. A response
+ * without events has -1 as its first and last id, and then the client polls again later.
  */
 export const inotifyCalls = {
   getCurrentEditLogTxid: {
@@ -41,7 +41,7 @@ export const inotifyCalls = {
         sink.reply({ eventsList: { events: [], firstTxid: -1, lastTxid: -1, syncTxid: newest, batch: [] } });
         return;
       }
-      // If the answer starts later than asked, the client tells its user that events are missing.
+      // If the response starts later than requested, the client reports missing events to its user.
       const firstTxid = Math.max(txid, oldest);
       const { events, last } = collect(deps, firstTxid);
       const batch = inotifyBatches(events);
@@ -50,10 +50,10 @@ export const inotifyCalls = {
   },
 } satisfies Calls<InotifyDeps>;
 
-/** An answer ends after the log entry with which its events have reached this size, in characters of JSON. */
-const MAX_ANSWER_CHARS = 4_000_000;
+/** A response ends after the log entry with which its events have reached this size, in characters of JSON. */
+const MAX_RESPONSE_CHARS = 4_000_000;
 
-/** The events from `first` on, up to the limit of one answer, and the last index up to which they are complete. */
+/** The events from `first` on, up to the limit of one response, and the last index up to which they are complete. */
 function collect(
   { events: pages, machine, config }: InotifyDeps,
   first: number,
@@ -66,7 +66,7 @@ function collect(
     if (page === undefined) break;
     for (const { event, json } of page.events) {
       if (event.index < next) continue;
-      const isFull = events.length >= config.eventsPerCall || chars >= MAX_ANSWER_CHARS;
+      const isFull = events.length >= config.eventsPerCall || chars >= MAX_RESPONSE_CHARS;
       if (isFull && event.index !== events.at(-1)?.index) {
         return { events, last: event.index - 1 };
       }

@@ -23,11 +23,11 @@ export interface EventQuery {
   readonly from: number;
 }
 
-/** What readers with the same question have got from a page. Usually they all wait for the newest events. */
-interface ToldText {
+/** The text of a page, cached for readers with the same query. Usually all readers wait for the newest events. */
+interface CachedText {
   readonly start: number;
   readonly count: number;
-  /** The state whose permissions were asked. */
+  /** The applied index at which the permissions were checked. */
   readonly index: number;
   readonly text: Buffer;
 }
@@ -44,14 +44,14 @@ interface Filtering {
   position: number;
   /** The results of permission checks so far. */
   readonly known: Map<string, boolean>;
-  readonly told: { readonly index: number; readonly json: string }[];
+  readonly visible: { readonly index: number; readonly json: string }[];
 }
 
-/** So many different questions share their answers for a page. */
+/** The maximum number of distinct queries whose text is cached per page. */
 const MAX_TEXTS = 8;
 const NOTHING = Buffer.alloc(0);
 
-const toldTexts = new WeakMap<EventPage, Map<string, ToldText>>();
+const cachedTexts = new WeakMap<EventPage, Map<string, CachedText>>();
 
 /**
  * Reads events for one caller, page by page, as server-sent events. Between pages it keeps only its position, so a slow
@@ -62,14 +62,14 @@ export class EventReader {
   next: number;
   private readonly pages: EventPages;
   private readonly machine: StateMachine;
-  private readonly question: EventQuery;
+  private readonly query: EventQuery;
   private filtering: Filtering | undefined;
 
-  constructor(pages: EventPages, machine: StateMachine, question: EventQuery) {
+  constructor(pages: EventPages, machine: StateMachine, query: EventQuery) {
     this.pages = pages;
     this.machine = machine;
-    this.question = question;
-    this.next = question.from;
+    this.query = query;
+    this.next = query.from;
   }
 
   /** True when there are no more events now. */
@@ -89,13 +89,13 @@ export class EventReader {
       const { appliedIndex: index } = this.machine;
       const [start, count] = [firstFrom(page.events, this.next), page.events.length];
       const next = Math.max(this.next, page.next);
-      const known = toldTexts.get(page)?.get(this.cacheKey);
+      const known = cachedTexts.get(page)?.get(this.cacheKey);
       const isCached = known?.start === start && known.count === count && known.index === index;
       if (isCached || start === count) {
         this.next = next;
         return isCached ? known.text : NOTHING;
       }
-      this.filtering = { page, start, count, next, index, position: start, known: new Map(), told: [] };
+      this.filtering = { page, start, count, next, index, position: start, known: new Map(), visible: [] };
     }
     const { filtering } = this;
     if (!this.filter(filtering, isSliceOver)) return NOTHING;
@@ -106,42 +106,43 @@ export class EventReader {
 
   /** Readers with the same key get the same text. */
   private get cacheKey(): string {
-    const { caller, below } = this.question;
+    const { caller, below } = this.query;
     return caller.superuser ? below : JSON.stringify([caller.user, caller.groups, caller.call.address, below]);
   }
 
-  private cachedText({ page, start, count, index, told }: Filtering): Buffer {
-    let texts = toldTexts.get(page);
+  private cachedText({ page, start, count, index, visible }: Filtering): Buffer {
+    let texts = cachedTexts.get(page);
     if (texts === undefined || texts.size >= MAX_TEXTS) {
       texts = new Map();
-      toldTexts.set(page, texts);
+      cachedTexts.set(page, texts);
     }
-    const text = Buffer.from(streamText(told));
+    const text = Buffer.from(streamText(visible));
     texts.set(this.cacheKey, { start, count, index, text });
     return text;
   }
 
   /** Returns true when all events of the range are filtered. */
   private filter(filtering: Filtering, isSliceOver: () => boolean): boolean {
-    const { below, caller } = this.question;
-    const { page, count, known, told } = filtering;
+    const { below, caller } = this.query;
+    const { page, count, known, visible } = filtering;
     while (filtering.position < count) {
       const { event, json, digestOf } = page.events[filtering.position++] as DecodedEvent;
       if (below !== '' && !concerns(event, below)) continue;
       const checksBefore = known.size;
       const whole = digestOf === undefined || this.mayRead(digestOf) ? json : eventJson(event);
-      const text = caller.superuser ? whole : (this.visiblePart(event, whole, known) ?? this.missed(event, known));
-      if (text !== undefined) told.push({ index: event.index, json: text });
+      const text = caller.superuser ? whole : (this.visibleEvent(event, whole, known) ?? this.missed(event, known));
+      if (text !== undefined) visible.push({ index: event.index, json: text });
       if ((known.size > checksBefore || digestOf !== undefined) && isSliceOver()) break;
     }
     return filtering.position === count;
   }
 
   /**
-   * What the caller may know of an event. Its directory decides, with the permissions that it has now, wherever it is
-   * now. If it no longer exists, its entries are gone too, or they were moved away by an event of their own.
+   * Returns what the caller may see of an event. The current permissions of its directory decide, wherever that
+   * directory is now. If the directory no longer exists, its entries were deleted too, or were moved by a separate
+   * event.
    */
-  private visiblePart(event: FeedEvent, json: string, known: Map<string, boolean>): string | undefined {
+  private visibleEvent(event: FeedEvent, json: string, known: Map<string, boolean>): string | undefined {
     if (event.kind === FeedKind.XATTR) return undefined;
     const from = this.mayKnow(event.directory, event.path, known);
     const { destination, toDirectory } = event.details;
@@ -149,15 +150,15 @@ export class EventReader {
     const to = this.mayKnow(toDirectory, destination, known);
     if (from && to) return json;
     if (!from && !to) return undefined;
-    const part = from ? { ...event, kind: FeedKind.DELETE, details: {} } : { ...event, path: '' };
-    // Otherwise the wanted path would tell whether the hidden path is below it.
-    if (!concerns(part, this.question.below)) return undefined;
-    return eventJson(part);
+    const visible = from ? { ...event, kind: FeedKind.DELETE, details: {} } : { ...event, path: '' };
+    // Otherwise the query's path filter would reveal whether the hidden path is below it.
+    if (!concerns(visible, this.query.below)) return undefined;
+    return eventJson(visible);
   }
 
   /**
-   * Nobody here knows the permissions of a directory that has gone to another nameservice. So the caller is told, once for a
-   * page, below which shared directory events are left out.
+   * The permissions of a directory that has moved to another nameservice are unknown here. So the caller is notified,
+   * once per page, of the shared directory below which events are omitted.
    */
   private missed(
     { index, timeMs, path, directory, details }: FeedEvent,
@@ -170,13 +171,13 @@ export class EventReader {
     if (shared === undefined || federation.ownerOf(components) === federation.self || known.has(shared.path))
       return undefined;
     known.set(shared.path, true);
-    if (!mayList(tree, this.question.caller, tree.byId(shared.id) as Directory)) return undefined;
+    if (!mayList(tree, this.query.caller, tree.byId(shared.id) as Directory)) return undefined;
     return JSON.stringify({ index, type: 'missed', path: shared.path, time: timeMs });
   }
 
-  /** Whether the caller may read the file with this id now. A short content can be found from its digest by trying. */
+  /** Whether the caller may currently read the file with this id. Short content can be brute-forced from its digest. */
   private mayRead(id: number): boolean {
-    const { caller } = this.question;
+    const { caller } = this.query;
     if (caller.superuser) return true;
     const { tree } = this.machine;
     const file = tree.byId(id);
@@ -194,18 +195,16 @@ export class EventReader {
       const { tree } = this.machine;
       const inode = tree.byId(directory);
       may =
-        inode?.kind === InodeKind.DIRECTORY &&
-        mayList(tree, this.question.caller, inode) &&
-        this.mayFollow(above, inode);
+        inode?.kind === InodeKind.DIRECTORY && mayList(tree, this.query.caller, inode) && this.mayFollow(above, inode);
       known.set(key, may);
     }
     return may;
   }
 
   /**
-   * Whether the caller may know the earlier path of a directory that they can list now. They may know names in directories
-   * that they can list. What was in a directory that is no longer there may have been hidden from them. So they get those
-   * names only if they still lead to the directory.
+   * Whether the caller may see the former path of a directory that they can list now. A caller may see names in
+   * directories that they can list. Names in a directory that no longer exists may have been hidden, so they are
+   * revealed only if they still lead to the directory.
    */
   private mayFollow(path: string, directory: Directory): boolean {
     const { tree } = this.machine;
@@ -216,14 +215,14 @@ export class EventReader {
       const next = tree.child(at, names[i] as string);
       if (next?.kind !== InodeKind.DIRECTORY) {
         const rest = names.slice(i + 1);
-        // A directory that is newer than the directory may have replaced the one that contained it.
+        // An ancestor that is newer than the directory may have replaced the one that contained it.
         const leadsThere =
           at.id < directory.id && (rest.length === 0 || pathOf(directory).endsWith(`/${rest.join('/')}`));
-        return leadsThere && mayList(tree, this.question.caller, at);
+        return leadsThere && mayList(tree, this.query.caller, at);
       }
       at = next;
     }
-    return mayFind(tree, this.question.caller, at);
+    return mayFind(tree, this.query.caller, at);
   }
 }
 
@@ -258,11 +257,11 @@ function isWithin(path: string, above: string): boolean {
  * Server-sent events. Only the last event of a log entry has an id. So a reader that continues after the last id gets
  * either all events of an entry again, or none.
  */
-function streamText(told: readonly { readonly index: number; readonly json: string }[]): string {
+function streamText(visible: readonly { readonly index: number; readonly json: string }[]): string {
   let text = '';
-  for (let i = 0; i < told.length; i++) {
-    const { index, json } = told[i] as { index: number; json: string };
-    const isLast = told[i + 1]?.index !== index;
+  for (let i = 0; i < visible.length; i++) {
+    const { index, json } = visible[i] as { index: number; json: string };
+    const isLast = visible[i + 1]?.index !== index;
     text += isLast ? `id: ${index}\ndata: ${json}\n\n` : `data: ${json}\n\n`;
   }
   return text;

@@ -81,7 +81,7 @@ test('a path limits the events to those that change something there', () => {
   assert.deepEqual(lines(toldTo(harness, 'root', '/a/b')), ['mkdir /a/b', 'rename /a /d']);
 });
 
-test('a user is told only about what they can find by listing directories', () => {
+test('a user sees only what they can find by listing directories', () => {
   const harness = Harness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice', mode: 0o700 });
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice/secret', mode: 0o777 });
@@ -190,7 +190,7 @@ test('Hadoop’s inotify client gets the events of each change, and learns which
   assert.equal(edits(-5)?.firstTxid, txid);
 });
 
-test('a digest is told only to those who may read the file, and only while the file is as it was closed', () => {
+test('a digest is returned only to those who may read the file, and only while the file is as it was closed', () => {
   const harness = Harness.made();
   const { machine } = harness;
   const file = { path: '/pin', fileId: 0, clientName: 'c' };

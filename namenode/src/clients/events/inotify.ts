@@ -28,8 +28,8 @@ const INODE_TYPES: { readonly [K in FeedKind]?: INodeType } = {
 };
 
 /**
- * An event in the form of Hadoop's inotify client (InotifyFSEditLogOpTranslator). Undefined for what HDFS does not tell:
- * quotas, storage policies and inherited access control lists.
+ * An event in the form of Hadoop's inotify client (InotifyFSEditLogOpTranslator). Undefined for what HDFS does not
+ * report: quotas, storage policies and inherited access control lists.
  */
 function inotifyEvent({ kind, flags, path, timeMs, details }: FeedEvent): EventProto | undefined {
   const { mode = 0, owner = '', group = '', replication, target, lengthBytes = 0, blockSizeBytes } = details;
@@ -51,7 +51,7 @@ function inotifyEvent({ kind, flags, path, timeMs, details }: FeedEvent): EventP
         erasureCoded: kind === FeedKind.CREATE ? (flags & FeedFlag.STRIPED) !== 0 : undefined,
       });
     case FeedKind.CLOSE: {
-      // HDFS does not tell the length after a concat.
+      // HDFS does not report the length after a concat.
       const fileSize = (flags & FeedFlag.JOINED) !== 0 ? -1 : lengthBytes;
       return eventOf(EventType.EVENT_CLOSE, CloseEventProto, { path, fileSize, timestamp: timeMs });
     }
@@ -108,11 +108,11 @@ function metadataUpdate(
 export function inotifyBatches(events: readonly FeedEvent[]): EventBatchProto[] {
   const batches: { txid: number; events: EventProto[] }[] = [];
   for (const event of events) {
-    const told = inotifyEvent(event);
-    if (told === undefined) continue;
+    const converted = inotifyEvent(event);
+    if (converted === undefined) continue;
     const last = batches.at(-1);
-    if (last?.txid === event.index) last.events.push(told);
-    else batches.push({ txid: event.index, events: [told] });
+    if (last?.txid === event.index) last.events.push(converted);
+    else batches.push({ txid: event.index, events: [converted] });
   }
   return batches;
 }

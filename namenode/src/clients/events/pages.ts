@@ -40,7 +40,7 @@ interface Page extends EventPage {
   readonly events: DecodedEvent[];
   next: number;
   chars: number;
-  /** The row is no longer the newest, so nothing is added to it. */
+  /** True once the row is no longer the newest, so that nothing is added to it. */
   isWhole: boolean;
 }
 

@@ -17,7 +17,7 @@ import { type LoggedBlock, loggedBlock, reportedStorages, unfinished } from '../
 import type { ReplicaWaits } from '../writes/replica-waits.js';
 import type { LeaseTable } from './lease-table.js';
 
-/** The holder of files whose writers are gone (HdfsServerConstants.NAMENODE_LEASE_HOLDER). */
+/** The lease holder of files whose writers are gone (HdfsServerConstants.NAMENODE_LEASE_HOLDER). */
 export const NAMENODE_HOLDER = 'HDFS_NameNode';
 
 /** The leader's information about a file that will be released, in the form that the command needs. */
@@ -49,7 +49,7 @@ export class LeaseManager {
   /**
    * Returns the lease holder of the file at `path` if it has not renewed its lease for longer than the soft limit. In
    * that case the release of the file is proposed first, so that the caller's own command finds the recovery already
-   * started. In almost every case the result is undefined, and no look-up is needed.
+   * started. In almost every case the result is undefined, and no lookup is needed.
    */
   expiredHolder(path: string, caller: Caller = NOBODY): string | undefined {
     if (this.softExpired.size === 0) return undefined;

@@ -1,6 +1,6 @@
 import { MAX_NAME_LENGTH } from '../../namespace/index.js';
 
-/** Callers can make up any number of names. Beyond this, a holder is added only when it is asked about. */
+/** Callers can invent any number of holder names. Beyond this limit, a holder is added only when it is looked up. */
 const MAX_HOLDERS = 200_000;
 
 /** Limits in ms (HdfsConstants.LEASE_SOFTLIMIT_PERIOD, dfs.namenode.lease-hard-limit-sec). */
@@ -24,7 +24,7 @@ export class LeaseTable {
     this.limits = limits;
   }
 
-  /** The holder is alive: it has called renewLease, create or append. */
+  /** Renews a holder's lease after a call of renewLease, create or append. */
   renew(holder: string, nowMs: number): void {
     const { renewedMs } = this;
     const fits = renewedMs.size < MAX_HOLDERS && holder.length <= MAX_NAME_LENGTH;

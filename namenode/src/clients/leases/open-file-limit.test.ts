@@ -8,7 +8,7 @@ const DONE_CALL = 7;
 
 function leader(files = new Map<string, number>()) {
   const leases = { fileCountOf: (holder: string) => files.get(holder) ?? 0 };
-  const limit = new OpenFileLimit({ leases, wasCarriedOut: (_id, call) => call === DONE_CALL }, new VirtualClock(), 3);
+  const limit = new OpenFileLimit({ leases, wasExecuted: (_id, call) => call === DONE_CALL }, new VirtualClock(), 3);
   const open = (user: string, holder: string, callId = 1): boolean => {
     const refusal = limit.admit({ ...internalContext(user), clientId: new Uint8Array(16), callId }, holder);
     if (refusal === undefined) files.set(holder, leases.fileCountOf(holder) + 1);

@@ -7,13 +7,13 @@ import { retryIdOf } from '../../runtime/index.js';
 
 /** A user's files are counted again after this many calls, or after as many as they have clients if that is more. */
 const MIN_CALLS_PER_COUNT = 1024;
-/** The same in ms for a user at the limit, whose every call would otherwise cause a count. */
+/** The minimum interval between counts for a user at the limit, whose every call would otherwise cause a count. */
 const RECOUNT_MS = 100;
-/** A client without open files is forgotten after this long. Its first file may be on its way through the log. */
+/** A client without open files is forgotten after this long. Its first file may not be applied yet. */
 const FORGET_MS = 10_000;
 const MIN_USERS_PER_SWEEP = 1024;
 
-type Machine = Pick<StateMachine, 'wasCarriedOut'> & { readonly leases: { fileCountOf(holder: string): number } };
+type Machine = Pick<StateMachine, 'wasExecuted'> & { readonly leases: { fileCountOf(holder: string): number } };
 
 interface Writer {
   /** The user's lease holders, each with the time of its last call. */
@@ -25,8 +25,9 @@ interface Writer {
 }
 
 /**
- * Limits the files that each user has open for writing. The log has the lease holder of a file, but not its user. So the
- * leader learns from the calls whose holders they are, and a new leader knows that after one renewal of each lease.
+ * Limits the number of files that each user has open for writing. The log records a file's lease holder but not its
+ * user, so the leader learns each holder's user from the calls. A new leader knows them after one renewal of each
+ * lease.
  */
 export class OpenFileLimit {
   private readonly writers = new Map<string, Writer>();
@@ -41,7 +42,7 @@ export class OpenFileLimit {
     this.maxFiles = maxFiles;
   }
 
-  /** A user has renewed the lease of a holder. */
+  /** Records that a user has renewed the lease of a holder. */
   renewed(user: string, holder: string): void {
     const files = this.machine.leases.fileCountOf(holder);
     if (files === 0) return;
@@ -63,7 +64,7 @@ export class OpenFileLimit {
       if (room <= 0 && writer.holders.size > MIN_CALLS_PER_COUNT) writer.nextCountMs = nowMs + RECOUNT_MS;
     }
     if (writer.allowance <= 0) {
-      if (hasCallId(context) && this.machine.wasCarriedOut(retryIdOf(context), context.callId)) return undefined;
+      if (hasCallId(context) && this.machine.wasExecuted(retryIdOf(context), context.callId)) return undefined;
       const limit = `${this.maxFiles} files open for writing (rfs.namenode.open-files.max-per-user)`;
       return failure('IOException', `The user ${user} has ${limit}. Close some of them first`);
     }

@@ -21,9 +21,9 @@ interface Position {
 }
 
 /**
- * Lists several directories in one answer, until it has `limit` entries. More than `maxPaths` paths are refused. Each
- * path can have its own refusal. The position for the next page is not readable for clients, and a checksum binds it to
- * the same paths (FSNamesystem.getBatchedListing).
+ * Lists several directories in one response, until it has `limit` entries. More than `maxPaths` paths are refused. Each
+ * path can have its own refusal. The position for the next page is opaque to clients, and a checksum binds it to the
+ * same paths (FSNamesystem.getBatchedListing).
  */
 export function batchedListing(
   request: GetBatchedListingRequestProto,
@@ -37,7 +37,7 @@ export function batchedListing(
   return step.value;
 }
 
-/** The same for a caller that must wait for the pages. It yields what to list, and is given the page. */
+/** Like `batchedListing`, for a caller that must wait for pages. Yields what to list, and is resumed with the page. */
 export function* batchedPages(
   request: GetBatchedListingRequestProto,
   maxPaths: number,
@@ -101,8 +101,8 @@ function readPosition(paths: readonly string[], bytes: Uint8Array): Position | F
 }
 
 /**
- * HDFS writes an audit line for each path that was refused, and then one for each path of the answer, except the last one if
- * there is more to list (FSNamesystem.getBatchedListing).
+ * HDFS writes an audit line for each path that was refused, and then one for each path of the response, except the last
+ * one if there is more to list (FSNamesystem.getBatchedListing).
  */
 export function listedPaths(
   { paths }: GetBatchedListingRequestProto,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness } from '../../namespace/harness.fixture.js';
 import { ListingCache } from './listing-cache.js';
 
-test('clients that ask for positions without entries do not fill the memory', () => {
+test('clients that request positions without entries do not fill the memory', () => {
   const { tree } = Harness.made().machine;
   const pages = new ListingCache();
   const root = tree.root()!;

@@ -6,14 +6,14 @@ import { listingMessage } from '../convert/statuses.js';
 
 /** The maximum number of bytes of all pages together. An entry needs about 70. */
 const MAX_BYTES = 16 * 1024 * 1024;
-/** Memory that a page needs in addition to its bytes. Clients can ask for any number of empty pages. */
+/** Memory that a page needs in addition to its bytes. Clients can request any number of empty pages. */
 const PAGE_BYTES = 500;
 
 /** An encoded page of a directory. */
 interface ListingPage {
   /** GetListingResponseProto */
   readonly bytes: Uint8Array;
-  /** What the entries inherited when the page was made. It may change in a directory far above without any notice here. */
+  /** The attributes that the entries inherited when the page was built. An ancestor may change them without notice. */
   readonly inherited: number;
 }
 

@@ -34,7 +34,7 @@ function defaultName(nowMs: number): string {
   return `s${day}-${clock}.${digits(time.getMilliseconds(), 3)}`;
 }
 
-function checkGiven(name: string, what: string): Failure | undefined {
+function checkNotEmpty(name: string, what: string): Failure | undefined {
   return name === '' ? failure('IOException', `${what} is null or empty.`) : undefined;
 }
 
@@ -84,7 +84,7 @@ export const snapshots = {
     audit: {
       command: 'createSnapshot',
       source: ({ snapshotRoot }) => snapshotRoot,
-      destination: (_request, answer) => answer?.snapshotPath,
+      destination: (_request, response) => response?.snapshotPath,
     },
     handler: handle({
       kind: CommandKind.CREATE_SNAPSHOT,
@@ -111,7 +111,7 @@ export const snapshots = {
     handler: handle({
       kind: CommandKind.RENAME_SNAPSHOT,
       what: (request) => `Cannot rename snapshot for ${request.snapshotRoot}`,
-      check: (request) => checkGiven(request.snapshotNewName, 'The new snapshot name'),
+      check: (request) => checkNotEmpty(request.snapshotNewName, 'The new snapshot name'),
       command: ({ snapshotRoot, snapshotOldName, snapshotNewName }) => ({
         path: snapshotRoot,
         oldName: snapshotOldName,
@@ -130,7 +130,7 @@ export const snapshots = {
     handler: handle({
       kind: CommandKind.DELETE_SNAPSHOT,
       what: (request) => `Cannot delete snapshot for ${request.snapshotRoot}`,
-      check: (request) => checkGiven(request.snapshotName, 'The snapshot name'),
+      check: (request) => checkNotEmpty(request.snapshotName, 'The snapshot name'),
       command: (request) => ({ path: request.snapshotRoot, name: request.snapshotName }),
       respond: nothing,
     }),

@@ -13,12 +13,12 @@ type Names = readonly string[];
 
 const bytesOf = (path: Names): Uint8Array => Buffer.from(path.join('/'));
 
-/** The most bytes of paths in an answer that has no pages. It is encoded at once, while all other calls wait. */
+/** The maximum bytes of paths in an unpaged response. It is encoded synchronously, while all other calls wait. */
 export const MAX_UNPAGED_BYTES = 32 * 2 ** 20;
-/** Each entry counts with so many bytes more than its paths have. */
+/** The overhead counted for each entry in addition to its paths. */
 const ENTRY_BYTES = 32;
 
-/** The whole difference as one list (SnapshotDiffInfo.generateReport), or an IOException if that is too large. */
+/** The whole snapshot diff as one list (SnapshotDiffInfo.generateReport), or an IOException if that is too large. */
 export function reportEntries(diff: SnapshotDiff): SnapshotDiffReportEntryProto[] | Failure {
   const entries: SnapshotDiffReportEntryProto[] = [];
   let bytes = 0;

@@ -17,7 +17,7 @@ export interface SnapshotDiff {
   readonly forwards: boolean;
 }
 
-/** A difference with more entries than this is not cached. */
+/** A snapshot diff with more entries than this is not cached. */
 const MAX_KEPT_ENTRIES = 200_000;
 
 interface Cached {
@@ -26,8 +26,8 @@ interface Cached {
 }
 
 /**
- * Compares snapshots, in slices. The last difference between two snapshots is cached for its next page, because
- * snapshots never change.
+ * Compares snapshots, in slices. The last diff between two snapshots is cached for its next page, because snapshots
+ * never change.
  */
 export class SnapshotDiffs {
   private readonly machine: StateMachine;

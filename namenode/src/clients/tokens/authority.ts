@@ -21,8 +21,11 @@ import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js
 
 /** The sequence number of tokens that are in no table. */
 const STATELESS = 0;
-/** How often another nameservice is asked about the token of an open connection, and for how many tokens. */
-const ASK_AGAIN_MS = 5000;
+/**
+ * How often another nameservice is queried about the token of an open connection, and the maximum number of such
+ * tokens.
+ */
+const RECHECK_MS = 5000;
 const MAX_WATCHED = 100_000;
 
 /** In ms since 1970. Undefined for a token that is unknown, cancelled or revoked. */
@@ -30,9 +33,9 @@ type Expiry = number | undefined;
 
 /** The nameservice that has the tokens. */
 export interface TokenRegistry {
-  /** False when that is this one. */
+  /** False if this nameservice stores the tokens. */
   readonly isElsewhere: boolean;
-  /** A linearizable read there. Fails with RetriableException. */
+  /** Reads the expiry linearizably from the nameservice that stores the tokens. Fails with RetriableException. */
   expiryOf(token: TokenNameProto, done: (expiryMs: Expiry | Failure) => void): void;
 }
 
@@ -90,9 +93,9 @@ export class DelegationTokenAuthority implements TokenAuthority {
   isRevoked(owner: string, sinceMs: number, done: (result: boolean | Failure) => void): void {
     const { machine, registry } = this.deps;
     const token = { owner, realUser: '', sequenceNumber: STATELESS, issueDateMs: Math.ceil(sinceMs), maxDateMs: 1 };
-    const answer = (expiryMs: Expiry | Failure): void => done(isFailure(expiryMs) ? expiryMs : expiryMs === undefined);
-    if (registry.isElsewhere) registry.expiryOf(token, answer);
-    else answer(expiryOf(machine, token));
+    const respond = (expiryMs: Expiry | Failure): void => done(isFailure(expiryMs) ? expiryMs : expiryMs === undefined);
+    if (registry.isElsewhere) registry.expiryOf(token, respond);
+    else respond(expiryOf(machine, token));
   }
 
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure {
@@ -127,16 +130,16 @@ export class DelegationTokenAuthority implements TokenAuthority {
     return expiryMs === undefined || (sequenceNumber !== STATELESS && expiryMs < this.deps.clock.nowMs());
   }
 
-  /** What the registry has said last. If that is old, it is asked again for the next call. */
+  /** The registry's last verdict on whether the token has expired. A stale verdict is refreshed for the next call. */
   private hadEnded(token: DelegationToken, identifier: Uint8Array): boolean {
     const { clock, registry } = this.deps;
     const key = Buffer.from(identifier).toString('latin1');
     const watched = this.watched.get(key) ?? { hasEnded: false, dueMs: 0 };
     this.watched.set(key, watched);
     if (clock.monotonicMs() >= watched.dueMs) {
-      watched.dueMs = clock.monotonicMs() + ASK_AGAIN_MS;
+      watched.dueMs = clock.monotonicMs() + RECHECK_MS;
       registry.expiryOf(token, (expiryMs) => {
-        // While the registry is away, nobody can cancel the token or renew it.
+        // While the registry is unavailable, the token can be neither cancelled nor renewed.
         watched.hasEnded = this.isOver(token, isFailure(expiryMs) ? token.maxDateMs : expiryMs);
       });
     }

@@ -44,7 +44,7 @@ export const tokens = {
     target: 'ROOT',
     audit: {
       command: 'getDelegationToken',
-      source: (_request, answer) => tokenName(answer?.token),
+      source: (_request, response) => tokenName(response?.token),
       allowed: ({ token }) => token !== undefined || undefined,
     },
     handler: (deps, request, context, caller, sink) => {
@@ -92,9 +92,9 @@ export const tokens = {
         return;
       }
       const { enabled, renewIntervalMs } = deps.config.tokens;
-      const answers = naming(found, sink);
+      const replies = naming(found, sink);
       if (enabled && !isSamePassword(token.password, deps.signer.passwordOf(token.identifier, found))) {
-        answers.fail(
+        replies.fail(
           failure('AccessControlException', `${caller.user} is trying to renew a token with wrong password`),
         );
         return;
@@ -105,7 +105,7 @@ export const tokens = {
         intervalMs: renewIntervalMs,
       };
       const respond = (newExpiryTime: number) => ({ newExpiryTime });
-      deps.proposer.propose(CommandKind.RENEW_TOKEN, command, caller, context, new ReplyingSink(answers, respond));
+      deps.proposer.propose(CommandKind.RENEW_TOKEN, command, caller, context, new ReplyingSink(replies, respond));
     },
   },
   cancelDelegationToken: {
@@ -167,12 +167,15 @@ export const tokens = {
   },
 } satisfies Calls<TokenDeps>;
 
-/** The other users whose credentials get a token or a key for `owner`. A revocation of any of them ends it. */
+/** The other users whose credentials obtain a token or key for `owner`. Revoking any of them invalidates it. */
 export function issuersOf({ user, realUser = user }: CallContext, owner: string): string[] {
   return [...new Set([user, realUser])].filter((name) => name !== owner);
 }
 
-/** Otherwise the holder of a token could keep their access forever (FSNamesystem.isAllowedDelegationTokenOp). */
+/**
+ * Refuses a caller who authenticated with a token, who could otherwise keep their access forever
+ * (FSNamesystem.isAllowedDelegationTokenOp).
+ */
 function checkNotByToken({ authMethod }: CallContext, what: string): Failure | undefined {
   if (authMethod !== 'TOKEN') return undefined;
   return failure(

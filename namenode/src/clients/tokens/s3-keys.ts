@@ -43,8 +43,8 @@ export const s3Keys = {
     target: 'ROOT',
     audit: {
       command: 'createS3Key',
-      source: (_request, answer) => answer?.accessKeyId,
-      destination: ({ user }, answer) => answer?.user ?? user,
+      source: (_request, response) => response?.accessKeyId,
+      destination: ({ user }, response) => response?.user ?? user,
     },
     handler: (deps, request, context, caller, sink) => {
       const user = request.user ?? context.user;
@@ -67,7 +67,7 @@ export const s3Keys = {
         issuers: issuersOf(context, user),
         lifetimeMs: request.lifetimeMs,
       };
-      // A repeated call gets the id of its first attempt.
+      // A retried call gets the id of its first attempt.
       const respond = (id: string) => ({ accessKeyId: id, user, secretKey: deps.signer.s3SecretOf(id, user) });
       deps.proposer.propose(CommandKind.CREATE_S3_KEY, command, caller, context, new ReplyingSink(sink, respond));
     },
@@ -106,7 +106,7 @@ export const s3Keys = {
   rfsGetS3Secret: {
     route: 'LEADER',
     target: 'ROOT',
-    // Gateways ask every second for each key in use, so only refusals get a line.
+    // Gateways poll every second for each key in use, so only refusals are logged.
     audit: { command: 'getS3Secret', source: ({ accessKeyId }) => accessKeyId, allowed: onlyRefusals },
     handler: (deps, { accessKeyId }, context, caller, sink) => {
       const refusal = checkSuperuser(caller) ?? checkNotByToken(context);
@@ -136,13 +136,16 @@ export const s3Keys = {
 function checkNotByToken({ authMethod }: CallContext): Failure | undefined {
   if (authMethod !== 'TOKEN') return undefined;
   const next = 'Log in with Kerberos, OIDC or a certificate of the cluster';
-  return failure('AccessControlException', `Nobody gets an S3 key with a delegation token. ${next}`);
+  return failure('AccessControlException', `An S3 key cannot be created with a delegation token. ${next}`);
 }
 
 /** The key would outlive the right to act for the user, and work from any host. */
 function checkNotByProxy({ user, realUser }: CallContext): Failure | undefined {
   if (realUser === undefined) return undefined;
-  return failure('AccessControlException', `${realUser} may act for ${user}, but gets no S3 key in this way`);
+  return failure(
+    'AccessControlException',
+    `${realUser} can impersonate ${user}, but a proxy user cannot create S3 keys`,
+  );
 }
 
 function newAccessKeyId(random: Random): string {

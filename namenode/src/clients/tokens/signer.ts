@@ -21,9 +21,9 @@ export interface TokenConfig {
 const MAX_NAME_BYTES = 2500;
 
 /**
- * Signs delegation tokens. The keys follow from the cluster's secret and the time, so all namenodes have them, and they
- * are in no log and no backup (docs/explanation/decisions/namenodes/derived-keys.md). Only a cluster that has moved in
- * has stored keys, those of Apache (namespace/tokens/apache-tokens.ts).
+ * Signs delegation tokens. The keys are derived from the cluster's secret and the time, so all namenodes have them, and
+ * they are in no log and no backup (docs/explanation/decisions/namenodes/authentication.md#derived-keys). Only a
+ * cluster that was migrated from Apache HDFS has stored keys, those of Apache (namespace/tokens/apache-tokens.ts).
  */
 export class TokenSigner {
   private readonly secret: ClusterSecret;
@@ -56,7 +56,7 @@ export class TokenSigner {
     return Buffer.from(hmac).toString('hex', 0, 20);
   }
 
-  /** @param token what `identifier` says */
+  /** @param token the decoded `identifier` */
   passwordOf(identifier: Uint8Array, token: DelegationToken): Uint8Array {
     const key = this.apacheKeyOf(identifier, token) ?? this.derivedKey(token.masterKeyId);
     return tokenPassword(key, identifier);
@@ -71,7 +71,10 @@ export class TokenSigner {
     return this.secret.deriveKey('delegation token', masterKeyId);
   }
 
-  /** Apache's old images have its keys. So each is good only for the very identifiers that it is known to have signed. */
+  /**
+   * Apache's old images contain its keys, so each key is accepted only for the identifiers that it is known to have
+   * signed.
+   */
   private apacheKeyOf(identifier: Uint8Array, { sequenceNumber }: DelegationToken): Uint8Array | undefined {
     const { store } = this.tree;
     const known = apacheTokenOf(sequenceNumber, tokenRow(store, sequenceNumber));

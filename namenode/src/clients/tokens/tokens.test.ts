@@ -185,7 +185,7 @@ test('only a superuser makes tokens for others and revokes them, even without pe
   assert.equal(holder(group, next), 'InvalidToken');
 });
 
-test("a user who knows the id of another one's client neither gets its answers nor plants any", () => {
+test("a user who knows the id of another one's client neither gets its responses nor plants any", () => {
   const group = closedGroup();
   const node = group.node(2);
   const remove = (src: string, user: string, callId: number) =>

@@ -6,7 +6,7 @@ import { type FileForWriting, HOT } from '../../namespace/index.js';
 import { TestGroup } from '../../node/group.fixture.js';
 import { chooseAdditional, type PlacementDeps } from './placement.js';
 
-test('a client that no longer writes a file gets the reason when it asks for another datanode', () => {
+test('a client that no longer writes a file gets the reason when it requests another datanode', () => {
   const node = new TestGroup().node(1);
   const blk = { poolId: 'BP-1', blockId: 1_073_741_825, generationStamp: 1001 };
   const created = node.call('create', {

@@ -3,10 +3,10 @@ import { groupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-codin
 import type { ProposalSink } from '../../consensus/replicator/index.js';
 
 /**
- * Predicts the id of a new block, because its targets are chosen before the log gives out the id. The log counts up, so
- * the id follows those of the allocations that are proposed and not yet applied. The prediction is wrong if one of these
- * fails or is a retry, or if a truncate takes an id in between. Only placement uses it, so such a block is only
- * misplaced. An error does not outlast the allocations that were under way with it.
+ * Predicts the id of a new block, because its targets are chosen before the log allocates the id. Ids are sequential,
+ * so the id follows those of the allocations that are proposed but not yet applied. The prediction is wrong if one of
+ * these fails or is a retry, or if a truncate takes an id in between. Only placement uses the prediction, so such a
+ * block is merely misplaced. An error affects only the allocations that were in flight at the time.
  */
 export class BlockIdForecast {
   private readonly machine: {
@@ -28,7 +28,7 @@ export class BlockIdForecast {
     return isStriped(redundancy) ? groupId(id - LAST_RESERVED_BLOCK_ID) : (id as BlockId);
   }
 
-  /** Counts an allocation until the returned sink gets its outcome, which goes on to `sink`. */
+  /** Counts an allocation until the returned sink gets its outcome, which is forwarded to `sink`. */
   track(sink: ProposalSink): ProposalSink {
     this.proposed++;
     return {

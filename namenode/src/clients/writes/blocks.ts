@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
-import { isStriped, isStripedId, MAX_UNITS, widthOf } from '@rfs/protocol/erasure-coding';
+import { isStriped, isStripedId, MAX_INTERNAL_BLOCKS, widthOf } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import type { CallContext, RequestOf } from '@rfs/protocol/service';
@@ -26,7 +26,7 @@ import type { DatanodeWaits } from './datanode-waits.js';
 import {
   blockRef,
   excludedDatanodes,
-  FAILED_UNIT,
+  FAILED_STORAGE,
   fileForWriting,
   knownStorages,
   loggedBlock,
@@ -71,7 +71,7 @@ export function allocatedMessage(deps: BlockWriteDeps, context: CallContext, blo
 /** The file of a block, or 0 if there is none. After a start, the block may only be missing in the map so far. */
 function ownerOf(deps: BlockWriteDeps, { id }: BlockRef): number | Failure {
   const what = (): string => `Cannot get a new generation stamp and an access token for block blk_${idToText(id)}`;
-  // New stamps would catch up with those in the future, and hide that the namespace is old.
+  // New generation stamps would catch up with those from the future, and hide that the namespace is outdated.
   const owner = deps.blocks.safeMode.needsForceExit ? undefined : deps.blocks.ownerOf(id);
   return owner ?? deps.checkStartup(what) ?? 0;
 }
@@ -225,14 +225,14 @@ export const blockWrites = {
         sink.fail(inodeId);
         return;
       }
-      // The namespace remembers a storage for ever, so those that a client has invented must not reach the log.
+      // The namespace never forgets a storage, so storages that a client has invented must not reach the log.
       const isKnown = (ref: StorageRef): boolean =>
         deps.machine.tree.names.hasStorage(ref) ||
         deps.blocks.datanodes.storage(ref.datanodeUuid, ref.storageId) !== undefined;
       const named = newNodes.map((node, i) => ({ datanodeUuid: node.datanodeUuid, storageId: storageIDs[i] ?? '' }));
       // In a block group, the position of a storage is the index of its internal block.
       const storages = isStripedId(oldBlock.id)
-        ? named.slice(0, MAX_UNITS).map((ref) => (isKnown(ref) ? ref : FAILED_UNIT))
+        ? named.slice(0, MAX_INTERNAL_BLOCKS).map((ref) => (isKnown(ref) ? ref : FAILED_STORAGE))
         : named.filter(isKnown);
       const command = {
         clientName,
@@ -288,7 +288,7 @@ export const blockWrites = {
     target: 'ALL',
     audit: 'NONE',
     handler: (deps, request, { clientAddress }, caller, sink) => {
-      // HDFS believes everybody here, so any user can make any file unreadable there.
+      // HDFS trusts every caller of this method, so any user can make any file unreadable there.
       const foreign = request.blocks.find(({ b }) => {
         const fileId = deps.blocks.ownerOf(blockRef(b).id);
         return fileId !== undefined && !mayUseBlocks(deps.machine.tree, caller, fileId);

@@ -53,17 +53,20 @@ export function loggedStorage(storage: Storage): StorageRef {
 }
 
 /** The storage of an internal block whose datanode has failed while the group was written. */
-export const FAILED_UNIT: StorageRef = { datanodeUuid: '', storageId: '' };
+export const FAILED_STORAGE: StorageRef = { datanodeUuid: '', storageId: '' };
 
 /**
- * The storages for the log of a block under construction that is known only from reports, as after a move from Apache HDFS. Those of
- * a group are in the order of its internal blocks, and none if they are too few for a stripe (FSNamesystem.internalReleaseLease).
+ * The storages for the log of a block under construction that is known only from reports, as after a migration from
+ * Apache HDFS. Those of a group are in the order of its internal blocks, and none if they are too few for a stripe
+ * (FSNamesystem.internalReleaseLease).
  */
 export function reportedStorages(found: readonly InternalBlockLocation[], redundancy: Redundancy): StorageRef[] {
   if (!isStriped(redundancy)) return found.map(({ storage }) => loggedStorage(storage));
-  const units = Array.from({ length: widthOf(redundancy) }, (_, index) => found.find(({ unit }) => unit === index));
-  if (units.filter((each) => each !== undefined).length < redundancy.dataUnits) return [];
-  return units.map((each) => (each === undefined ? FAILED_UNIT : loggedStorage(each.storage)));
+  const internalBlocks = Array.from({ length: widthOf(redundancy) }, (_, index) =>
+    found.find(({ blockIndex }) => blockIndex === index),
+  );
+  if (internalBlocks.filter((each) => each !== undefined).length < redundancy.dataUnits) return [];
+  return internalBlocks.map((each) => (each === undefined ? FAILED_STORAGE : loggedStorage(each.storage)));
 }
 
 /** The storages from the log that this node's block manager knows, in the same order. */
@@ -92,7 +95,7 @@ export function excludedDatanodes(blocks: BlockManager, infos: readonly Datanode
 /**
  * The block before the last one of the file at a path, if it does not have its minimum of replicas yet.
  *
- * PERF: usually no block of any file is in that state. Then addBlock and complete need no look-up.
+ * PERF: usually no block of any file is in that state. Then addBlock and complete need no lookup.
  */
 export function unfinishedBefore(deps: BlockFactDeps, caller: Caller, path: string, fileId: number): BlockRef[] {
   return deps.blocks.awaitsReplicas ? unfinished(getBlockBefore(deps.machine.tree, caller, path, fileId)) : [];

@@ -2,7 +2,7 @@ import { parseAddress } from '@rfs/base/address';
 import type { BlockManager, Datanode } from '../../blocks/index.js';
 
 /** At most this many preferences are used, because a block never has more replicas. */
-const MAX_WISHES = 512;
+const MAX_PREFERENCES = 512;
 
 /**
  * The datanodes that a client prefers for its blocks, the most preferred first. It names them as "host:port" with their
@@ -10,7 +10,7 @@ const MAX_WISHES = 512;
  */
 export function favoredDatanodes(blocks: BlockManager, names: readonly string[]): Datanode[] {
   const found: Datanode[] = [];
-  for (const name of names.slice(0, MAX_WISHES)) {
+  for (const name of names.slice(0, MAX_PREFERENCES)) {
     const address = parseAddress(name) ?? parseAddress(name, 0);
     const datanode = address && named(blocks, address.host, address.port);
     if (datanode !== undefined && !found.includes(datanode)) found.push(datanode);

@@ -7,7 +7,7 @@ import type { FileForWriting } from '../../namespace/index.js';
 import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
 import { chooseForNewBlock } from './placement.js';
 
-test('who gets no datanode for a new block is told why', () => {
+test('a client that gets no datanode for a new block learns the reason', () => {
   const group = new TestGroup();
   const node = group.node(1);
   const full = new TestDatanode(node.blocks, group.clock, 'full', 9001);

@@ -66,7 +66,7 @@ export function chooseForNewBlock(
     'IOException',
     `File ${path} could only be written to ${targets.length} of the ${least} ${nodes}. ` +
       `There are ${live.length} datanode(s) running and ${excludedText} node(s) are excluded in this operation.` +
-      // HDFS's message ends here, and leaves the reader to guess.
+      // HDFS's message ends here, without giving the cause.
       (excluded.length === 0 ? '' : ' The client excludes those that it could not write to.') +
       (full === 0 ? '' : ` ${full} datanode(s) have no space for one more block.`) +
       (isStriped(redundancy) && live.length < least

@@ -13,7 +13,7 @@ function checkXAttr(xAttr: XAttrProto, deps: XAttrDeps): Failure | undefined {
   return failure('HadoopIllegalArgumentException', `The attribute ${xAttr.name} is not in the user namespace`);
 }
 
-/** A refusal of a later step is the answer to the whole call. */
+/** A refusal of a later step is the response to the whole call. */
 function answering(sink: ReplySink<ResponseOf<'rfsPublish'>>): ReplySink<Published> {
   return {
     reply: (result) => (result.refusal === undefined ? sink.reply(result) : sink.fail(result.refusal)),
@@ -21,7 +21,7 @@ function answering(sink: ReplySink<ResponseOf<'rfsPublish'>>): ReplySink<Publish
   };
 }
 
-/** The call with which the gateways end a staged file. HDFS has none like it. */
+/** The call with which the gateways publish a staged file. HDFS has no equivalent. */
 export const publishing = {
   rfsPublish: {
     route: 'AT_MOST_ONCE',

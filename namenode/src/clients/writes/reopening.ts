@@ -27,8 +27,8 @@ export interface ReopenDeps extends BlockWriteDeps {
   readonly leaseManager: LeaseManager;
 }
 
-/** The storages known to have the block, in the form that the log needs. */
-function holders(deps: ReopenDeps, block: BlockRef | undefined) {
+/** The storages known to store the block, in the form that the log needs. */
+function sources(deps: ReopenDeps, block: BlockRef | undefined) {
   if (block === undefined) return [];
   return (deps.blocks.locations(block.id, undefined)?.storages ?? []).map(loggedStorage);
 }
@@ -67,7 +67,8 @@ function adoptionFacts({ blocks }: ReopenDeps, caller: Caller, path: string, fil
   if (newer !== undefined) return { adopted: loggedBlock(newer), reported: newer.storages.map(loggedStorage) };
   return failure(
     'IOException',
-    `${path} is no closed file whose last block has only newer replicas. If an earlier block has, and all behind it are lost, truncate the file at its end first`,
+    `${path} is not a closed file whose last block has only newer replicas. If an earlier block has only newer ` +
+      'replicas and all later blocks are lost, first truncate the file at the end of that block',
   );
 }
 
@@ -121,7 +122,7 @@ export const reopening = {
           clientName,
           flags: request.flag ?? 0,
           expiredHolder: deps.leaseManager.expiredHolder(src, caller),
-          storages: holders(deps, last),
+          storages: sources(deps, last),
           lastBlock: last && loggedBlock(last),
           sufficientlyReplicated: last !== undefined && isSufficient(deps, last),
         };
@@ -156,7 +157,7 @@ export const reopening = {
         newLengthBytes: newLength,
         clientName,
         expiredHolder: deps.leaseManager.expiredHolder(src, caller),
-        storages: holders(deps, cut),
+        storages: sources(deps, cut),
         block: cut && loggedBlock(cut),
       };
       const respond = (result: boolean) => ({ result });

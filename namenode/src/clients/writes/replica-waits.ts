@@ -3,7 +3,8 @@ import type { BlockId } from '@rfs/base/ids';
 import type { BlockManager, BlockRef, ReplicaWatcher } from '../../blocks/index.js';
 
 /**
- * An append waits at most this long for further replicas of a block, because it can continue with those that are known.
+ * An append waits at most this long for additional replicas of a block, because it can continue with those that are
+ * known.
  */
 const MAX_REST_WAIT_MS = 300;
 
@@ -53,8 +54,10 @@ export class ReplicaWaits {
     this.begin(blocks, minimal, this.maxWaitMs, resume);
   }
 
-  /** Calls `resume` once `wanted` replicas of the block are known, or after a moment: right after a file was closed
-   * some of its replicas are still on their way to be reported. */
+  /**
+   * Calls `resume` once `wanted` replicas of the block are known, or after a short timeout. Right after a file is
+   * closed, some of its replicas are not yet reported.
+   */
   untilReplicas(block: BlockRef, wanted: number, resume: () => void): void {
     this.begin([block], () => this.blocks.liveReplicas(block.id) >= wanted, MAX_REST_WAIT_MS, resume);
   }

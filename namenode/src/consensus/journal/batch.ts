@@ -13,8 +13,8 @@ interface WrittenRun {
 }
 
 /**
- * One write to the journal. It holds the frames, in a buffer that is reused for every batch, and the information about
- * them that is needed once they are durable.
+ * One write to the journal. Holds the frames, in a buffer that every batch reuses, and the metadata that is needed once
+ * the frames are durable.
  */
 export class WriteBatch {
   private readonly writer: ByteWriter;

@@ -18,20 +18,20 @@ const MAX_READ_BYTES = 1 << 20;
 const ZERO: HardState = { term: 0 as Term, vote: 0, commit: 0 as LogIndex };
 
 /**
- * The durable contents of the journal, and their positions. At start only the newest segment is read. Older segments
+ * The durable contents of the journal, and their positions. At startup only the newest segment is read. Older segments
  * are read when one of their entries is needed, from the newest to the oldest.
  */
 export class JournalContents {
   readonly segments: Segment[];
   /**
-   * The entry before the start of the log. The oldest segment's header names it, unless later segments replace all of
-   * that segment's entries.
+   * The entry before the start of the log. The oldest segment's header records this entry, unless later segments
+   * replace all of that segment's entries.
    */
   private base: SegmentHeader | undefined;
   private extents = new ExtentIndex();
-  /** `extents` covers the segments from this one on. */
+  /** The index of the oldest segment that `extents` covers. */
   private loadedFrom: number;
-  /** What was read so far of the segment before `loadedFrom`. */
+  /** The content read so far from the segment before `loadedFrom`. */
   private loading: SegmentContent | undefined;
   private membershipRecords: MembershipRecord[] = [];
   hardState: HardState = ZERO;
@@ -94,13 +94,16 @@ export class JournalContents {
     return collector.entries;
   }
 
-  /** Reads everything that was not read since the start. Throws JournalCorruption. */
+  /**
+   * Verifies the segments with entries at or after `from` that were not read since startup. Throws JournalCorruption.
+   */
   verify(from: LogIndex): void {
     if (from < this.lastIndex) this.load(Math.max(from, this.firstIndex) as LogIndex);
   }
 
   /**
-   * Reads about `maxBytes` of what was not read since the start. Returns true when there is more. Throws JournalCorruption.
+   * Reads about `maxBytes` of the segments that were not read since startup. Returns true if more remains. Throws
+   * JournalCorruption.
    */
   readAhead(maxBytes: number): boolean {
     if (this.loadedFrom > 0) this.loadOlder(maxBytes);
@@ -217,7 +220,7 @@ function baseMembership(header: Segment['header']): MembershipRecord[] {
   return header.membershipIndex === 0 ? [] : [{ index: header.membershipIndex, data: header.membership }];
 }
 
-/** Picks the wanted entries out of frames. The frames may also contain older versions of replaced entries. */
+/** Extracts the requested entries from frames, which may also contain older versions of replaced entries. */
 class EntryCollector implements RecordVisitor {
   readonly entries: LogEntry[] = [];
   expected: LogIndex;

@@ -1,6 +1,6 @@
 /**
- * The journal cannot be trusted: bytes that were durable are broken, or its files do not fit together. The node must
- * not start from it. A member of a group rejoins as a learner under a new id.
+ * The journal cannot be trusted: bytes that were durable are corrupt, or its files are inconsistent. The node must not
+ * start from such a journal. A member of a group rejoins as a learner under a new id.
  */
 export class JournalCorruption extends Error {
   override readonly name = 'JournalCorruption';

@@ -9,13 +9,11 @@ export interface Segment {
   readonly header: SegmentHeader;
   /** Everything before this byte is durable and belongs to the log. */
   end: number;
-  /** Length of the file. From `end` on it contains zeros, as space for later writes. */
+  /** Length of the file. The bytes from `end` on are zeros, preallocated for later writes. */
   reserved: number;
 }
 
-/**
- * Entries that are closer together than this in a file share one extent. They are found by reading on from its start.
- */
+/** Entries within this distance in a file share one extent. A lookup scans forward from the start of the extent. */
 const EXTENT_BYTES = 64 << 10;
 
 /** Entries `first` to `last`, all of `term`. Their frames start at `position` in `segment`. */
@@ -57,7 +55,7 @@ export class ExtentIndex {
     return undefined;
   }
 
-  /** Adds entries. They replace everything at `first` and above. */
+  /** Adds entries, replacing all entries at or above `first`. */
   add(first: LogIndex, last: LogIndex, term: Term, segment: Segment, position: number): void {
     this.truncateFrom(first);
     const tail = this.last;
@@ -89,7 +87,7 @@ export class ExtentIndex {
     this.items = [...older.items, ...this.items];
   }
 
-  /** Removes the extents of a segment that is being deleted. They are the first ones. */
+  /** Removes the extents of the oldest segment, which is being deleted. */
   dropSegment(segment: Segment): void {
     this.items = this.items.filter((extent) => extent.segment !== segment);
   }

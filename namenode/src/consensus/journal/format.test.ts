@@ -80,6 +80,6 @@ test('a journal of a later version is refused, even if only its first bytes are 
   disk.runAll();
   assert.throws(() => new WatchedJournal(disk, 1), {
     name: 'NewerRelease',
-    message: new RegExp(`^The journal segment ${DIRECTORY}/${NAME} has version 2, .* knows only version 1\\.`),
+    message: new RegExp(`^The journal segment ${DIRECTORY}/${NAME} has version 2, .* supports only version 1\\.`),
   });
 });

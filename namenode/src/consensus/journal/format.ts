@@ -11,7 +11,8 @@ import type { HardState, LogEntry, PeerId } from '../raft/index.js';
 const FORMAT_VERSION = 1;
 
 /**
- * The header has its own page, which is synced before the first frame. So a longer file without a valid header is corrupt.
+ * The header has its own page, which is synced before the first frame. So a longer file without a valid header is
+ * corrupt.
  */
 export const SEGMENT_HEADER_BYTES = 4096;
 export const FRAME_HEADER_BYTES = 40;
@@ -20,7 +21,7 @@ export const FRAME_ALIGNMENT = 8;
 const RECORD_PREFIX_BYTES = 8;
 /** The bytes that an entry's record needs in addition to its data. */
 export const ENTRY_RECORD_BYTES = RECORD_PREFIX_BYTES + 16;
-/** The largest content of a frame. A header with a larger length is broken. */
+/** The largest content of a frame. A header with a larger length is corrupt. */
 export const MAX_FRAME_CONTENT_BYTES = 64 << 20;
 /** The space in the header's page that remains for the data of a membership entry. */
 export const MAX_MEMBERSHIP_BYTES = 3900;
@@ -38,7 +39,7 @@ export interface SegmentHeader {
   readonly journalId: Uint8Array;
   /** Raft id of the member whose journal this is. */
   readonly owner: PeerId;
-  /** 1, 2, ... without gaps. */
+  /** The segment's sequence number: 1, 2, ... without gaps. */
   readonly sequence: number;
   /**
    * Every checksum of this segment starts with this value. So bytes from another file or from a client are never
@@ -74,7 +75,7 @@ function hex(value: number): string {
   return value.toString(16).padStart(16, '0');
 }
 
-/** The whole first page. */
+/** Encodes the header as the whole first page of a segment. */
 export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   const writer = new ByteWriter(SEGMENT_HEADER_BYTES);
   writer.uint32(SEGMENT_MAGIC);
@@ -99,7 +100,10 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   return page;
 }
 
-/** Throws MalformedBytes when the page is not a header, and NewerRelease, which names `path`, when it has a later version. */
+/**
+ * Throws MalformedBytes when the page is not a header, and NewerRelease, which names `path`, when it has a later
+ * version.
+ */
 export function decodeSegmentHeader(page: Uint8Array, path: string): SegmentHeader {
   const reader = new ByteReader(page);
   if (reader.uint32() !== SEGMENT_MAGIC) throw new MalformedBytes('no segment header');

@@ -6,7 +6,7 @@ const CHUNK_BYTES = 1 << 20;
 const TWO_32 = 4294967296;
 
 /**
- * Reads the frames of a segment one after another, in large pieces. After `next()` has returned true, the frame's
+ * Reads the frames of a segment one after another, in large chunks. After `next()` has returned true, the frame's
  * content is in `buffer` from `contentStart` to `contentEnd`. With `keep`, buffers are not reused, so that views stay
  * valid.
  */
@@ -57,8 +57,8 @@ export class FrameReader {
   }
 
   /**
-   * Searches behind the broken frame at `position` for a frame that proves that the broken one was durable. Returns the
-   * position of the first such frame, or undefined.
+   * Searches after the invalid frame at `position` for a frame that proves that the invalid frame was durable. Returns
+   * the position of the first such frame, or undefined.
    */
   findProofAfter(position: number): number | undefined {
     const first = Math.ceil((position + 1) / FRAME_ALIGNMENT) * FRAME_ALIGNMENT;

@@ -4,11 +4,11 @@ import type { PeerId } from '../raft/index.js';
 import type { JournalContents } from './contents.js';
 import { MAX_MEMBERSHIP_BYTES, type SegmentHeader } from './format.js';
 
-/** Where a log is reset to: after the state of a snapshot. */
+/** The position to which a log is reset: the last entry that a snapshot includes. */
 export interface LogStart {
   readonly index: LogIndex;
   readonly term: Term;
-  /** The membership that is valid at that entry, encoded. */
+  /** The encoded membership in effect at `index`. */
   readonly membership: Uint8Array;
 }
 

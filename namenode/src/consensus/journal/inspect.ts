@@ -3,9 +3,9 @@ import { JournalContents } from './contents.js';
 import type { LogRange } from './has-entry.js';
 import { recoverJournal } from './recovery.js';
 
-/** What tells one copy of a journal from another. */
+/** The properties by which the journals of redundant name directories are compared. */
 export interface JournalCopy {
-  /** The journal's id in hexadecimal. All its copies have the same. */
+  /** The journal's id in hexadecimal, which is the same in all copies. */
   readonly id: string;
   /** The number of the newest segment. */
   readonly sequence: number;
@@ -17,8 +17,8 @@ export interface JournalCopy {
 }
 
 /**
- * Recovers the journal in `directory`, checks all its frames, and closes it. Undefined when there is none. Throws
- * JournalCorruption.
+ * Recovers the journal in `directory`, checks all its frames, and closes it. Returns undefined if the directory has no
+ * journal. Throws JournalCorruption.
  */
 export function inspectJournal(disk: Disk, directory: string): JournalCopy | undefined {
   const log = new JournalContents(recoverJournal(disk, directory));

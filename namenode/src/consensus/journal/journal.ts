@@ -24,18 +24,18 @@ interface Append {
   taken: number;
 }
 
-/** A write that makes the file longer also writes this many zeros after itself, but not beyond the segment's size. */
+/** A write that extends the file also preallocates this many zero bytes, up to the segment size. */
 const RESERVED_BYTES = 1 << 20;
 const ZEROS = new Uint8Array(RESERVED_BYTES);
 
-/** The maximum data that an entry may have, because it must fit into a frame. */
+/** The maximum size of an entry's data. An entry must fit into one frame. */
 export const MAX_ENTRY_BYTES = 32 << 20;
 
 /**
- * The Raft log on disk: the write-ahead log, which replaces HDFS's edit log (`docs/reference/formats/journal.md`). It
- * does group commit: appends that arrive during a write wait, and then become one write together. They are durable when
- * that write has ended. Only one write runs at a time, so all bytes before it are durable, and each frame records this
- * length. With it, recovery can distinguish corruption from data that was never acknowledged.
+ * The Raft log on disk: the write-ahead log, which replaces HDFS's edit log (`docs/reference/formats/journal.md`). The
+ * journal uses group commit: appends that arrive during a write are combined into the next write, and are durable when
+ * that write completes. Only one write runs at a time, so all earlier bytes are durable, and each frame records that
+ * durable length. Recovery uses the length to distinguish corruption from data that was never acknowledged.
  */
 export class Journal implements SavedLog {
   private readonly disk: Disk;
@@ -55,7 +55,7 @@ export class Journal implements SavedLog {
   private batchReserves = 0;
   private startedMs = 0;
   /** The time of the last request to the disk. */
-  private askedMs = 0;
+  private requestedMs = 0;
   /** idle: no write is running; busy: a write is running; full: a write must be repeated; stopped: permanently. */
   private state: 'idle' | 'busy' | 'full' | 'stopped' = 'idle';
   /** The step that `retry` repeats. */
@@ -119,14 +119,14 @@ export class Journal implements SavedLog {
     return size;
   }
 
-  /** The last ticket given out. */
+  /** The most recently issued ticket. */
   get lastTicket(): number {
     return this.tickets;
   }
 
-  /** Since when the disk has not answered a write or a step before it; undefined when nothing is waiting. */
+  /** The start time of the outstanding disk operation; undefined if there is none. */
   get waitsSinceMs(): number | undefined {
-    return this.state === 'busy' ? this.askedMs : undefined;
+    return this.state === 'busy' ? this.requestedMs : undefined;
   }
 
   term(index: LogIndex): Term {
@@ -142,7 +142,10 @@ export class Journal implements SavedLog {
     this.contents.verify(from);
   }
 
-  /** Loads about `maxBytes` of what was written before the start. True when there is more. Throws JournalCorruption. */
+  /**
+   * Loads about `maxBytes` of the segments written before startup. Returns true if more remains. Throws
+   * JournalCorruption.
+   */
   readAhead(maxBytes: number): boolean {
     return this.state !== 'stopped' && this.contents.readAhead(maxBytes);
   }
@@ -179,7 +182,7 @@ export class Journal implements SavedLog {
     return ticket;
   }
 
-  /** Takes a hard state in which only the commit index is new. It is written with the next append. */
+  /** Sets a hard state in which only the commit index has changed, to be written with the next append. */
   setLazyHardState(hardState: HardState): void {
     this.lazyHardState = hardState;
   }
@@ -259,7 +262,9 @@ export class Journal implements SavedLog {
     this.begin(this.writeFrames);
   }
 
-  /** Syncing a file that grew costs more than syncing its bytes. So most writes go where an earlier one wrote zeros. */
+  /**
+   * Syncing a file that has grown costs more than syncing only its data, so most writes overwrite preallocated zeros.
+   */
   private readonly writeFrames = (): void => {
     const active = this.contents.active!;
     const end = active.end + this.batch.bytes;
@@ -309,7 +314,7 @@ export class Journal implements SavedLog {
   }
 
   private nameSegment(segment: Segment): void {
-    this.askedMs = this.clock.monotonicMs();
+    this.requestedMs = this.clock.monotonicMs();
     this.disk.syncDirectory(this.directory, (error) => {
       if (error !== null) this.fail(error);
       else if (segment.header.reset) this.dropObsolete(segment);
@@ -322,8 +327,8 @@ export class Journal implements SavedLog {
 
   /**
    * Resets the log with `segment`. The earlier segments are removed in any order, because this segment alone defines
-   * what is valid. Later appends wait until the removal is durable. Otherwise `segment` itself could be compacted before
-   * that, and an old segment that comes back after a crash would stand before a gap.
+   * what is valid. Later appends wait until the removal is durable. Otherwise `segment` itself could be compacted
+   * before that, and an old segment that reappears after a crash would be followed by a gap.
    */
   private dropObsolete(segment: Segment): void {
     const begun = this.waiting.shift();
@@ -337,7 +342,7 @@ export class Journal implements SavedLog {
 
   /** Removes segments that are no longer read. Calls `done` once the removal is durable. */
   private remove(segments: readonly Segment[], done: Done): void {
-    this.askedMs = this.clock.monotonicMs();
+    this.requestedMs = this.clock.monotonicMs();
     const [segment, ...others] = segments;
     if (segment === undefined) {
       this.disk.syncDirectory(this.directory, done);
@@ -352,7 +357,7 @@ export class Journal implements SavedLog {
 
   /** Runs a step that may fail because the disk is full, and that can then be repeated unchanged. */
   private begin(step: () => void): void {
-    this.askedMs = this.clock.monotonicMs();
+    this.requestedMs = this.clock.monotonicMs();
     this.pendingStep = step;
     step();
   }
@@ -390,8 +395,8 @@ export class Journal implements SavedLog {
 }
 
 /**
- * If entries before the active segment are replaced, a new segment must start. Its header shows which entries of older
- * segments are no longer valid.
+ * True if the append replaces entries before the active segment. Such an append must start a new segment, whose header
+ * shows which entries of older segments are no longer valid.
  */
 function replacesOlder(append: Append, active: Segment): boolean {
   const first = append.entries[append.taken];

@@ -1,6 +1,8 @@
 import type { Clock, Disk, Random } from '@rfs/base/env';
 
-/** Receives the results of appends. Calls come in later event loop iterations, never from inside `append`. */
+/**
+ * Receives the results of appends. The methods are called in later event-loop iterations, never from inside `append`.
+ */
 export interface JournalObserver {
   /** Everything up to and including the append that returned `ticket` is durable. */
   durable(ticket: number): void;
@@ -16,7 +18,7 @@ export interface JournalOptions {
   readonly disk: Disk;
   /** Created if it does not exist. */
   readonly directory: string;
-  /** For the journal's id and the salts of its segments. */
+  /** Generates the journal's id and the salts of its segments. */
   readonly random: Random;
   readonly clock: Clock;
   readonly observer: JournalObserver;

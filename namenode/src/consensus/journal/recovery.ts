@@ -7,8 +7,8 @@ import { decodeSegmentHeader, SEGMENT_HEADER_BYTES, type SegmentHeader, sequence
 import { SegmentContent } from './segment.js';
 
 /**
- * The segments found in a directory, oldest first, and the content of the newest one. Undefined when there is no journal
- * yet.
+ * The segments found in a directory, oldest first, and the content of the newest one. Undefined when there is no
+ * journal yet.
  */
 export interface RecoveredJournal {
   readonly segments: Segment[];
@@ -16,8 +16,8 @@ export interface RecoveredJournal {
 }
 
 /**
- * Opens the journal in `directory`: checks that its files fit together, reads the newest segment, and truncates what was
- * never durable. Throws JournalCorruption with file and offset when durable data is missing or broken.
+ * Opens the journal in `directory`: checks that its files are consistent, reads the newest segment, and truncates what
+ * was never durable. Throws JournalCorruption with file and offset when durable data is missing or corrupt.
  */
 export function recoverJournal(disk: Disk, directory: string): RecoveredJournal | undefined {
   const segments = openSegments(disk, directory);
@@ -108,8 +108,8 @@ function checkChain(segments: Segment[]): void {
 }
 
 /**
- * Removes all segments before a reset of the log, because they are not valid. Some may already be missing: the
- * restart was removing them.
+ * Removes all segments before a reset of the log, because they are not valid. Some may already be missing, if a crash
+ * interrupted their removal.
  */
 function removeBeforeReset(disk: Disk, directory: string, segments: Segment[]): void {
   const begin = segments.findLastIndex(({ header }) => header.reset);

@@ -4,8 +4,8 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { Group } from '../replicator/index.js';
 
 /**
- * Calls `done` once `holds` returns true after a change in the group. If that takes longer than `limitMs`, `done` gets
- * a ServiceFailedException with the message `late`.
+ * Calls `done` once `holds` returns true after a change in the Raft group. After `limitMs`, `done` receives a
+ * ServiceFailedException with the message `late`.
  */
 export function awaitGroup(
   group: Group,

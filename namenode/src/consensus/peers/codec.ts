@@ -88,7 +88,7 @@ export function messageOf(wire: PeerMessageProto): Message {
       return { type: 'requestVoteReply', from, to, term, pre, granted: flag };
     case Type.APPEND_ENTRIES:
       checkEntries(wire.entries, rawIndex);
-      // Both types have the same shape, and the numbers were checked.
+      // The wire type and LogEntry have the same shape, and `checkEntries` has validated the numbers.
       return {
         type: 'appendEntries',
         from,

@@ -14,7 +14,7 @@ import {
 import { callMember, type Description, describeAll } from './member-calls.js';
 import { groupProtocol, type MemberCaller } from './protocol.js';
 
-/** The first pause is short, because the others may just be starting. Each further one is longer, up to the limit. */
+/** The initial retry delay is short, because the other members may be starting. The delay doubles up to the maximum. */
 const FIRST_PAUSE_MS = 25;
 const LONGEST_PAUSE_MS = 200;
 const SPARE_PAUSE_MS = 2000;
@@ -26,18 +26,21 @@ export interface GroupJoinerOptions extends MemberCaller {
   readonly group: GroupView;
   /** The member addresses (host:port) of nodes that may know the group. */
   readonly contacts: readonly string[];
-  /** This node with its present addresses, without an id. */
+  /** This node with its current addresses, without an id. */
   readonly node: Omit<Member, 'id'>;
-  /** The newest version of the log's rules that this program knows. */
+  /** The newest log version that this release supports. */
   readonly knownVersion: number;
   readonly log: Logger;
-  /** Only for a spare. It keeps asking whether it is still a member, because nobody talks to one that was removed. */
+  /**
+   * Set only for a spare, which polls whether it is still a member, because the group sends nothing to a removed
+   * member.
+   */
   readonly spare?: { readonly groupId: string; readonly removed: () => void } | undefined;
 }
 
 /**
- * Makes this node known to its group. A node with an empty journal asks to join. A member reports its new addresses if
- * the group has old ones. Repeats the call until it succeeds.
+ * Registers this node with its Raft group. A node with an empty journal requests to join. A member reports its new
+ * addresses if they have changed. The request is retried until it succeeds.
  */
 export class GroupJoiner {
   private readonly options: GroupJoinerOptions;
@@ -51,7 +54,7 @@ export class GroupJoiner {
     this.options = options;
   }
 
-  /** Starts. A member calls even if the group already knows it, to learn whether it is still a member. */
+  /** Sends the first join request. An existing member also sends one, to detect whether it has been removed. */
   start(): void {
     void this.attempt();
   }
@@ -65,7 +68,7 @@ export class GroupJoiner {
     this.timer?.cancel();
   }
 
-  /** Asks the other members, and the contacts, what they know of a group. */
+  /** Requests a description of the Raft group from the other members and the contacts. */
   describeOthers(): Promise<Description[]> {
     return describeAll(this.options, this.others());
   }
@@ -87,14 +90,14 @@ export class GroupJoiner {
     const { group, node, knownVersion, spare, clock } = this.options;
     const clusterId = spare?.groupId ?? group.roster.clusterId;
     const queue = [...(group.leading ? [peerAddress(node)] : []), ...this.others()];
-    const asked = new Set<string>();
+    const requested = new Set<string>();
     let refusal: Failure | undefined;
     let removed = false;
     for (let contact = queue.shift(); contact !== undefined; contact = queue.shift()) {
-      if (this.closed || asked.has(contact)) continue;
-      asked.add(contact);
+      if (this.closed || requested.has(contact)) continue;
+      requested.add(contact);
       const member = memberMessage({ ...node, id: group.self });
-      const answer = await callMember(this.options, contact, (client) =>
+      const response = await callMember(this.options, contact, (client) =>
         callAsync(client, groupProtocol, 'join', {
           member,
           knownVersion,
@@ -103,12 +106,12 @@ export class GroupJoiner {
         }),
       );
       if (this.closed) return;
-      if (isFailure(answer)) {
-        refusal = answer;
-        removed ||= answer.code === 'AccessControlException' && group.self !== 0;
-      } else if (answer.leaderPeer !== undefined) queue.unshift(answer.leaderPeer);
-      else if (answer.membership !== undefined) {
-        this.onAdmitted(answer.id, answer.membership);
+      if (isFailure(response)) {
+        refusal = response;
+        removed ||= response.code === 'AccessControlException' && group.self !== 0;
+      } else if (response.leaderPeer !== undefined) queue.unshift(response.leaderPeer);
+      else if (response.membership !== undefined) {
+        this.onAdmitted(response.id, response.membership);
         if (spare !== undefined) this.timer = clock.setTimer(SPARE_PAUSE_MS, () => this.start());
         return;
       }
@@ -127,7 +130,7 @@ export class GroupJoiner {
       return;
     }
     if (!this.isKnown() && this.attempts++ % ATTEMPTS_PER_LINE === 0) {
-      this.options.log.info('the group does not accept this node yet', { asked: [...asked], refusal });
+      this.options.log.info('the group does not accept this node yet', { requested: [...requested], refusal });
     }
     this.timer = clock.setTimer(this.pauseMs, () => this.again());
     this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);

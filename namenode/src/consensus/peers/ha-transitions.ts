@@ -12,9 +12,7 @@ const CALL_MS = 5000;
 
 type Done = (refusal: Failure | undefined) => void;
 
-/**
- * Hadoop's operators make one namenode active and another one standby. Here that transfers the leadership of the group.
- */
+/** Implements Hadoop's HA transitions to active and standby as transfers of Raft leadership. */
 export class HaTransitions {
   private readonly group: GroupView;
   private readonly membershipManager: MembershipManager;
@@ -31,11 +29,11 @@ export class HaTransitions {
   }
 
   /** Why this member cannot lead; undefined when it can. */
-  get unfit(): string | undefined {
+  get ineligibleReason(): string | undefined {
     const { members, self } = this.group;
     const own = members.find(({ id }) => id === self);
     if (own === undefined) return 'This node belongs to no group yet';
-    return own.role === 'journal' ? 'A journal node cannot lead' : undefined;
+    return own.role === 'journal' ? 'A journal node cannot become the leader' : undefined;
   }
 
   /** See `GroupView.fault`. */
@@ -43,40 +41,43 @@ export class HaTransitions {
     return this.group.fault;
   }
 
-  /** When `done` is called, another namenode leads. If this one does not lead, `done` is called at once. */
+  /**
+   * Transfers leadership to another namenode, then calls `done`. If this namenode is not the leader, calls `done` at
+   * once.
+   */
   becomeStandby(done: Done): void {
     if (this.group.leading) this.membershipManager.transfer('', done);
     else done(undefined);
   }
 
-  /** When `done` is called without a failure, this namenode leads. */
+  /** Makes this namenode the leader. `done` is called without a failure once it leads. */
   becomeActive(done: Done): void {
     if (this.group.leading) {
       done(undefined);
       return;
     }
     const { leader, self } = this.group;
-    if (this.unfit !== undefined) done(failure('ServiceFailedException', this.unfit));
+    if (this.ineligibleReason !== undefined) done(failure('ServiceFailedException', this.ineligibleReason));
     else if (leader === undefined) done(failure('ServiceFailedException', 'The group has no leader now'));
-    else this.ask(peerAddress(leader), String(self), done);
+    else this.request(peerAddress(leader), String(self), done);
   }
 
-  private ask(address: string, member: string, done: Done): void {
+  private request(address: string, member: string, done: Done): void {
     const to = { ...this.caller, ...requireAddress(address), protocol: groupProtocol };
     RpcClient.connect({ ...to, connectTimeoutMs: CONNECT_MS, callTimeoutMs: CALL_MS }, (client) => {
       if (!(client instanceof RpcClient)) {
         done(failure('ServiceFailedException', client.message));
         return;
       }
-      client.call(groupProtocol, 'transfer', { member }, (answer) => {
+      client.call(groupProtocol, 'transfer', { member }, (response) => {
         client.close();
-        if (isFailure(answer)) done(failure('ServiceFailedException', answer.message));
+        if (isFailure(response)) done(failure('ServiceFailedException', response.message));
         else this.awaitLead(done);
       });
     });
   }
 
-  /** The member is already elected, but it serves calls only once it has applied the first entry of its term. */
+  /** Waits until this newly elected member serves requests, which requires applying the first entry of its term. */
   private awaitLead(done: Done): void {
     if (this.group.leading) {
       done(undefined);

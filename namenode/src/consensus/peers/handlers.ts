@@ -23,16 +23,16 @@ import type { PeerLinks } from './links.js';
 import type { MembershipManager } from './membership-manager.js';
 import { groupProtocol, peerProtocol } from './protocol.js';
 
-/** What the group's protocols need to answer calls. */
+/** The dependencies of the handlers of the group's protocols. */
 export interface GroupServices {
   readonly replicator: Replicator;
   readonly group: GroupView;
   readonly membershipManager: MembershipManager;
   readonly clusterId: () => string;
-  /** The name of this node, if it was told to create a cluster. */
+  /** The name of this node, if it is configured to bootstrap a cluster. */
   readonly bootstrapsAs?: string | undefined;
   readonly versions: LogVersions;
-  /** The fetched share of a snapshot, from 0 to 1; undefined while no snapshot is being fetched. */
+  /** The fetched fraction of a snapshot, from 0 to 1; undefined while no snapshot is being fetched. */
   readonly fetched?: () => number | undefined;
 }
 
@@ -45,8 +45,8 @@ type LedCall = RpcCall<{ leaderRpc?: string | undefined }>;
 const NOTHING = {};
 
 /**
- * Adds the protocols between members: Raft messages, joining, and forwarded commands. The callers have proved that they
- * are members.
+ * Adds the protocols between members: Raft messages, joining, and forwarded commands. The callers are already
+ * authenticated as members.
  */
 export function addMemberProtocols(table: ProtocolTable, services: MemberServices, log: Logger): void {
   const { replicator, membershipManager } = services;
@@ -98,7 +98,7 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
           else call.reply({ leaderPeer: undefined, id: result.id, membership: encodeMembership(result.membership) });
         });
     },
-    transfer: (call, { member }) => order(services, call, (done) => membershipManager.transfer(member, done)),
+    transfer: (call, { member }) => runOnLeader(services, call, (done) => membershipManager.transfer(member, done)),
   });
 }
 
@@ -112,15 +112,15 @@ export function addGroupProtocol(
   const { membershipManager } = services;
   table.add(groupProtocol, {
     ...guarded<typeof groupProtocol.methods>(superusers, {
-      remove: (call, { member }) => order(services, call, (done) => membershipManager.remove(member, done)),
-      transfer: (call, { member }) => order(services, call, (done) => membershipManager.transfer(member, done)),
+      remove: (call, { member }) => runOnLeader(services, call, (done) => membershipManager.remove(member, done)),
+      transfer: (call, { member }) => runOnLeader(services, call, (done) => membershipManager.transfer(member, done)),
     }),
     describe: (call) => call.reply({ ...describeGroup(services), datanodes: datanodes() }),
   });
 }
 
-/** Runs a command that only the leader may carry out. On other members the answer names the leader. */
-function order(
+/** Runs a command that only the leader may execute. Other members respond with the leader's address. */
+function runOnLeader(
   services: GroupServices,
   call: LedCall,
   give: (done: (refusal: Failure | undefined) => void) => void,
@@ -141,14 +141,16 @@ function checkHandshake({ group, clusterId }: MemberServices, foreign: string, t
   return undefined;
 }
 
-/** Two incarnations of a group have different logs, and may use the same Raft ids. */
+/**
+ * Rejects a node of another incarnation of the group. Incarnations have different logs, and may use the same Raft ids.
+ */
 function checkIncarnation({ group }: GroupServices, foreign: number | undefined): Failure | undefined {
   const own = group.incarnation?.id;
   if (own === undefined || foreign === undefined || own === foreign) return undefined;
   return failure('IOException', 'A restore has split this cluster into two Raft groups. See "rfs doctor"');
 }
 
-/** The leader if it is another member, undefined if it is this one, a failure if there is no known leader. */
+/** Returns the leader if it is another member, undefined if this member leads, and a failure if no leader is known. */
 function leaderElsewhere({ group }: GroupServices): Member | undefined | Failure {
   if (group.leading) return undefined;
   const { leader } = group;
@@ -156,7 +158,7 @@ function leaderElsewhere({ group }: GroupServices): Member | undefined | Failure
   return leader;
 }
 
-/** The group as this member knows it. Only the leader knows the progress of the others. */
+/** Describes the group as this member knows it. Only the leader knows the replication progress of the other members. */
 export function describeGroup({
   replicator,
   group,

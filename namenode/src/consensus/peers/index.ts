@@ -6,6 +6,6 @@ export { type ElectionTiming, PeerLinks } from './links.js';
 export { describeAll } from './member-calls.js';
 export { MembershipManager } from './membership-manager.js';
 export { groupProtocol, type MemberCaller } from './protocol.js';
-export { checkRivalGroups, describeIncarnation } from './rival-groups.js';
+export { checkConflictingGroups, describeIncarnation } from './rival-groups.js';
 export { SnapshotClient } from './snapshot-client.js';
 export { addSnapshotProtocol } from './snapshot-handlers.js';

@@ -7,10 +7,9 @@ import type { SnapshotClient } from './snapshot-client.js';
 type JournalStartSource = Pick<SnapshotClient, 'journalStart' | 'close'>;
 
 /**
- * How a journal node continues when the log no longer reaches back to its last entry. A journal node has no state. So
- * its journal starts at the same entry as the other member's journal, and receives every entry that still exists, not
- * only those above the state that a namenode would fetch. A namenode with a remote store does the same, because its
- * state is in the store already.
+ * The state transfer of a journal node whose next entry has been compacted. A journal node has no state machine, so it
+ * resets its journal to the start of the source member's journal and receives every entry that still exists, not only
+ * those after a snapshot. A namenode with a remote store does the same, because its state is already in the store.
  */
 export class JournalNodeTransfer implements StateTransfer {
   private readonly transport: JournalStartSource;

@@ -109,7 +109,7 @@ test('messages arrive in the order they were sent, also those sent before the co
   );
 });
 
-test('only a few of many batches ask for an answer', async (t) => {
+test('only a few of many batches request a response', async (t) => {
   let taken = 0;
   let noReply = 0;
   let allTaken: () => void = () => undefined;
@@ -141,7 +141,7 @@ test('only a few of many batches ask for an answer', async (t) => {
   assert.ok(noReply < count, 'at least one');
 });
 
-test('a member that the log does not contain yet gets answers after it has done the handshake with this node', async (t) => {
+test('a member that the log does not contain yet gets responses after it has done the handshake with this node', async (t) => {
   const services = await PeerServer.open(t, 'CID-a');
   const address = `127.0.0.1:${services.server.port}`;
   const links = linksTo(t, 1);

@@ -13,9 +13,10 @@ export interface ElectionTiming {
 }
 
 /**
- * The connections to all other members. They follow the newest membership in the log. While a member catches up, that one
- * is old, and may not contain the leader. The leader gets no answer without a connection, and would send nothing more. So
- * there is also a connection to each member that has done the handshake with this node and is newer than the log.
+ * The connections to all other members, according to the newest membership in the log. While this member catches up,
+ * that membership is outdated and may not include the leader, which would get no responses and stop sending. Therefore
+ * a connection is also opened to each member that has completed the handshake with this node and whose id is newer than
+ * any in the log.
  */
 export class PeerLinks implements PeerLink {
   readonly tickMs: number;
@@ -25,7 +26,7 @@ export class PeerLinks implements PeerLink {
   readonly cacheBytes: number;
   private readonly context: PeerContext;
   private readonly peers = new Map<PeerId, Peer>();
-  /** The newest member that the log knows. Ids are never used twice. */
+  /** The highest member id in the log. Ids are never reused. */
   private newestId: PeerId = 0;
 
   constructor(clock: ElectionTiming, context: PeerContext) {
@@ -39,11 +40,11 @@ export class PeerLinks implements PeerLink {
 
   send(messages: readonly Message[]): void {
     for (const message of messages) this.peers.get(message.to)?.send(message);
-    // Everything that was sent in one event loop iteration goes to each member as one frame.
+    // All messages of one event-loop iteration are sent to each member as one frame.
     for (const peer of this.peers.values()) peer.flush();
   }
 
-  /** Sets the members that the log names. */
+  /** Updates the connections to match the membership in the log. */
   follow({ members, lastId }: Pick<Roster, 'members' | 'lastId'>): void {
     const self = this.context.self();
     this.newestId = maxOf([lastId, ...members.map(({ id }) => id)]);
@@ -60,8 +61,8 @@ export class PeerLinks implements PeerLink {
   }
 
   /**
-   * The member has called this node, so it is reachable.
-   * @param address where others connect to it; undefined when its program is too old to say it
+   * Records that member `id` has connected to this node, and is therefore reachable.
+   * @param address the member's peer address; undefined if its release is too old to send the address
    */
   onHandshake(id: PeerId, address: string | undefined): void {
     const peer = this.peers.get(id);
@@ -73,7 +74,7 @@ export class PeerLinks implements PeerLink {
     this.open(id, address);
   }
 
-  /** host:port where the member takes connections; undefined when this node does not know it. */
+  /** The host:port where the member accepts connections; undefined if unknown. */
   addressOf(id: PeerId): string | undefined {
     return this.peers.get(id)?.address;
   }

@@ -7,23 +7,23 @@ import { groupProtocol, type MemberCaller } from './protocol.js';
 const CONNECT_MS = 2000;
 const CALL_MS = 5000;
 
-/** What the node at a member address says about its group. */
+/** The response of the node at a member address to a `describe` request. */
 export interface Description {
   readonly address: string;
-  readonly answer: DescribeGroupResponseProto | Failure;
+  readonly response: DescribeGroupResponseProto | Failure;
 }
 
-/** Asks these member addresses at the same time. */
+/** Sends `describe` requests to the member addresses in parallel. */
 export function describeAll(caller: MemberCaller, addresses: readonly string[]): Promise<Description[]> {
   return Promise.all(
     addresses.map(async (address) => ({
       address,
-      answer: await callMember(caller, address, (client) => callAsync(client, groupProtocol, 'describe', {})),
+      response: await callMember(caller, address, (client) => callAsync(client, groupProtocol, 'describe', {})),
     })),
   );
 }
 
-/** Makes calls of the group protocol over a connection of their own. */
+/** Makes calls of the group protocol over a dedicated connection. */
 export function callMember<T>(
   { user, secret, identity, clock }: MemberCaller,
   address: string,
@@ -45,9 +45,9 @@ export function callMember<T>(
         resolve(client);
         return;
       }
-      void use(client).then((answer) => {
+      void use(client).then((response) => {
         client.close();
-        resolve(answer);
+        resolve(response);
       });
     });
   });

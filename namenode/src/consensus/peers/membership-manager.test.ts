@@ -122,12 +122,12 @@ test('a node that lost its disk rejoins under a new id, and the same change remo
   assert.deepEqual(managed.view.members.map((member) => member.id).sort(), [...membership.voters, 4].sort());
 });
 
-test('a node whose release cannot apply the log is not admitted, and the answer names both versions', () => {
+test('a node whose release cannot apply the log is not admitted, and the response names both versions', () => {
   const managed = new ManagedGroup();
   for (const known of [VERSION - 1, 0]) {
     const { code, message } = managed.join(NEW_MEMBER, known) as Failure;
     assert.equal(code, 'AccessControlException');
-    assert.match(message, new RegExp(`has version ${VERSION} .* on n9 knows only version ${known}\\. Install`));
+    assert.match(message, new RegExp(`has version ${VERSION}, .* on n9 supports only version ${known}\\. Install`));
   }
   assert.deepEqual(managed.group.leader!.replicator.membership!.learners, []);
 });
@@ -157,40 +157,43 @@ test('a member that was removed does not come back under its old id', () => {
   const gone = managed.followerIds[0]!;
   managed.membershipManager.remove(`n${gone}`, () => undefined);
   managed.group.run(200);
-  const answer = managed.join(memberOf(gone));
-  assert.ok(isFailure(answer as Failure));
+  const response = managed.join(memberOf(gone));
+  assert.ok(isFailure(response as Failure));
 });
 
 test('leadership goes to the chosen member, and the leader itself cannot be removed', () => {
   const managed = new ManagedGroup();
   const before = managed.leaderId;
-  const answers: (Failure | undefined)[] = [];
-  managed.membershipManager.remove(`n${before}`, (refusal) => answers.push(refusal));
-  assert.match(answers[0]?.message ?? '', /hand over first/);
+  const responses: (Failure | undefined)[] = [];
+  managed.membershipManager.remove(`n${before}`, (refusal) => responses.push(refusal));
+  assert.match(responses[0]?.message ?? '', /transfer leadership first/);
   const target = managed.followerIds[0]!;
-  managed.membershipManager.transfer(String(target), (refusal) => answers.push(refusal));
+  managed.membershipManager.transfer(String(target), (refusal) => responses.push(refusal));
   managed.group.run(1000);
-  assert.deepEqual(answers.slice(1), [undefined]);
+  assert.deepEqual(responses.slice(1), [undefined]);
   assert.equal(managed.group.leader!.replicator.self, target);
 });
 
-test('an order that would leave nobody able to lead is refused, with the reason and the next step', () => {
+test('a command that would leave nobody able to lead is refused, with the reason and the next step', () => {
   const managed = new ManagedGroup();
   const [dead = 0, alive = 0] = managed.followerIds;
   managed.group.down.add(dead);
   const { replicator } = managed.group.leader!;
   replicator.propose(new Uint8Array([97]), { applied: () => undefined, refused: () => undefined });
   managed.group.run(2000);
-  const answers: (Failure | undefined)[] = [];
+  const responses: (Failure | undefined)[] = [];
   const order = (give: (done: (refusal: Failure | undefined) => void) => void): Failure | undefined => {
-    give((refusal) => answers.push(refusal));
+    give((refusal) => responses.push(refusal));
     managed.group.run(200);
-    return answers.pop();
+    return responses.pop();
   };
   const remove = (id: number) => order((done) => managed.membershipManager.remove(`n${id}`, done));
   const refusal = remove(alive);
-  assert.match(refusal?.message ?? '', new RegExp(`n${dead} does not answer; start it again, or remove it first`));
-  assert.match(order((done) => managed.membershipManager.transfer(`n${dead}`, done))?.message ?? '', /does not answer/);
+  assert.match(refusal?.message ?? '', new RegExp(`n${dead} does not respond; start it again, or remove it first`));
+  assert.match(
+    order((done) => managed.membershipManager.transfer(`n${dead}`, done))?.message ?? '',
+    /does not respond/,
+  );
   assert.equal(replicator.leading, true);
 
   assert.equal(remove(dead), undefined, 'the dead member can be removed');
@@ -207,23 +210,23 @@ test('a member whose disk does not respond does not count as alive, and leadersh
   replicator.propose(new Uint8Array([97]), { applied: () => undefined, refused: () => undefined });
   managed.group.run(2000);
   assert.equal(replicator.progressOf(hung)?.reachable, true);
-  const answers: (Failure | undefined)[] = [];
-  managed.membershipManager.remove(`n${alive}`, (refusal) => answers.push(refusal));
-  managed.membershipManager.transfer(`n${hung}`, (refusal) => answers.push(refusal));
-  assert.match(answers[0]?.message ?? '', new RegExp(`n${hung} must catch up first`));
-  assert.match(answers[1]?.message ?? '', /must catch up first/);
+  const responses: (Failure | undefined)[] = [];
+  managed.membershipManager.remove(`n${alive}`, (refusal) => responses.push(refusal));
+  managed.membershipManager.transfer(`n${hung}`, (refusal) => responses.push(refusal));
+  assert.match(responses[0]?.message ?? '', new RegExp(`n${hung} must catch up first`));
+  assert.match(responses[1]?.message ?? '', /must catch up first/);
 });
 
-test('when two orders come at once, the second is told to try again', () => {
+test('when two admin commands arrive together, the second must be retried', () => {
   const managed = new ManagedGroup();
   const [first = 0, second = 0] = managed.followerIds;
-  const answers: string[] = [];
+  const responses: string[] = [];
   for (const id of [first, second]) {
-    managed.membershipManager.remove(`n${id}`, (refusal) => answers.push(`${id} ${refusal?.code ?? 'done'}`));
+    managed.membershipManager.remove(`n${id}`, (refusal) => responses.push(`${id} ${refusal?.code ?? 'done'}`));
   }
-  managed.membershipManager.transfer(`n${second}`, (refusal) => answers.push(`transfer ${refusal?.code ?? 'done'}`));
+  managed.membershipManager.transfer(`n${second}`, (refusal) => responses.push(`transfer ${refusal?.code ?? 'done'}`));
   managed.group.run(300);
-  assert.deepEqual(answers.sort(), [`${first} done`, `${second} RetriableException`, 'transfer RetriableException']);
+  assert.deepEqual(responses.sort(), [`${first} done`, `${second} RetriableException`, 'transfer RetriableException']);
 });
 
 test('a journal node that leads transfers leadership by itself', () => {
@@ -285,11 +288,11 @@ test('a reader stays a learner, also at a new address, and only a member without
   admitted(managed.join({ ...NEW_MEMBER, id: 4, rpc: 'elsewhere:1' }));
   managed.group.run(2000);
   assert.deepEqual([replicator.membership!.voters, replicator.membership!.learners], [VOTERS, [4]]);
-  const answers: (string | undefined)[] = [];
+  const responses: (string | undefined)[] = [];
   for (const name of [memberOf(managed.followerIds[0]!).name, 'n9'])
-    managed.membershipManager.release(name, (refusal) => answers.push(refusal?.code));
+    managed.membershipManager.release(name, (refusal) => responses.push(refusal?.code));
   assert.equal((managed.join({ ...NEW_MEMBER, id: 4 }) as Failure).code, 'RetriableException', 'not committed yet');
-  assert.deepEqual(answers, ['IOException', undefined]);
+  assert.deepEqual(responses, ['IOException', undefined]);
   assert.equal((managed.join({ ...NEW_MEMBER, id: 4 }) as Failure).code, 'AccessControlException');
   managed.membershipManager.close();
 });

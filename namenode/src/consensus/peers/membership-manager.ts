@@ -18,30 +18,31 @@ import { awaitGroup } from './await-group.js';
 import { refusalForQuorum, refusalForTransfer } from './quorum-guard.js';
 
 /**
- * How often a leader of other members checks for learners to promote, and checks whether it should transfer leadership.
- * After each change in the group, the first check comes soon, because a new member of a new group catches up at once.
- * Each further pause is longer, up to the limit.
+ * Interval between the leader's checks for learners to promote and for the need to transfer leadership. After each
+ * change in the group the first check comes early, because a new member of a new group catches up immediately. The
+ * interval then doubles up to the maximum.
  */
 const FIRST_CHECK_MS = 10;
 const CHECK_MS = 100;
-/** The limit while there are no learners and no changes. */
+/** The maximum check interval while there are no learners and no new entries. */
 const IDLE_CHECK_MS = 400;
 /** A learner that is missing at most this many entries becomes a voter. */
 const CAUGHT_UP_ENTRIES = 1000;
-/** Raft gives up an unfinished transfer of leadership after an election timeout. No caller waits longer than this. */
+/** The timeout for callers of a leadership transfer. Raft itself aborts a transfer after an election timeout. */
 const TRANSFER_MS = 3000;
 
 type Done = (refusal: Failure | undefined) => void;
 
-/** What a newly admitted node starts with. */
+/** The id and the initial membership of a newly admitted node. */
 export interface Admitted {
   readonly id: PeerId;
   readonly membership: Membership;
 }
 
 /**
- * The leader's administration of the group: it admits nodes as learners, lets them vote once they have caught up,
- * removes members, and transfers leadership. It makes one change at a time; other callers are told to try again.
+ * Manages the group's membership on the leader: admits nodes as learners, promotes learners that have caught up,
+ * removes members, and transfers leadership. Only one change runs at a time; concurrent callers get a
+ * RetriableException.
  */
 export class MembershipManager {
   private readonly replicator: Replicator;
@@ -53,11 +54,11 @@ export class MembershipManager {
   private readonly isJournalNode: boolean;
   private timer: Timer | null = null;
   private pauseMs = FIRST_CHECK_MS;
-  /** The end of the log at the last check. */
+  /** The last log index at the previous check. */
   private checkedAtIndex = 0;
   private unwatch = (): void => undefined;
   private changing = false;
-  /** The member that was asked to take over from a leader that should not lead. */
+  /** The target of the transfer that this leader started because it should step down. */
   private transferTarget = NO_PEER;
 
   constructor(
@@ -95,9 +96,9 @@ export class MembershipManager {
   }
 
   /**
-   * Admits a node under a new Raft id. A member with the same name or address has lost its disk, and the same change
-   * removes it. If the node already has an id, only its new addresses are recorded.
-   * @param knownVersion the newest version of the log's rules that the node's program knows
+   * Admits a node under a new Raft id. An existing member with the same name or address is assumed to have lost its
+   * disk, and is removed in the same change. If the node already has an id, only its new addresses are recorded.
+   * @param knownVersion the newest log version that the node's release supports
    */
   join(node: Member, knownVersion: number, done: (result: Admitted | Failure) => void): void {
     const { roster } = this.group;
@@ -112,7 +113,8 @@ export class MembershipManager {
       return;
     }
     if (node.id !== 0) {
-      // A spare deletes its state after this answer. So the removal must be committed, and this must be no deposed leader.
+      // A spare deletes its state after this response, so the removal must be committed and this leader must hold its
+      // lease.
       const isCertain = !this.changing && this.group.leased();
       done(isCertain ? failure('AccessControlException', `Member ${node.id} was removed from the group`) : notNow());
       return;
@@ -131,7 +133,10 @@ export class MembershipManager {
     // Two nodes that have the same name by mistake must not remove each other.
     const alive = replaced.find((member) => this.replicator.progressOf(member.id)?.reachable === true);
     if (alive !== undefined) {
-      done(failure('RetriableException', `Member ${alive.id}, ${alive.name} at ${alive.rpc}, is alive`));
+      const text =
+        `Cannot add ${node.name} at ${node.rpc}: member ${alive.id} (${alive.name} at ${alive.rpc}) has the same name or ` +
+        'address and is still running. Stop that member to replace it, or use another name and address';
+      done(failure('RetriableException', text));
       return;
     }
     const stays = (peer: PeerId): boolean => replaced.every((member) => member.id !== peer);
@@ -159,7 +164,7 @@ export class MembershipManager {
       return;
     }
     if (member.id === self) {
-      done(failure('IOException', `${member.name} leads the group: hand over first (rfs haadmin -transfer)`));
+      done(failure('IOException', `${member.name} is the leader: transfer leadership first (rfs haadmin -transfer)`));
       return;
     }
     const stays = (peer: PeerId): boolean => peer !== member.id;
@@ -168,7 +173,7 @@ export class MembershipManager {
     this.change(membership.voters.filter(stays), membership.learners.filter(stays), { ...roster, members }, done);
   }
 
-  /** Removes a member that has no vote. */
+  /** Removes a non-voting member. */
   release(name: string, done: Done): void {
     const votes = this.replicator.membership?.voters.includes(this.find(name)?.id ?? NO_PEER);
     if (votes) done(failure('IOException', `${name} has a vote`));
@@ -176,13 +181,13 @@ export class MembershipManager {
   }
 
   /**
-   * Transfers leadership to a member, by default to the namenode with the most log entries. Answers when that member
-   * leads.
+   * Transfers leadership to a member, by default to the namenode with the most log entries. Calls `done` once the
+   * target is the leader.
    */
   transfer(nameOrId: string, done: Done): void {
     const target = nameOrId === '' ? this.successor() : this.find(nameOrId);
     if (target === undefined) {
-      done(nameOrId === '' ? nobodyElse() : unknown(nameOrId));
+      done(nameOrId === '' ? noOtherCandidate() : unknown(nameOrId));
       return;
     }
     if (target.id === this.group.self) {
@@ -202,7 +207,7 @@ export class MembershipManager {
     awaitGroup(this.group, this.clock, TRANSFER_MS, leads, `${target.name} did not take over in time`, done);
   }
 
-  /** The voting namenode, other than this one, that has most of the log. */
+  /** The voting namenode, other than this one, with the highest match index. */
   private successor(): Member | undefined {
     let best: Member | undefined;
     let bestMatch = 0;
@@ -218,7 +223,9 @@ export class MembershipManager {
     return best;
   }
 
-  /** Checks periodically while this member leads others. The group says when that begins. */
+  /**
+   * Schedules the periodic check while this member leads a group with other members. A change in the group restarts it.
+   */
   private scheduleCheck(): void {
     if (this.timer !== null || !this.leadsOthers()) return;
     this.timer = this.clock.setTimer(this.pauseMs, () => {
@@ -241,8 +248,8 @@ export class MembershipManager {
   }
 
   /**
-   * A member that keeps no state should not lead. Nor should a member that cannot accept changes because its disk is full or
-   * hangs, while the disks of others work.
+   * True if this leader is a journal node, or cannot accept changes because its disk is full or hung while the disks of
+   * other members work.
    */
   private shouldStepDown(): boolean {
     const { spaceGuard, disks } = this.replicator;
@@ -263,15 +270,15 @@ export class MembershipManager {
       return;
     }
     if (this.shouldStepDown()) {
-      this.lowerThreadPriority();
+      this.transferLeadership();
       return;
     }
     this.transferTarget = NO_PEER;
     if (!this.changing) this.promote();
   }
 
-  /** Asks the successor to take over, and repeats this until the successor leads. */
-  private lowerThreadPriority(): void {
+  /** Starts a leadership transfer to the successor. Each check repeats the request until the successor leads. */
+  private transferLeadership(): void {
     const transferTarget = this.successor();
     if (
       transferTarget === undefined ||
@@ -281,7 +288,7 @@ export class MembershipManager {
       return;
     this.transferTarget = transferTarget.id;
     const { stalledMs } = this.replicator.disks;
-    this.log.info('this node should not lead; it transfers leadership', {
+    this.log.info('this node should not be the leader; transferring leadership', {
       to: transferTarget.name,
       diskStalledMs: stalledMs,
     });
@@ -294,8 +301,8 @@ export class MembershipManager {
     const ready = this.futureVoters().filter((id) => {
       const progress = replicator.progressOf(id);
       if (progress === undefined || !progress.reachable || progress.match === 0) return false;
-      // Journals must reach back to what the states of all voters hold, including this one. A journal node alone must
-      // be able to send the new voter everything that it is missing.
+      // Journals retain only the entries that some voter's durable state lacks. A learner is promoted only after it
+      // reaches the leader's durable index, so that a journal node alone can send it all missing entries.
       if (progress.match < replicator.retention.durableIndexReport.durable) return false;
       return replicator.lastIndex - progress.match <= CAUGHT_UP_ENTRIES;
     });
@@ -311,7 +318,10 @@ export class MembershipManager {
     });
   }
 
-  /** One change gives a dead member's vote to its substitute. If that member is back or gone, the substitute leaves. */
+  /**
+   * Replaces a dead voter with its substitute in one membership change. If the dead member has returned or was removed,
+   * the substitute is removed instead.
+   */
   private exchange(substitute: Member, { voters, learners }: Membership): void {
     const { roster } = this.group;
     const { replaces, ...voter } = substitute;
@@ -406,8 +416,8 @@ function notNow(): Failure {
   return failure('RetriableException', 'The membership is being changed; try again');
 }
 
-function nobodyElse(): Failure {
-  return failure('ServiceFailedException', 'No other namenode can lead now');
+function noOtherCandidate(): Failure {
+  return failure('ServiceFailedException', 'No other namenode can become the leader now');
 }
 
 function unknown(nameOrId: string): Failure {

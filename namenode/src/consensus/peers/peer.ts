@@ -11,35 +11,41 @@ import type { DurableIndexReport } from '../replicator/index.js';
 import { wireBytes, wireMessage } from './codec.js';
 import { type MemberCaller, peerProtocol } from './protocol.js';
 
-/** What the connections to all members have in common. */
+/** The context shared by the connections to all members. */
 export interface PeerContext extends MemberCaller {
   readonly self: () => PeerId;
-  /** host:port where others connect to this node; undefined while it is not in its own log. */
+  /**
+   * The host:port where other members connect to this node; undefined while this node's log does not list it as a
+   * member.
+   */
   readonly address: () => string | undefined;
   readonly clusterId: () => string;
   readonly incarnationId: () => number | undefined;
   readonly durableIndexReport: () => DurableIndexReport;
   readonly log: Logger;
-  /** If a member does not answer a request for this long, it is stuck, and its connection is replaced. */
+  /** If a member does not respond to a request within this time, its connection is replaced. */
   readonly stuckMs: number;
-  /** Called when a connected member was lost and its port refuses new connections: its process has probably ended. */
+  /**
+   * Called when the connection to a member was lost and its port refuses new connections: its process has probably
+   * exited.
+   */
   readonly lost: (id: PeerId) => void;
 }
 
 const FIRST_PAUSE_MS = 10;
 const MAX_PAUSE_MS = 500;
 const CONNECT_MS = 2000;
-/** When more than this was sent and not received, messages are dropped. Raft repeats the important ones. */
-const MAX_UNANSWERED_BYTES = 48 << 20;
-/** After this time or this many bytes, the next batch asks the member for an answer. */
-const ASK_MS = 1000;
-const ASK_BYTES = 4 << 20;
+/** Messages are dropped while more than this many bytes are unacknowledged. Raft retransmits the necessary ones. */
+const MAX_UNACKNOWLEDGED_BYTES = 48 << 20;
+/** After this time or this many bytes, the next batch requests an acknowledgement. */
+const ACK_INTERVAL_MS = 1000;
+const ACK_INTERVAL_BYTES = 4 << 20;
 /** The maximum number of messages that wait for the connection. If there are more, the oldest are dropped. */
 const MAX_WAITING = 64;
 
 /**
- * The link to one other member. It has its own connection, which is opened again whenever it ends. Batches of messages
- * are sent on it one after another without waiting for answers.
+ * The link to one other member, with a dedicated connection that is reopened whenever it closes. Batches of messages
+ * are pipelined without waiting for responses.
  */
 export class Peer {
   readonly id: PeerId;
@@ -50,16 +56,16 @@ export class Peer {
   private handshakeDone = false;
   private waiting: PeerMessageProto[] = [];
   private waitingBytes = 0;
-  /** Bytes sent on this connection, and how many of them the member has confirmed. */
+  /** Bytes sent on this connection, and how many of them the member has acknowledged. */
   private sentBytes = 0;
   private ackedBytes = 0;
-  private asking = false;
-  private askedBytes = 0;
-  private askedMs = Number.NEGATIVE_INFINITY;
+  private isRequesting = false;
+  private requestedBytes = 0;
+  private requestedMs = Number.NEGATIVE_INFINITY;
   private pauseMs = 0;
   private timer: Timer | null = null;
   private connecting = false;
-  /** The last open connection has ended, and no new connection has been refused since then. */
+  /** True if the last established connection has closed, and no connection attempt has been refused since. */
   private missed = false;
   private closed = false;
   private lastWarning = '';
@@ -72,15 +78,15 @@ export class Peer {
   }
 
   /**
-   * Connects if no pause is running. Called as soon as the member is known, so that the connection is open before the
-   * first message.
+   * Connects unless a retry delay is pending. Called as soon as the member is known, so that the connection is open
+   * before the first message.
    */
   open(): void {
     if (this.connecting || this.client !== null || this.timer !== null || this.closed) return;
     this.connect();
   }
 
-  /** The member has just called this node, so it is reachable. Connects now instead of waiting for the next attempt. */
+  /** Reconnects without waiting for the retry delay. Called when the member has connected to this node. */
   retryNow(): void {
     this.pauseMs = 0;
     if (this.timer === null) return;
@@ -90,14 +96,14 @@ export class Peer {
   }
 
   send(message: Message): void {
-    if (this.closed || this.sentBytes - this.ackedBytes + this.waitingBytes > MAX_UNANSWERED_BYTES) return;
+    if (this.closed || this.sentBytes - this.ackedBytes + this.waitingBytes > MAX_UNACKNOWLEDGED_BYTES) return;
     if (!this.handshakeDone && this.waiting.length >= MAX_WAITING) this.drop();
     this.waiting.push(wireMessage(message));
     this.waitingBytes += wireBytes(message);
     if (!this.handshakeDone) this.open();
   }
 
-  /** Sends at once, as one batch, everything that `send` has collected, because others are waiting for it. */
+  /** Immediately sends all messages queued by `send` as one batch. */
   flush(): void {
     const { client } = this;
     if (client === null || !this.handshakeDone || this.waiting.length === 0) return;
@@ -107,21 +113,23 @@ export class Peer {
     this.sentBytes += this.waitingBytes;
     this.drop();
     const now = clock.monotonicMs();
-    const noReply = this.asking || (now - this.askedMs < ASK_MS && this.sentBytes - this.askedBytes < ASK_BYTES);
+    const noReply =
+      this.isRequesting ||
+      (now - this.requestedMs < ACK_INTERVAL_MS && this.sentBytes - this.requestedBytes < ACK_INTERVAL_BYTES);
     const batch = { messages, from: self(), durable, groupDurable, noReply };
     if (noReply) client.notify(peerProtocol, 'deliver', batch);
     else this.sendWithAck(client, batch, now);
   }
 
-  /** Sends a batch whose answer confirms that everything up to it was received. */
+  /** Sends a batch whose response acknowledges this batch and all earlier ones. */
   private sendWithAck(client: RpcClient, batch: DeliverRequestProto, now: number): void {
     const upTo = this.sentBytes;
-    this.asking = true;
-    this.askedBytes = upTo;
-    this.askedMs = now;
+    this.isRequesting = true;
+    this.requestedBytes = upTo;
+    this.requestedMs = now;
     const taken = (result: object | Failure): void => {
       if (this.client !== client) return;
-      this.asking = false;
+      this.isRequesting = false;
       this.ackedBytes = upTo;
       if (isFailure(result)) this.broken(client);
     };
@@ -186,9 +194,9 @@ export class Peer {
     this.client = client;
     this.sentBytes = 0;
     this.ackedBytes = 0;
-    this.asking = false;
-    this.askedBytes = 0;
-    this.askedMs = Number.NEGATIVE_INFINITY;
+    this.isRequesting = false;
+    this.requestedBytes = 0;
+    this.requestedMs = Number.NEGATIVE_INFINITY;
     const { context, id: to } = this;
     const request = {
       clusterId: context.clusterId(),
@@ -223,7 +231,7 @@ export class Peer {
     if (this.closed) return;
     this.drop();
     if (wasOpen) {
-      // The next connection attempt shows at once whether the member's process has ended.
+      // The next connection attempt shows at once whether the member's process has exited.
       this.missed = true;
       this.open();
     } else this.reconnectLater();

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import type { ClientIdentity, ClusterSecret, Protocol } from '@rfs/protocol/rpc';
 import { GroupProtocolMethods, RaftPeerProtocolMethods, SnapshotProtocolMethods } from '../../generated/raft.js';
 
-/** What a member needs to call other members. */
+/** The credentials and dependencies that a member needs to call other members. */
 export interface MemberCaller {
   readonly user: string;
   readonly secret: ClusterSecret;
@@ -10,7 +10,7 @@ export interface MemberCaller {
   readonly clock: Clock;
 }
 
-/** One-way Raft messages in batches. Some batches ask for an answer, so that a stuck member is noticed. */
+/** One-way Raft messages in batches. Some batches request an acknowledgement, to detect an unresponsive member. */
 export const peerProtocol: Protocol<typeof RaftPeerProtocolMethods> = {
   name: 'rfs.RaftPeerProtocol',
   version: 1,
@@ -19,8 +19,8 @@ export const peerProtocol: Protocol<typeof RaftPeerProtocolMethods> = {
 };
 
 /**
- * Information about the group and changes to it. Nodes that want to join use it at the member port, operators at the
- * RPC port.
+ * Describes the Raft group and changes its membership. Joining nodes use the member port, and operators use the RPC
+ * port.
  */
 export const groupProtocol: Protocol<typeof GroupProtocolMethods> = {
   name: 'rfs.GroupProtocol',
@@ -28,7 +28,7 @@ export const groupProtocol: Protocol<typeof GroupProtocolMethods> = {
   methods: GroupProtocolMethods,
 };
 
-/** Snapshots, for members that the log no longer reaches. */
+/** Transfers Raft snapshots to members whose next entry has been compacted. */
 export const snapshotProtocol: Protocol<typeof SnapshotProtocolMethods> = {
   name: 'rfs.SnapshotProtocol',
   version: 1,

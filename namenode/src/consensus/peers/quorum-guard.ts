@@ -6,9 +6,9 @@ import type { Member, Replicator, Roster } from '../replicator/index.js';
 type Progress = Pick<Replicator, 'progressOf'>;
 
 /**
- * Checks whether `voters` may become the voting members. Returns the reason if not: too few of them are ready, and as
- * soon as they are the voters, nobody could become leader or undo the change. Returns undefined when a majority answers
- * and keeps up. The failure is a RetriableException when the problem may go away by itself.
+ * Checks whether `voters` may become the voting members. Returns undefined if a majority of them is reachable and
+ * caught up. Otherwise returns a failure, because the new voters could neither elect a leader nor undo the change. The
+ * failure is a RetriableException if the condition may be transient.
  */
 export function refusalForQuorum(group: Progress, { members }: Roster, voters: readonly PeerId[]): Failure | undefined {
   const missing = voters.filter((id) => !isReady(group.progressOf(id)));
@@ -21,15 +21,19 @@ export function refusalForQuorum(group: Progress, { members }: Roster, voters: r
     return failure('RetriableException', `${left}: ${names(missing)} must catch up first`);
   }
   const next = `start it again, or remove it first (rfs haadmin -remove ${names(unreachable.slice(0, 1))})`;
-  return failure('IOException', `${left}: ${names(unreachable)} does not answer; ${next}`);
+  return failure('IOException', `${left}: ${names(unreachable)} does not respond; ${next}`);
 }
 
-/** Why leadership cannot go to `target` now; undefined when it can. During a transfer all changes wait. */
+/**
+ * Returns the reason why leadership cannot be transferred to the member now, or undefined. A transfer blocks all
+ * writes.
+ */
 export function refusalForTransfer(group: Progress, { id, name, role }: Member): Failure | undefined {
   const progress = group.progressOf(id);
-  if (role === 'journal') return failure('ServiceFailedException', `${name} is a journal node and cannot lead`);
+  if (role === 'journal')
+    return failure('ServiceFailedException', `${name} is a journal node and cannot become the leader`);
   if (progress?.reachable !== true)
-    return failure('ServiceFailedException', `${name} does not answer; start it again first`);
+    return failure('ServiceFailedException', `${name} does not respond; restart it first`);
   if (progress.isCaughtUp) return undefined;
   return failure('ServiceFailedException', `${name} is behind and must catch up first (see rfs haadmin -status)`);
 }

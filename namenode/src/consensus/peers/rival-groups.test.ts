@@ -23,7 +23,7 @@ const MEMBERS = {
 
 function outcome(own: Contender, other: Contender, isStarting: boolean): string {
   try {
-    return decide(own, [{ address: 'nn2:8021', answer: { ...other, isStarting } as DescribeGroupResponseProto }]);
+    return decide(own, [{ address: 'nn2:8021', response: { ...other, isStarting } as DescribeGroupResponseProto }]);
   } catch (error) {
     assert.match((error as Error).message, /two Raft groups of cluster CID.*nn2:8021/);
     return 'refuse';
@@ -54,7 +54,7 @@ test('beside a running group, only an unused copy of its backup is deleted, and 
 });
 
 test('a member with another secret stops only the first start after a restore', () => {
-  const others = [{ address: 'nn2:8021', answer: failure(NOT_A_MEMBER, 'another secret') }];
+  const others = [{ address: 'nn2:8021', response: failure(NOT_A_MEMBER, 'another secret') }];
   assert.throws(() => decide(MEMBERS.unused, others), /another cluster secret/);
   assert.equal(decide(MEMBERS.used, others), 'start');
 });

@@ -9,17 +9,17 @@ import { type MemberCaller, snapshotProtocol } from './protocol.js';
 
 const CONNECT_MS = 2000;
 const READ_MS = 5000;
-/** The other member has to make a snapshot and read through it before it can offer it. */
+/** Timeout of an `offer` request. The source member must first create a snapshot and compute its digest. */
 const OFFER_MS = 120_000;
 
 export interface SnapshotClientOptions extends MemberCaller {
-  /** host:port where a member takes connections; undefined when it is unknown. */
+  /** The host:port where a member accepts connections; undefined if unknown. */
   readonly addressOf: (id: PeerId) => string | undefined;
-  /** The newest version of the log's rules that this program knows. */
+  /** The newest log version that this release supports. */
   readonly knownVersion: number;
 }
 
-/** Fetches snapshots from other members by RPC, on a separate connection that is kept from chunk to chunk. */
+/** Fetches snapshots from other members by RPC, on a separate connection that is reused for all chunks. */
 export class SnapshotClient implements SnapshotTransport {
   private readonly options: SnapshotClientOptions;
   private client: RpcClient | null = null;
@@ -36,9 +36,15 @@ export class SnapshotClient implements SnapshotTransport {
         snapshotProtocol,
         'offer',
         { index, knownVersion: this.options.knownVersion },
-        (answer) => {
-          if (isFailure(answer)) done(this.failed(client, answer));
-          else done({ id: answer.id, mark: markOf(answer), lengthBytes: answer.lengthBytes, digest: answer.digest });
+        (response) => {
+          if (isFailure(response)) done(this.failed(client, response));
+          else
+            done({
+              id: response.id,
+              mark: markOf(response),
+              lengthBytes: response.lengthBytes,
+              digest: response.digest,
+            });
         },
         { timeoutMs: OFFER_MS },
       ),
@@ -51,7 +57,7 @@ export class SnapshotClient implements SnapshotTransport {
         snapshotProtocol,
         'read',
         { id, offset },
-        (answer) => done(isFailure(answer) ? this.failed(client, answer) : answer),
+        (response) => done(isFailure(response) ? this.failed(client, response) : response),
         { timeoutMs: READ_MS },
       ),
     );
@@ -64,7 +70,7 @@ export class SnapshotClient implements SnapshotTransport {
         snapshotProtocol,
         'journalStart',
         {},
-        (answer) => done(isFailure(answer) ? this.failed(client, answer) : markOf(answer)),
+        (response) => done(isFailure(response) ? this.failed(client, response) : markOf(response)),
         { timeoutMs: READ_MS },
       ),
     );
@@ -114,7 +120,7 @@ export class SnapshotClient implements SnapshotTransport {
     });
   }
 
-  /** After a refusal the connection can still be used. After any other failure the next call opens a new one. */
+  /** Closes the connection after any failure except FileNotFoundException, so that the next call opens a new one. */
   private failed(client: RpcClient, reason: Failure): Failure {
     if (this.client === client && reason.code !== 'FileNotFoundException') {
       this.client = null;
@@ -124,7 +130,7 @@ export class SnapshotClient implements SnapshotTransport {
   }
 }
 
-function markOf(answer: { index: number; term: number; membership: Uint8Array }): SnapshotMeta {
-  const { index, term, membership } = answer;
+function markOf(response: { index: number; term: number; membership: Uint8Array }): SnapshotMeta {
+  const { index, term, membership } = response;
   return { index: index as LogIndex, term: term as Term, membership: decodeMembership(Uint8Array.from(membership)) };
 }

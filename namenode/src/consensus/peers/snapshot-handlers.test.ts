@@ -18,6 +18,6 @@ test('a member whose release cannot read the state gets no snapshot of it', () =
   const call = { clientAddress: '10.0.0.2', fail: ({ message }: Failure) => refusals.push(message) };
   for (const knownVersion of [5, 0, 6, 7]) handlers!.offer(call, { index: 1, knownVersion });
   assert.equal(copies, 2);
-  assert.match(refusals[0]!, /^The log has version 6 .* on 10\.0\.0\.2 knows only version 5/);
+  assert.match(refusals[0]!, /^The log has version 6, .* on 10\.0\.0\.2 supports only version 5/);
   assert.equal(refusals.length, 2);
 });

@@ -8,7 +8,7 @@ import type { SnapshotSource } from '../state-transfer/index.js';
 import { snapshotProtocol } from './protocol.js';
 
 /**
- * Serves snapshots and the start of the journal to members that the log no longer reaches.
+ * Serves snapshots and the start of the journal to members whose next entry has been compacted.
  * @param source undefined on a journal node, which has no state, and with a remote store
  */
 export function addSnapshotProtocol(

@@ -24,7 +24,7 @@ import {
 
 /**
  * The Raft algorithm without side effects. Its inputs are messages, ticks, proposals, and reports of what became
- * durable; its output is a {@link Ready}. It uses no clock, disk or network. The caller carries out each Ready, in the
+ * durable; its output is a {@link Ready}. It uses no clock, disk or network. The caller processes each Ready, in the
  * order that the fields of Ready require.
  */
 export class RaftCore {
@@ -67,17 +67,17 @@ export class RaftCore {
     return this.member.log.lastIndex;
   }
 
-  /** The log index of the membership that is valid now. */
+  /** The log index of the current membership. */
   get membershipIndex(): LogIndex {
     return this.member.membershipIndex;
   }
 
-  /** The membership that is valid at `index`. The log must still contain that index. */
+  /** The membership in effect at `index`. The log must still contain that index. */
   membershipAt(index: LogIndex): Membership {
     return this.member.membershipAt(index);
   }
 
-  /** On a leader: what it knows about `peer`; undefined if `peer` is not in the group. */
+  /** On a leader: the replication progress of `peer`; undefined if `peer` is not in the group. */
   progressOf(peer: PeerId): PeerProgress | undefined {
     const { member } = this;
     if (peer === this.self) {
@@ -93,9 +93,9 @@ export class RaftCore {
   }
 
   /**
-   * On a leader: the tick in which it sent the newest message that a quorum has answered. None of these members votes
-   * for another one until `leaseTicks` after it (thesis 6.4.1). -1 if there is no such tick, and during a transfer,
-   * which breaks that promise.
+   * On a leader: the tick in which it sent the newest message that a quorum has acknowledged. No member of that quorum
+   * votes for another candidate until `leaseTicks` after that tick (thesis 6.4.1). -1 if there is no such tick, and
+   * during a leadership transfer, which invalidates the lease.
    */
   get leaseTick(): number {
     const { member } = this;
@@ -103,21 +103,21 @@ export class RaftCore {
     return Math.max(-1, member.reads.confirmedTick);
   }
 
-  /** On a leader: a majority has made entries durable, and so committed them, that this member has not. */
+  /** On a leader: true if a majority has committed entries that are not yet durable on this member. */
   get isBehindQuorum(): boolean {
     const { role, log } = this.member;
     return role === 'leader' && log.committed > log.saved;
   }
 
-  /** Tells the core whether the journal's disk hangs. While it does, this member is not a candidate. */
+  /** Sets whether the journal's disk is stalled. A member with a stalled disk does not become a candidate. */
   setDiskStalled(diskStalled: boolean): void {
     this.member.diskStalled = diskStalled;
   }
 
   /**
-   * The process of `peer` has probably ended: its connection is closed, and its port refuses new connections. If `peer`
-   * is the leader, a successor is elected as soon as the lease may have expired. If it is still running, the only cost
-   * is an election.
+   * The process of `peer` has probably exited: its connection is closed, and its port refuses new connections. If
+   * `peer` is the leader, a successor is elected as soon as the lease may have expired. If the leader is in fact still
+   * running, the only cost is an election.
    */
   lost(peer: PeerId): void {
     this.member.lost(peer);
@@ -128,7 +128,7 @@ export class RaftCore {
     startElection(this.member);
   }
 
-  /** The number of ticks that may pass before this member has to act by itself. */
+  /** The number of ticks until this member's next timeout. */
   get idleTicks(): number {
     const { role, progress, timeoutTicks, heartbeatTicks, heartbeatElapsed, electionTicks, electionElapsed } =
       this.member;
@@ -137,7 +137,7 @@ export class RaftCore {
     return Math.min(heartbeatTicks - heartbeatElapsed, electionTicks - electionElapsed);
   }
 
-  /** `count` ticks of the election clock have passed. */
+  /** Advances the election clock by `count` ticks. */
   tick(count = 1): void {
     for (let i = 0; i < count; i++) this.tickOnce(this.member);
   }
@@ -147,7 +147,10 @@ export class RaftCore {
     step(this.member, message);
   }
 
-  /** Adds entries as the leader. Returns the index of the first one, or undefined when this member accepts none. */
+  /**
+   * Appends entries as the leader. Returns the index of the first one, or undefined if this member accepts no
+   * proposals.
+   */
   propose(data: readonly Uint8Array[]): LogIndex | undefined {
     const { member } = this;
     if (member.role !== 'leader' || member.transferTarget !== NO_PEER || !member.isVoter) return undefined;
@@ -162,7 +165,10 @@ export class RaftCore {
     return changeMembership(this.member, change);
   }
 
-  /** A leadership transfer to `peer`, once it has the whole log (thesis 3.10). Gives up after an election timeout. */
+  /**
+   * Transfers leadership to `peer` once it has the whole log (thesis 3.10). The transfer is aborted after an election
+   * timeout.
+   */
   transferTo(peer: PeerId): boolean {
     const { member } = this;
     const progress = member.progress.get(peer);
@@ -179,9 +185,9 @@ export class RaftCore {
   }
 
   /**
-   * Asks which index a linearizable read must wait for. The answer is a `ReadState` with `context`. It never comes if
-   * leadership or messages are lost, or if no majority answers for two election timeouts. Returns false when there is
-   * no leader.
+   * Requests the index that a linearizable read must wait for. The result is a `ReadState` with `context`. No result
+   * arrives if leadership or messages are lost, or if no majority responds within two election timeouts. Returns false
+   * if there is no leader.
    */
   readIndex(context: number): boolean {
     const { member } = this;
@@ -194,25 +200,30 @@ export class RaftCore {
     return true;
   }
 
-  /** The journal is durable up to `index`, whose entry had `term`. The hard state of the same Ready is durable too. */
+  /**
+   * Reports that the journal is durable up to `index`, whose entry had `term`, including the hard state of the same
+   * Ready.
+   */
   saved(index: LogIndex, term: Term): void {
     const { member } = this;
     member.log.markSaved(index, term);
     if (member.role === 'leader') advanceCommit(member);
   }
 
-  /** Everything up to `index` has been applied on this member. */
+  /** Reports that all entries up to `index` have been applied on this member. */
   applied(index: LogIndex): void {
     this.member.log.markApplied(index);
   }
 
-  /** The snapshot of `Ready.snapshot` or a newer one is durable, and the journal was reset to it. */
+  /**
+   * Reports that the snapshot of `Ready.snapshot`, or a newer one, is durable, and that the journal was reset to it.
+   */
   restored(mark: SnapshotMeta): void {
     restored(this.member, mark);
     this.handedTo = mark.index;
   }
 
-  /** The snapshot of `Ready.snapshot` could not be fetched. */
+  /** Reports that the snapshot of `Ready.snapshot` could not be fetched. */
   restoreFailed(): void {
     restoreFailed(this.member);
   }
@@ -260,7 +271,7 @@ export class RaftCore {
     };
   }
 
-  /** The caller has started all work of the Ready. */
+  /** Reports that the caller has started all work of the Ready. */
   advance(ready: Ready): void {
     const { member } = this;
     if (ready.hardState !== null) this.handedHardState = ready.hardState;

@@ -5,10 +5,7 @@ import type { RequestVote, RequestVoteReply } from './messages.js';
 import type { RaftState } from './state.js';
 import { NO_PEER } from './types.js';
 
-/**
- * Starts a leader election, after the election timeout. First it asks the others whether they would vote for this member
- * (PreVote, thesis 9.6).
- */
+/** Starts a leader election after the election timeout, beginning with a pre-vote (PreVote, thesis 9.6). */
 export function startElection(member: RaftState): void {
   if (member.role === 'leader' || !mayCampaign(member)) return;
   if (member.isAlone) {
@@ -29,10 +26,10 @@ export function startTransferElection(member: RaftState): void {
 }
 
 /**
- * A leader whose transfer has failed starts an election for the next term. Its TimeoutNow to the target, or the target's
- * vote requests, may still be on their way. Members that promised this leader a lease would obey them (thesis 6.4.1).
- * So this leader may hold a lease again only in a later term: there these messages have no effect, or a quorum has
- * voted for it.
+ * Starts an election for the next term after a failed leadership transfer. The TimeoutNow message, or the target's vote
+ * requests, may still be in flight, and followers would act on them despite the lease (thesis 6.4.1). The leader may
+ * therefore hold a lease again only in a later term, in which those messages have no effect or a quorum has voted for
+ * it.
  */
 export function restartElection(member: RaftState): void {
   if (!mayCampaign(member)) {
@@ -45,8 +42,8 @@ export function restartElection(member: RaftState): void {
 }
 
 /**
- * Answers a candidate (thesis 3.4, 3.6.1). A member has one vote per term. It votes for the first candidate that asks
- * and whose log is at least as up to date as its own.
+ * Handles a vote request (thesis 3.4, 3.6.1). A member votes once per term, for the first candidate whose log is at
+ * least as up to date as its own.
  */
 export function onRequestVote(member: RaftState, message: RequestVote): void {
   const mayVoteForOther = message.transfer || !member.inLease;
@@ -93,7 +90,7 @@ function mayCampaign(member: RaftState): boolean {
   return member.mayLead && member.restoring === null && !member.diskStalled;
 }
 
-/** Asks all voters for their vote. This member's own vote counts once it is durable, like the others. */
+/** Requests votes from all voters. This member's own vote, like any other, counts only once it is durable. */
 function requestVotes(member: RaftState, pre: boolean, transfer: boolean): void {
   const term = (pre ? member.term + 1 : member.term) as Term;
   const { self } = member;

@@ -37,7 +37,7 @@ class Receiver {
     return this.network.node(2).log.entries.map(({ term }) => term);
   }
 
-  /** Returns the answers of member 2. */
+  /** Returns the responses of member 2. */
   answers(message: Message): Message[] {
     this.network.deliver(message);
     this.network.node(2).run(true);
@@ -146,11 +146,11 @@ describe('figure 3.1, rules for servers', () => {
 
   test('candidates: each votes for itself in a new term and asks all others; a majority makes it leader', () => {
     const network = new TestNetwork([1, 2, 3, 4, 5]);
-    const asked: Message[] = [];
-    network.loses = (message) => message.type === 'requestVote' && !message.pre && asked.push(message) > 0;
+    const requested: Message[] = [];
+    network.loses = (message) => message.type === 'requestVote' && !message.pre && requested.push(message) > 0;
     network.core(1).campaign();
     network.settle();
-    assert.deepEqual(asked.map(({ to }) => to).sort(), [2, 3, 4, 5]);
+    assert.deepEqual(requested.map(({ to }) => to).sort(), [2, 3, 4, 5]);
     assert.deepEqual(network.node(1).hardState, { term: 1, vote: 1, commit: 0 });
     const grants = (from: PeerId): void => {
       network.deliver({ type: 'requestVoteReply', from, to: 1, term: 1 as Term, pre: false, granted: true });

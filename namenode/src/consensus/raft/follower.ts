@@ -35,7 +35,9 @@ export function onHeartbeat(member: RaftState, message: Heartbeat): void {
   });
 }
 
-/** The leader's log no longer reaches back to this member's log, so a snapshot has to be fetched (thesis 5). */
+/**
+ * Handles InstallSnapshot: the leader has compacted this member's next entry, so a snapshot must be fetched (thesis 5).
+ */
 export function onInstallSnapshot(member: RaftState, message: InstallSnapshot): void {
   member.onLeaderContact(message.from);
   const { mark } = message;
@@ -54,7 +56,8 @@ export function onInstallSnapshot(member: RaftState, message: InstallSnapshot): 
 }
 
 /**
- * The state of `mark` is installed, and the journal was reset to it. It is at least as new as the requested one.
+ * Called when the snapshot `mark`, which is at least as new as the requested one, is installed and the journal is
+ * reset.
  */
 export function restored(member: RaftState, mark: SnapshotMeta): void {
   member.restoring = null;
@@ -62,7 +65,7 @@ export function restored(member: RaftState, mark: SnapshotMeta): void {
   if (member.leader !== 0) accept(member, member.leader, mark.index);
 }
 
-/** The snapshot could not be fetched. The leader is told, and tries again. */
+/** Reports to the leader that the snapshot could not be fetched, so that the leader retries. */
 export function restoreFailed(member: RaftState): void {
   const mark = member.restoring;
   member.restoring = null;
@@ -76,7 +79,9 @@ function accept(member: RaftState, to: number, index: LogIndex): void {
   member.sendAfterSave({ type: 'appendEntriesReply', from: self, to, term, index, refused: false, ...none });
 }
 
-/** Tells the leader the last index where the logs may still agree, so that it skips whole terms (thesis 3.5). */
+/**
+ * Rejects an append with the last index at which the logs may match, so that the leader skips whole terms (thesis 3.5).
+ */
 function refuse(member: RaftState, message: AppendEntries): void {
   const { log } = member;
   const hint = log.lastIndexUpTo(Math.min(message.prevIndex, log.lastIndex) as LogIndex, message.prevTerm);

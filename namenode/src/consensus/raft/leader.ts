@@ -12,8 +12,7 @@ const NO_DATA = new Uint8Array(0);
 const NO_ENTRIES: readonly LogEntry[] = [];
 
 /**
- * Starts to lead. The leader adds an empty entry in its term, and this also commits the entries of older terms (thesis
- * 3.6.2).
+ * Becomes the leader and appends an empty entry, whose commit also commits the entries of older terms (thesis 3.6.2).
  */
 export function assumeLeadership(member: RaftState): void {
   member.becomeLeader();
@@ -27,8 +26,8 @@ export function broadcastAppend(member: RaftState): void {
 }
 
 /**
- * One tick of a leader: it sends heartbeats, and checks that a quorum still answers it (thesis 6.2). Returns true when
- * a transfer has failed after its target was told to start an election. Then the leader must start another term.
+ * Handles one tick on a leader: sends heartbeats, and checks that a quorum still responds (thesis 6.2). Returns true if
+ * a transfer has failed after TimeoutNow was sent, in which case the leader must start a new term.
  */
 export function tickLeader(member: RaftState): boolean {
   member.heartbeatElapsed++;
@@ -71,7 +70,7 @@ export function onAppendEntriesReply(member: RaftState, message: AppendEntriesRe
   if (message.from === member.transferTarget && progress.match === member.log.lastIndex) sendTimeoutNow(member);
 }
 
-/** The target of the transfer has the whole log, so it is told to start an election at once. */
+/** Sends TimeoutNow to the transfer target, which has the whole log, so that it starts an election immediately. */
 export function sendTimeoutNow(member: RaftState): void {
   member.timeoutNowSent = true;
   member.send({ type: 'timeoutNow', from: member.self, to: member.transferTarget, term: member.term });
@@ -85,10 +84,11 @@ export function onHeartbeatReply(member: RaftState, message: HeartbeatReply): vo
   progress.confirmedRound = Math.max(progress.confirmedRound, message.readContext);
   progress.knownVersion = message.knownVersion;
   progress.versionTick = member.now;
-  // The member answers a heartbeat that was sent after InstallSnapshot, and it is not fetching. So either the
-  // message was lost, or the member has already finished.
-  const unaware = progress.state === 'snapshot' && !message.fetching && message.readContext > progress.snapshotRound;
-  if (unaware) progress.becomeProbe();
+  // The member has responded to a heartbeat that was sent after InstallSnapshot, and it is not fetching. So either
+  // InstallSnapshot was lost, or the member has already finished.
+  const missedSnapshot =
+    progress.state === 'snapshot' && !message.fetching && message.readContext > progress.snapshotRound;
+  if (missedSnapshot) progress.becomeProbe();
   progress.resume();
   if (progress.match < member.log.lastIndex && progress.state !== 'snapshot') {
     if (progress.state === 'probe' || progress.isBlocked) sendEmptyAppend(member, message.from, progress);
@@ -114,8 +114,8 @@ export function advanceCommit(member: RaftState): void {
 }
 
 /**
- * Tells the others the commit index. Not needed when another message will tell them: the next append, or the notice for
- * the last entry's commit.
+ * Sends the commit index to the followers, unless a later message will carry it: the next append, or the notification
+ * that the last entry is committed.
  */
 export function broadcastCommit(member: RaftState): void {
   const { log, self, term } = member;
@@ -139,7 +139,7 @@ export function broadcastCommit(member: RaftState): void {
   }
 }
 
-/** True when a quorum was heard from since the last call. */
+/** True if a quorum has responded since the last call. */
 function checkQuorum(member: RaftState): boolean {
   const result = countVotes(
     member.membership,
@@ -150,7 +150,7 @@ function checkQuorum(member: RaftState): boolean {
 }
 
 /**
- * Called once the valid membership is committed. Ends joint consensus (thesis 4.3), or steps down if this leader was
+ * Called once the current membership is committed. Ends joint consensus (thesis 4.3), or steps down if this leader was
  * removed (thesis 4.2.2).
  */
 function afterMembershipCommit(member: RaftState): void {
@@ -170,8 +170,8 @@ function afterMembershipCommit(member: RaftState): void {
 function onAppendRejected(member: RaftState, message: AppendEntriesReply, progress: Progress): void {
   const hint = member.log.lastIndexUpTo(message.hintIndex, message.hintTerm);
   if (progress.state === 'snapshot') {
-    // The member could not fetch a snapshot. It may have more entries than this leader knows, because its answers were
-    // lost. Then the log may still reach back to them.
+    // The member could not fetch a snapshot. It may have more entries than this leader knows, because its responses
+    // were lost. In that case the log may still contain the member's next entry.
     progress.becomeProbe(hint);
     return;
   }
@@ -198,9 +198,9 @@ function sendTo(member: RaftState, peer: PeerId, progress: Progress): void {
 }
 
 /**
- * Sends an append without entries. The last appends may be lost, or they may be in the member's memory because its disk
- * hangs. If they were lost, the member refuses the empty append. If its disk hangs, the answer waits for the disk, and
- * sending more entries would only fill the member's memory.
+ * Sends an append without entries. The previous appends may have been lost, or may be waiting in the member's memory
+ * because its disk is hung. In the first case the member rejects the empty append. In the second case the response
+ * waits for the disk, and more entries would only fill the member's memory.
  */
 function sendEmptyAppend(member: RaftState, peer: PeerId, progress: Progress): void {
   if (canAppendFrom(member.log, progress.next)) sendAppendEntries(member, peer, progress, NO_ENTRIES);
@@ -237,10 +237,7 @@ function sendAppendEntries(member: RaftState, peer: PeerId, progress: Progress, 
   progress.sent((prevIndex + entries.length) as LogIndex, entries.length, bytes);
 }
 
-/**
- * The next entry is no longer in the log. The member has to fetch a snapshot that is at least as new as the one applied
- * here.
- */
+/** Tells a member whose next entry has been compacted to fetch a snapshot that includes the leader's applied index. */
 function sendInstallSnapshot(member: RaftState, peer: PeerId, progress: Progress): void {
   const index = member.log.applied;
   const term = member.log.term(index) as Term;

@@ -3,36 +3,34 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import type { HardState, LogEntry, SavedLog } from './types.js';
 
 /**
- * The array of the window is copied after this many entries were dropped from its front, so that copying stays cheap on
- * average.
+ * The window's array is compacted after this many entries were dropped from its front, which amortizes the cost of
+ * copying.
  */
 const COMPACT_AFTER_COUNT = 128;
 /**
- * When more than this is in memory, entries that are saved but not applied yet are dropped and later read back from the
+ * When the window exceeds this size, entries that are saved but not yet applied are evicted, and later reread from the
  * journal.
  */
 const UNAPPLIED_BYTES = 64 << 20;
 /** The memory that an entry needs in addition to its data. */
 const ENTRY_OVERHEAD_BYTES = 96;
-/** How much is read from the journal at once. */
+/** The number of bytes read from the journal at a time. */
 const READ_AHEAD_BYTES = 1 << 20;
 /**
- * The number of read-ahead runs: for members that are behind at different places, and for this member's own applying.
- * With more readers than this, parts of the journal are read repeatedly.
+ * The number of read-ahead runs: for followers that lag at different positions, and for the local apply loop. With more
+ * readers than this, parts of the journal are read repeatedly.
  */
 const READERS = 4;
 
 /**
- * The log as the core uses it: a window of recent entries in memory, in front of the entries that the journal has
- * saved.
+ * The log as the core uses it: an in-memory window of recent entries, in front of the entries saved in the journal.
  *
- * For every index from `offset` on, the window is right, even if the journal still contains an older, conflicting
- * entry. Entries leave the window only after they are saved. They leave it once they are applied and no other member
- * needs them, or when there are too many.
+ * From `offset` on, the window is authoritative, even if the journal still contains an older, conflicting entry. Only
+ * saved entries are evicted: once they are applied and no other member needs them, or when the window is too large.
  *
  *   firstIndex ... offset ........ handed ........ lastIndex
  *   (journal only)|<- window ---------------------------->|
- *                         saved <= handed: entries in between were given to the journal but are not durable yet
+ *                         saved <= handed: entries in between were passed to the journal but are not durable yet
  */
 export class RaftLog {
   private readonly savedLog: SavedLog;
@@ -148,7 +146,7 @@ export class RaftLog {
     return index;
   }
 
-  /** Returns the entries that were not given to the journal yet. From now on they count as given. */
+  /** Returns the entries that were not yet passed to the journal, and marks them as passed. */
   takeUnsaved(): LogEntry[] {
     const from = this.handedIndex + 1;
     this.handedIndex = this.lastIndex;
@@ -183,7 +181,7 @@ export class RaftLog {
     this.evict();
   }
 
-  /** All others have the entries up to `index`. Infinity when this member does not have to send entries. */
+  /** Sets the lowest match index of the other members; Infinity if this member does not replicate entries. */
   setMinMatch(index: number): void {
     this.minMatchIndex = index;
     this.evict();

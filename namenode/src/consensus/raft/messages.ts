@@ -17,7 +17,8 @@ export interface RequestVote extends Envelope {
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
   /**
-   * The leader asked for this election, so followers answer even if they are in contact with a leader (thesis 4.2.3).
+   * True if the leader requested this election. Followers then vote even if they are in contact with a leader (thesis
+   * 4.2.3).
    */
   readonly transfer: boolean;
 }
@@ -38,7 +39,7 @@ export interface AppendEntries extends Envelope {
   readonly prevTerm: Term;
   readonly entries: readonly LogEntry[];
   readonly commit: LogIndex;
-  /** The message only tells the leader's commit index, and needs no answer. */
+  /** True if the message only carries the leader's commit index and needs no response. */
   readonly noReply: boolean;
 }
 
@@ -54,7 +55,7 @@ export interface AppendEntriesReply extends Envelope {
   readonly hintTerm: Term;
 }
 
-/** A `readContext` above 0 asks to confirm a round of reads (thesis 6.4). */
+/** A heartbeat. A `readContext` above 0 requests confirmation of a round of reads (thesis 6.4). */
 export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat';
   readonly commit: LogIndex;
@@ -96,7 +97,7 @@ export interface TimeoutNow extends Envelope {
   readonly type: 'timeoutNow';
 }
 
-/** The messages between members. Each one may be lost, repeated, late or out of order. */
+/** The messages between members. Each one may be lost, duplicated, delayed or reordered. */
 export type Message =
   | RequestVote
   | RequestVoteReply

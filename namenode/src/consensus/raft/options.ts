@@ -10,45 +10,40 @@ export interface RandomSource {
 export interface RaftOptions {
   readonly self: PeerId;
   readonly hardState: HardState;
-  /** The membership entries of the log, oldest first. The last one is valid now. */
+  /** The membership entries of the log, oldest first. The last one is the current membership. */
   readonly memberships: readonly MembershipAt[];
   readonly log: SavedLog;
-  /**
-   * The last entry whose effects are already in the state machine. `Ready.committed` hands out the entries above it.
-   */
+  /** The last entry whose effects are already in the state machine. `Ready.committed` returns the entries after it. */
   readonly applied: LogIndex;
   /** A separate random stream for each member, because their election timeouts must differ. */
   readonly random: RandomSource;
   /** Bytes of entries that stay in memory for followers after they are saved and applied here. */
   readonly cacheBytes?: number;
   /**
-   * The election timeout: the ticks without a message from the leader after which a follower becomes a candidate. A random part of up to half of this
-   * is added.
+   * The election timeout: the ticks without a message from the leader after which a follower becomes a candidate.
+   * Random jitter of up to 50% is added.
    */
   readonly electionTicks?: number;
   /**
-   * The number of ticks for which a leader may rely on a follower's answer (thesis 6.4.1). Until then the follower
-   * votes for no other member, even if the leader's process has probably ended. The default is `electionTicks`.
+   * The number of ticks for which a leader may rely on a follower's response (thesis 6.4.1). Until then the follower
+   * votes for no other member, even if the leader's process has probably exited. The default is `electionTicks`.
    */
   readonly leaseTicks?: number;
   /** Extra ticks, for a member that should lead only when no other member becomes a candidate. */
   readonly extraElectionTicks?: number;
   /**
-   * Set after a restart. This member may have promised a leader a lease before it (thesis 6.4.1), so at first it votes
+   * Set after a restart. The member may have granted a lease before the restart (thesis 6.4.1), so it initially votes
    * for no other member.
    */
   readonly restarted?: boolean;
   /** Ticks between a leader's heartbeats. */
   readonly heartbeatTicks?: number;
-  /** The maximum number of bytes of entries, and of entries, in one append. */
+  /** The maximum size in bytes, and the maximum number, of the entries in one append. */
   readonly appendBytes?: number;
   readonly appendCount?: number;
-  /** The maximum number of appends, and bytes of entries, that are sent to a member before it answers. */
+  /** The maximum number of unacknowledged appends, and bytes of entries, per member. */
   readonly windowCount?: number;
   readonly windowBytes?: number;
-  /**
-   * The newest version of the log's rules that this program knows. The core only tells it to the leader, and does not
-   * use it. 0 by default.
-   */
+  /** The newest log version that this release supports; 0 by default. The core only reports the value to the leader. */
   readonly knownVersion?: number;
 }

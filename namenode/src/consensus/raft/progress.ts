@@ -4,7 +4,7 @@ import type { PeerProgress } from './ready.js';
 /**
  * How a leader sends to one member (thesis 10.2.1, 10.2.2):
  * - `probe`: one append at a time, until the leader knows where the logs agree
- * - `replicate`: many appends without waiting for answers, within the window
+ * - `replicate`: many appends without waiting for responses, within the window
  * - `snapshot`: no appends until the member has fetched a snapshot
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
@@ -19,20 +19,22 @@ export class Progress {
   /** The next entry to send. */
   next: LogIndex;
   state: ProgressState = 'probe';
-  /** A probe was sent. Nothing more is sent until it, or the next heartbeat, is answered. */
+  /** True after a probe was sent, until the member responds to the probe or to the next heartbeat. */
   paused = false;
-  /** The member was heard from since the last quorum check. */
+  /** True if the member has responded since the last quorum check. */
   recentlyActive = false;
-  /** The leader's tick when the member was last heard from. */
+  /** The leader's tick at the member's last response. */
   lastContactTick = 0;
-  /** The newest round of heartbeats that the member has answered. */
+  /** The newest round of heartbeats that the member has acknowledged. */
   confirmedRound = 0;
-  /** The newest version of the log's rules that the member's program knows, and when it last said so. */
+  /** The newest log version that the member's release supports, and the tick in which the member last reported it. */
   knownVersion = 0;
   versionTick = Number.NEGATIVE_INFINITY;
   /** In the state `snapshot`: the newest round of heartbeats when InstallSnapshot was sent. */
   snapshotRound = 0;
-  /** The end of the log in the tick `goalTick`. The member still has to reach it. */
+  /**
+   * The leader's last index in the tick `goalTick`. The member is caught up when its match index reaches this index.
+   */
   private goal: LogIndex;
   private goalTick = Number.NEGATIVE_INFINITY;
   private readonly maxCount: number;
@@ -62,7 +64,7 @@ export class Progress {
     this.goalTick = now;
   }
 
-  /** What the member has said and done since the tick `since`. */
+  /** Summarizes the member's progress and responses since the tick `since`. */
   since(since: number): PeerProgress {
     return {
       match: this.match,
@@ -72,7 +74,7 @@ export class Progress {
     };
   }
 
-  /** An append with entries up to `last` was sent. */
+  /** Records that an append with entries up to `last` was sent. */
   sent(last: LogIndex, count: number, bytes: number): void {
     if (this.state === 'probe') {
       this.paused = true;
@@ -85,7 +87,7 @@ export class Progress {
     this.bytes += bytes;
   }
 
-  /** The member has everything up to `index`. Returns true when this is new. */
+  /** Records that the member has all entries up to `index`. Returns true if the match index advanced. */
   accepted(index: LogIndex): boolean {
     let freed = 0;
     while (freed < this.lastIndexes.length && this.lastIndexes[freed]! <= index) this.bytes -= this.sizes[freed++]!;
@@ -101,7 +103,8 @@ export class Progress {
   }
 
   /**
-   * The member refused entries after `refused`; its log may agree up to `hint`. Returns false for an outdated answer.
+   * Records that the member rejected the entries after `refused`, and that its log may match up to `hint`. Returns
+   * false for a stale response.
    */
   refused(refused: LogIndex, hint: LogIndex): boolean {
     if (this.state === 'replicate') {
@@ -115,7 +118,7 @@ export class Progress {
     return true;
   }
 
-  /** The member's log may agree up to `hint`, if that is more than what is known. */
+  /** Switches to probing, starting after `hint` or the match index, whichever is higher. */
   becomeProbe(hint = this.match): void {
     this.reset('probe');
     this.next = (Math.max(this.match, hint) + 1) as LogIndex;
@@ -131,7 +134,7 @@ export class Progress {
     this.snapshotRound = round;
   }
 
-  /** The member answered a heartbeat. The probe may have been lost, so it may be sent again. */
+  /** Allows another probe after a heartbeat response, because the previous probe may have been lost. */
   resume(): void {
     this.paused = false;
   }

@@ -37,19 +37,20 @@ export interface Ready {
   readonly readStates: readonly ReadState[];
 }
 
-/** What a leader knows about a member. */
+/** A member's replication progress, as the leader knows it. */
 export interface PeerProgress {
   /** The member's log is durable up to this index. */
   readonly match: LogIndex;
   /** The leader heard from the member within two election timeouts, or has not led that long yet. */
   readonly reachable: boolean;
   /**
-   * The member has answered this leader, and its disk has everything that the log contained two election timeouts ago.
+   * The member has responded to this leader, and its disk has everything that the log contained two election timeouts
+   * ago.
    */
   readonly isCaughtUp: boolean;
   /**
-   * The newest version of the log's rules that the member's program knows. 0 from a program that does not say it;
-   * undefined if the member has answered no heartbeat within two election timeouts.
+   * The newest log version that the member's release supports. 0 if the release does not report it; undefined if the
+   * member has acknowledged no heartbeat within two election timeouts.
    */
   readonly knownVersion: number | undefined;
 }

@@ -20,7 +20,7 @@ import {
 } from './types.js';
 
 /**
- * When all voters notice that the leader has ended, they become candidates one after another, this many ticks apart.
+ * When all voters notice that the leader has exited, they become candidates one after another, this many ticks apart.
  */
 const STAGGER_TICKS = 3;
 
@@ -45,30 +45,33 @@ export class RaftState {
   leader: PeerId = NO_PEER;
   /** Ticks since the start of this member. */
   now = 0;
-  /** The tick in which this member last answered a leader. */
+  /** The tick in which this member last responded to a leader. */
   private lastContactTick: number;
-  /** The process of that leader has probably ended. */
+  /** True if the process of the last known leader has probably exited. */
   private leaderDown = false;
   /** Ticks since this member last heard from a leader; on a leader, ticks since the last check of its quorum. */
   electionElapsed = 0;
   heartbeatElapsed = 0;
   timeoutTicks = 0;
-  /** Its disk hangs, so it can save neither votes nor entries. Other members should lead. */
+  /** True while this member's disk is stalled, so that it can save neither votes nor entries and should not lead. */
   diskStalled = false;
-  /** On a candidate: the answers to its vote requests. */
+  /** On a candidate: the responses to its vote requests. */
   readonly votes = new Map<PeerId, boolean>();
   /** On a leader: the progress of every other member, including learners. */
   readonly progress = new Map<PeerId, Progress>();
   readonly reads = new ReadQueue();
   transferTarget: PeerId = NO_PEER;
-  /** In this term a member was told to start an election at once. */
+  /** True if TimeoutNow was sent in this term. */
   timeoutNowSent = false;
   /** The snapshot being fetched. */
   restoring: SnapshotMeta | null = null;
-  /** `restoring` was not handed out in a Ready yet. */
+  /** True if `restoring` has not yet been returned in a Ready. */
   snapshotPending = false;
 
-  /** On a leader: the commit index rose, or a member can only now be told about it. */
+  /**
+   * On a leader: true if the commit index must be broadcast, because it advanced or a blocked member can now receive
+   * it.
+   */
   commitPending = false;
 
   messages: Message[] = [];
@@ -101,12 +104,12 @@ export class RaftState {
     return this.memberships[this.memberships.length - 1]!.membership;
   }
 
-  /** The log index of the membership that is valid now. */
+  /** The log index of the current membership. */
   get membershipIndex(): LogIndex {
     return this.memberships[this.memberships.length - 1]!.index;
   }
 
-  /** The membership that is valid at `index`. */
+  /** The membership in effect at `index`. */
   membershipAt(index: LogIndex): Membership {
     return (this.memberships.findLast((at) => at.index <= index) ?? this.memberships[0]!).membership;
   }
@@ -116,8 +119,8 @@ export class RaftState {
   }
 
   /**
-   * True when this member may start an election. A member that loses its vote can still be needed, until the entry that
-   * takes the vote away is committed: perhaps no other member has this entry (thesis 4.2.2, figure 4.6).
+   * True when this member may start an election. A demoted or removed voter may still be needed until the membership
+   * entry is committed, because it may be the only member with that entry (thesis 4.2.2, figure 4.6).
    */
   get mayLead(): boolean {
     const { self, memberships, log } = this;
@@ -133,17 +136,17 @@ export class RaftState {
   }
 
   /**
-   * True while a leader may rely on this member not to vote for another one. The promise does not end when other
-   * messages arrive, not even ones of later terms: otherwise a late answer from a candidate could break it. While the
-   * leader is reachable, the promise lasts longer than the leader relies on it, so that no member disturbs a healthy
-   * group (thesis 4.2.3).
+   * True while a leader may rely on this member not to vote for another candidate. No message ends this lease early,
+   * not even one of a later term, because a delayed response from a candidate could otherwise break it. While the
+   * leader is reachable, the member honors the lease for longer than the leader relies on it, so that no member
+   * disrupts a healthy group (thesis 4.2.3).
    */
   get inLease(): boolean {
     const ticks = this.leaderDown ? this.leaseTicks : this.electionTicks;
     return this.role === 'leader' || this.now < this.lastContactTick + ticks;
   }
 
-  /** The leader of this term is reachable. Answering it renews the promise not to vote for another member. */
+  /** Records contact with the leader of this term, which renews the leader's lease on this member. */
   onLeaderContact(leader: PeerId): void {
     this.electionElapsed = 0;
     this.lastContactTick = this.now;
@@ -154,8 +157,8 @@ export class RaftState {
   }
 
   /**
-   * The process of `peer` has probably ended. If it is the leader, this member becomes a candidate as soon as its
-   * promise allows.
+   * Records that the process of `peer` has probably exited. If `peer` is the leader, this member becomes a candidate as
+   * soon as the lease expires.
    */
   lost(peer: PeerId): void {
     if (this.role === 'leader' || peer !== this.leader) return;
@@ -165,7 +168,9 @@ export class RaftState {
     this.timeoutTicks = leaseTicksLeft + 1 + this.staggerTicks;
   }
 
-  /** When all followers miss the leader at the same time, this one waits so many ticks for its staggered start as a candidate. */
+  /**
+   * This member's delay before it becomes a candidate, when all followers detect the leader's failure at the same time.
+   */
   get staggerTicks(): number {
     const followers = votersOf(this.membership).filter((voter) => voter !== this.leader);
     return Math.max(0, followers.indexOf(this.self)) * STAGGER_TICKS + this.extraElectionTicks;
@@ -176,8 +181,8 @@ export class RaftState {
   }
 
   /**
-   * Sends answers that must wait until something is durable. If several acknowledge entries to one leader, only the
-   * last is sent.
+   * Queues a response that must wait for a durable write. Of consecutive acknowledgements to a leader, only the last is
+   * sent.
    */
   sendAfterSave(message: Message): void {
     const waiting = this.messagesAfterSave;
@@ -191,10 +196,7 @@ export class RaftState {
     this.leader = leader;
   }
 
-  /**
-   * Asks the others whether it would win an election. Its term does not change, so this disturbs no other member
-   * (thesis 9.6).
-   */
+  /** Starts a pre-vote. The term does not change, so a pre-vote disrupts no other member (thesis 9.6). */
   becomePrecandidate(): void {
     this.enter(this.term, 'precandidate');
     this.halveTimeout();
@@ -222,8 +224,8 @@ export class RaftState {
   }
 
   /**
-   * `entries` were added at the end of the log; those from `first` on are new. A membership is valid as soon as it is
-   * in the log (thesis 4.1).
+   * `entries` were added at the end of the log; those from `first` on are new. A membership takes effect as soon as it
+   * is in the log (thesis 4.1).
    */
   onEntriesMerged(entries: readonly LogEntry[], first: LogIndex): void {
     if (this.membershipIndex >= first) this.memberships = this.memberships.filter((at) => at.index < first);
@@ -240,7 +242,7 @@ export class RaftState {
     this.memberships = [{ index: mark.index, membership: mark.membership }];
   }
 
-  /** On a leader: a member has received more entries, or the set of members has changed. */
+  /** On a leader: recomputes the lowest match index, after a member's progress or the membership has changed. */
   updateMinMatch(): void {
     let shared = Number.POSITIVE_INFINITY;
     for (const { match } of this.progress.values()) shared = Math.min(shared, match);
@@ -248,8 +250,7 @@ export class RaftState {
   }
 
   randomizeTimeout(): void {
-    // A member that noticed the end of the leader tries again soon, while the others may still be waiting for that
-    // leader.
+    // A member that detected the leader's exit retries early, while other members may still be waiting for that leader.
     const isUrgent = this.leaderDown && this.now < this.lastContactTick + this.electionTicks;
     const ticks = isUrgent ? this.leaseTicks : this.electionTicks;
     this.timeoutTicks = ticks + this.random.below(Math.ceil(ticks / 2)) + this.extraElectionTicks;

@@ -19,7 +19,7 @@ export function step(member: RaftState, message: Message): void {
   dispatch(member, message);
 }
 
-/** A message of a later term makes this member a follower in it. False when the message must be ignored. */
+/** Makes this member a follower in the message's later term. Returns false if the message must be ignored. */
 function handleHigherTerm(member: RaftState, message: Message): boolean {
   if (message.type === 'requestVote') {
     // While this member is in contact with a leader, it does not help to depose that leader. So a member that was cut
@@ -33,7 +33,9 @@ function handleHigherTerm(member: RaftState, message: Message): boolean {
   return true;
 }
 
-/** Tells an old leader about the new term, and answers a pre-candidate. Other messages of older terms are ignored. */
+/**
+ * Tells an old leader about the new term, and rejects a pre-vote request. Other messages of older terms are ignored.
+ */
 function handleLowerTerm(member: RaftState, message: Message): void {
   const { self, term } = member;
   const to = message.from;

@@ -56,7 +56,7 @@ describe('3.4 leader election', () => {
 
   test('each member votes once per term, and remembers its vote after a restart', () => {
     const network = new TestNetwork([1, 2, 3]);
-    const ask = (from: PeerId): boolean => {
+    const request = (from: PeerId): boolean => {
       const term = 5 as Term;
       const last = { lastIndex: 0 as LogIndex, lastTerm: 0 as Term };
       network.deliver({ type: 'requestVote', from, to: 3, term, pre: false, transfer: false, ...last });
@@ -64,11 +64,11 @@ describe('3.4 leader election', () => {
       const [reply] = network.messages.splice(0);
       return reply?.type === 'requestVoteReply' && reply.granted;
     };
-    assert.equal(ask(1), true);
-    assert.equal(ask(2), false);
+    assert.equal(request(1), true);
+    assert.equal(request(2), false);
     network.node(3).restart();
-    assert.equal(ask(2), false);
-    assert.equal(ask(1), true);
+    assert.equal(request(2), false);
+    assert.equal(request(1), true);
   });
 
   test('a vote is sent only after it is saved', () => {
@@ -120,7 +120,7 @@ describe('3.5 log replication', () => {
     assert.ok(refusals <= 2, `${refusals} refusals`);
   });
 
-  test('10.2.1: appends do not wait for answers, within the window, nor for the own save of the leader', () => {
+  test('10.2.1: appends do not wait for responses, within the window, nor for the own save of the leader', () => {
     const network = new TestNetwork([1, 2], { windowCount: 3, appendBytes: 1 });
     network.elect(1);
     for (let i = 0; i < 10; i++) network.propose(1, `command ${i}`);
@@ -325,7 +325,7 @@ test('6.2 a leader that hears from no majority steps down', () => {
 });
 
 describe('6.4 linearizable reads', () => {
-  test('a round of heartbeats confirms that there was no other leader; a deposed leader answers no reads', () => {
+  test('a round of heartbeats confirms that there was no other leader; a deposed leader serves no reads', () => {
     const network = new TestNetwork([1, 2, 3]);
     network.elect(1);
     network.propose(1, 'a');

@@ -17,7 +17,7 @@ export const EntryKind = {
    * 6.4).
    */
   noop: 2,
-  /** A {@link Membership}. It is valid as soon as it is in a member's log (thesis 4.1). */
+  /** A {@link Membership}. It takes effect as soon as it is in a member's log (thesis 4.1). */
   membership: 3,
   /** The identity of this cluster. It is the first entry of every log. */
   identity: 4,
@@ -33,8 +33,8 @@ export interface LogEntry {
 }
 
 /**
- * What a member must remember after a restart (thesis figure 3.1, "persistent state"). A `commit` that is too low does
- * no harm.
+ * The state that must survive a restart (thesis figure 3.1, "persistent state"). A `commit` that is too low is
+ * harmless.
  */
 export interface HardState {
   readonly term: Term;
@@ -56,7 +56,7 @@ export interface Membership {
   readonly context: Uint8Array;
 }
 
-/** The membership that is valid from `index` on. Index 0 means the one that a log was opened with. */
+/** The membership in effect from `index` on. Index 0 means the one that a log was opened with. */
 export interface MembershipAt {
   readonly index: LogIndex;
   readonly membership: Membership;

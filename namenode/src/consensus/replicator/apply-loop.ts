@@ -2,9 +2,9 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import type { LogEntry } from '../raft/index.js';
 import type { ReplicatorLimits } from './options.js';
-import type { Applier, NextTurn, ReplicationObserver } from './types.js';
+import type { Applier, Defer, ReplicationObserver } from './types.js';
 
-/** The size of the first batch, and of the smallest. After a start, code runs fifty times slower than later. */
+/** The initial and minimum batch size. Right after startup, code runs fifty times slower than after JIT warm-up. */
 const MIN_BATCH = 32;
 
 /** Provides the entries for the apply loop, and receives its results. */
@@ -25,11 +25,11 @@ export class ApplyLoop {
   private readonly applier: Applier;
   private readonly source: ApplySource;
   private readonly clock: Clock;
-  private readonly defer: NextTurn;
+  private readonly defer: Defer;
   private readonly observer: ReplicationObserver;
   private readonly limits: ReplicatorLimits;
   private readonly results: unknown[] = [];
-  /** The maximum number of entries in the next batch. It follows the time that batches take. */
+  /** The maximum number of entries in the next batch. Adapts to the duration of recent batches. */
   private batchCount: number;
   private target: LogIndex;
   private done: LogIndex;
@@ -46,7 +46,7 @@ export class ApplyLoop {
     applier: Applier,
     source: ApplySource,
     clock: Clock,
-    defer: NextTurn,
+    defer: Defer,
     observer: ReplicationObserver,
     limits: ReplicatorLimits,
   ) {
@@ -65,12 +65,14 @@ export class ApplyLoop {
     return this.done;
   }
 
-  /** The time since when entries wait because the state machine is congested; undefined when it is not congested. */
+  /** The time at which congestion of the state machine paused the loop; undefined if the loop is not paused. */
   get pausedSinceMs(): number | undefined {
     return this.pausedMs;
   }
 
-  /** Entries up to `target` are committed. The first slice is applied at once, the rest in later iterations of the event loop. */
+  /**
+   * Sets the commit index to `target`. The first time slice runs immediately, the rest in later event-loop iterations.
+   */
   raise(target: LogIndex): void {
     if (target <= this.target) return;
     this.target = target;
@@ -82,13 +84,16 @@ export class ApplyLoop {
     this.held = true;
   }
 
-  /** Continues with the present state, because it is not replaced after all. */
+  /** Resumes with the current state, after its replacement was abandoned. */
   release(): void {
     this.held = false;
     this.resume();
   }
 
-  /** The applier now has the state of `index`. Entries that waited before are dropped. */
+  /**
+   * Restarts the loop after the applier's state was replaced by that of `index`. Previously pending entries are
+   * dropped.
+   */
   restart(index: LogIndex): void {
     this.held = false;
     this.pausedMs = undefined;

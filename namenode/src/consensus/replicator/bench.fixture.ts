@@ -4,7 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { EntryKind, type LogEntry } from '../raft/index.js';
-import type { Applier, NextTurn, ProposalSink, ReplicatorOptions } from './index.js';
+import type { Applier, Defer, ProposalSink, ReplicatorOptions } from './index.js';
 import { Replicator } from './index.js';
 
 export const DIRECTORY = '/name/journal';
@@ -39,7 +39,7 @@ export class ListApplier implements Applier {
 /** An event loop whose turns a test runs by hand. */
 class ManualTurns {
   private waiting: (() => void)[] = [];
-  readonly next: NextTurn = (action) => this.waiting.push(action);
+  readonly next: Defer = (action) => this.waiting.push(action);
 
   /** Runs one turn. Returns false when there was nothing to do. */
   run(): boolean {
@@ -122,6 +122,6 @@ export function started(disk: SimulatedDisk, applier = new ListApplier(), overri
   return bench;
 }
 
-export function propose(bench: Bench, answers: Answers, ...commands: string[]): void {
-  for (const command of commands) bench.replicator.propose(Buffer.from(command), answers.sink());
+export function propose(bench: Bench, responses: Answers, ...commands: string[]): void {
+  for (const command of commands) bench.replicator.propose(Buffer.from(command), responses.sink());
 }

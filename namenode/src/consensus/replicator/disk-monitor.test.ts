@@ -17,14 +17,14 @@ test('when all disks are busy, no leader steps down', () => {
   group.run(2000);
   const { replicator } = group.leader!;
   const { term } = replicator;
-  const answers = new Answers();
+  const responses = new Answers();
   const ends = [1, 2, 3].map((id) => silence(group, id));
-  replicator.propose(COMMAND, answers.sink());
+  replicator.propose(COMMAND, responses.sink());
   group.run(3000);
   assert.equal(replicator.disks.shouldStepDown, false);
   for (const end of ends) end();
   group.run(200);
-  assert.deepEqual(answers.heard, ['did a']);
+  assert.deepEqual(responses.heard, ['did a']);
   assert.deepEqual([replicator.leading, replicator.term], [true, term]);
 });
 
@@ -33,27 +33,27 @@ test('a leader without a possible successor reports the problem, refuses changes
   const group = new SimulatedGroup([1], { hung: (disk) => onChange.push(disk) });
   group.run(1000);
   const { replicator } = group.leader!;
-  const answers = new Answers();
+  const responses = new Answers();
   const end = silence(group, 1);
-  replicator.propose(COMMAND, answers.sink());
+  replicator.propose(COMMAND, responses.sink());
   group.run(4000);
-  assert.deepEqual([onChange, answers.failures], [[], []], 'a busy disk is not reported');
+  assert.deepEqual([onChange, responses.failures], [[], []], 'a busy disk is not reported');
   group.run(2000);
   assert.deepEqual(onChange, ['journal']);
-  assert.match(replicator.disks.fault ?? '', /^The disk of the journal has not answered for [56] s$/);
-  replicator.propose(COMMAND, answers.sink());
-  assert.equal(answers.failures.length, 2, 'waiting callers are refused, and new ones too');
-  for (const { message } of answers.failures) assert.match(message, /SafeModeException: The disk of the journal/);
+  assert.match(replicator.disks.fault ?? '', /^The disk of the journal has not responded for [56] s$/);
+  replicator.propose(COMMAND, responses.sink());
+  assert.equal(responses.failures.length, 2, 'waiting callers are refused, and new ones too');
+  for (const { message } of responses.failures) assert.match(message, /SafeModeException: The disk of the journal/);
   end();
   group.run(200);
   assert.deepEqual(onChange, ['journal', undefined]);
   assert.deepEqual([replicator.disks.fault, replicator.disks.stalledMs], [undefined, 0]);
-  replicator.propose(COMMAND, answers.sink());
+  replicator.propose(COMMAND, responses.sink());
   group.run(200);
-  assert.deepEqual(answers.heard, ['did a']);
+  assert.deepEqual(responses.heard, ['did a']);
 });
 
-test('a process that was paused first receives the answers of its disk', () => {
+test('a process that was paused first receives the responses of its disk', () => {
   const group = new SimulatedGroup([1, 2, 3]);
   group.run(2000);
   const { replicator, clock } = group.leader!;
@@ -76,17 +76,17 @@ test('a leader steps down when its state accepts nothing more, but not while it 
   group.run(2000);
   const { replicator } = group.leader!;
   const applier = group.appliers.get(replicator.self)!;
-  const answers = new Answers();
+  const responses = new Answers();
   for (let i = 0; i < 5; i++) {
     applier.congested = true;
-    replicator.propose(COMMAND, answers.sink());
+    replicator.propose(COMMAND, responses.sink());
     group.run(4000);
     applier.congested = false;
     group.run(100);
   }
-  assert.equal(answers.heard.length, 5);
+  assert.equal(responses.heard.length, 5);
   applier.congested = true;
-  replicator.propose(COMMAND, answers.sink());
+  replicator.propose(COMMAND, responses.sink());
   group.run(5200);
   assert.equal(replicator.disks.shouldStepDown, true);
   assert.match(replicator.disks.fault ?? '', /disk of the state/);

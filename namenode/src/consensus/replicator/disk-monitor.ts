@@ -7,17 +7,17 @@ import type { HungDisk } from './options.js';
 import { diskHung } from './proposals/refusals.js';
 
 /**
- * A disk counts as hung when it is late by this many times its limit, because a busy disk has answered by then. For the
- * state this is the only limit: the state is written in far larger pieces than the journal, and this member cannot see
- * whether the others are faster.
+ * A disk is considered hung after this multiple of its latency limit, by which time a merely busy disk has responded.
+ * This is the only limit for the store's disk: the store makes much larger writes than the journal, and this member
+ * cannot tell whether the stores of other members are faster.
  */
 const HUNG_FACTOR = 5;
 
 /**
- * Watches whether the disks of the journal and of the state respond. A dying disk may stop answering without an error,
- * and its namenode still sends heartbeats. So a leader whose journal is late steps down if a majority has saved
- * entries that it has not saved itself. If all disks are busy, no other member would be better. A member whose journal
- * is late does not become a candidate.
+ * Monitors whether the disks of the journal and the store respond. A failing disk may stall without an error while its
+ * namenode still sends heartbeats. A leader with a stalled journal therefore steps down if a majority has saved entries
+ * that the leader has not. If all disks are busy, no other member would do better. A member with a stalled journal does
+ * not become a candidate.
  */
 export class DiskMonitor {
   private readonly journal: Journal;
@@ -44,7 +44,9 @@ export class DiskMonitor {
     this.onChange = onChange;
   }
 
-  /** The longest time between two calls of {@link check}. It is short while a disk is hung, to notice its return. */
+  /**
+   * The longest time between two calls of {@link check}. Shorter while a disk is hung, to detect its recovery quickly.
+   */
   get checkIntervalMs(): number {
     return this.limitMs / (this.hungDisk === undefined ? 3 : 10);
   }
@@ -58,7 +60,7 @@ export class DiskMonitor {
   /** The problem as a text for operators; undefined when there is none. */
   get fault(): string | undefined {
     if (this.hungDisk === undefined) return undefined;
-    return `The disk of the ${this.hungDisk} has not answered for ${Math.floor(this.stalledMs / 1000)} s`;
+    return `The disk of the ${this.hungDisk} has not responded for ${Math.floor(this.stalledMs / 1000)} s`;
   }
 
   /** True when another member should lead. */
@@ -74,7 +76,8 @@ export class DiskMonitor {
   /** Checks the disks. Returns true when a disk now counts as hung. */
   check(core: RaftCore): boolean {
     const nowMs = this.clock.monotonicMs();
-    // After a pause of the whole process the disk may have answered long ago, but the answer was not processed yet.
+    // After a pause of the whole process the disk may have completed the operation long ago, with the callback still
+    // pending.
     const wasPaused = nowMs - this.checkedMs > this.limitMs / 2;
     this.checkedMs = nowMs;
     if (wasPaused) return false;

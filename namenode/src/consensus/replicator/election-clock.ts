@@ -4,18 +4,18 @@ import type { DiskMonitor } from './disk-monitor.js';
 import type { PeerLink } from './options.js';
 
 /**
- * A lease is this many ticks shorter than the followers' promise: a tick may start at any time within another member's
- * tick.
+ * A lease is this many ticks shorter than the followers honor it, because the ticks of different members are not
+ * aligned.
  */
 const LEASE_MARGIN_TICKS = 2;
-/** The share by which a lease is shortened, because clocks do not run at exactly the same speed. */
+/** The fraction by which a lease is shortened to allow for clock drift. */
 const CLOCK_MARGIN = 0.1;
-/** Timers sometimes fire a little early. A tick counts as over if at most this share of it is missing. */
+/** Timers sometimes fire a little early. A tick counts as over if at most this fraction of it is missing. */
 const EARLY_TICKS = 0.05;
 
 /**
- * Turns time into the ticks of elections, and remembers the time of each recent tick. Ticks without any work do not
- * wake the process: they are counted together at the next tick that has work, or when a message arrives.
+ * Converts time into election ticks, and records the time of each recent tick. Idle ticks do not wake the process: they
+ * are counted together at the next tick that has work, or when a message arrives.
  */
 export class ElectionClock {
   private readonly clock: Clock;
@@ -36,7 +36,7 @@ export class ElectionClock {
   /** How long a lease lasts, from the time when the confirmed heartbeats were sent. */
   readonly leaseMs: number;
 
-  /** @param disks ticks also check the disks, so the clock wakes up as often as that needs */
+  /** @param disks checked on ticks, so the clock wakes up at least once per check interval */
   constructor(
     clock: Clock,
     peers: PeerLink,
@@ -71,8 +71,7 @@ export class ElectionClock {
     const nowMs = this.clock.monotonicMs();
     const passed = Math.floor((nowMs - this.tickedMs) / this.tickMs + EARLY_TICKS);
     if (passed <= 0) return;
-    // If the process was paused, it could not receive messages in that time. So no more ticks count than it had planned to
-    // sleep.
+    // A paused process could not receive messages, so count no more ticks than the clock had planned to sleep.
     const count = Math.min(passed, this.wakesAt - this.ticks);
     for (let i = 1; i <= count; i++) {
       this.ticks++;
@@ -82,7 +81,7 @@ export class ElectionClock {
     if (count > 0) this.onTicks(count);
   }
 
-  /** Work may be due earlier than expected, so the timer may have to be set again. */
+  /** Resets the timer if work is now due earlier than planned. */
   wakeEarlier(): void {
     if (this.timer !== undefined && this.ticks + this.idleTicks < this.wakesAt) this.sleep();
   }
@@ -99,7 +98,7 @@ export class ElectionClock {
   /** The number of ticks that may pass before there is work to do. */
   private get idleTicks(): number {
     const { idleTicks, isSoleVoter } = this.core!;
-    // A pause of this process counts as one sleep. Even two of them in a row must not look like a dead leader.
+    // A process pause counts as one sleep interval. Even two consecutive pauses must not look like a leader failure.
     const most = isSoleVoter ? idleTicks : Math.min(idleTicks, this.electionTicks / 3);
     return Math.max(1, Math.floor(Math.min(most, this.disks.checkIntervalMs / this.tickMs)));
   }

@@ -11,7 +11,7 @@ export type { DurableIndexReport } from './retention/durable-indexes.js';
 export { FIRST_MEMBER_ID, isSoleVoterIn, rosterIn } from './start.js';
 export type {
   Applier,
-  NextTurn,
+  Defer,
   OpenedJournal,
   ProposalSink,
   ReadSink,

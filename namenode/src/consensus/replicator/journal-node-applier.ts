@@ -2,7 +2,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import type { LogEntry } from '../raft/index.js';
 import type { Applier } from './types.js';
 
-/** A journal node has this instead of a state machine. It keeps only the index up to which entries are committed. */
+/** The applier of a journal node, which has no state machine. Tracks only the commit index. */
 export class JournalNodeApplier implements Applier {
   appliedIndex = 0 as LogIndex;
   readonly congested = false;

@@ -1,16 +1,16 @@
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { Message } from '../raft/index.js';
-import type { Applier, NextTurn, ReplicationObserver, StateTransfer } from './types.js';
+import type { Applier, Defer, ReplicationObserver, StateTransfer } from './types.js';
 
 /** The limits of the replicator, and what happens when they are reached. */
 export interface ReplicatorLimits {
-  /** The maximum number of proposals that may wait until they are applied. Further ones are told to try again. */
+  /** The maximum number of proposals that wait to be applied. Additional proposals get a RetriableException. */
   readonly waitingCount: number;
-  /** The maximum number of bytes of these proposals. */
+  /** The maximum total size of the waiting proposals. */
   readonly waitingBytes: number;
   /** The maximum number of entries in one transaction of the state machine. */
   readonly applyCount: number;
-  /** The maximum number of bytes of these entries. */
+  /** The maximum total size of the entries in one transaction. */
   readonly applyBytes: number;
   /** After this long the apply loop lets other work run. */
   readonly applySliceMs: number;
@@ -18,15 +18,15 @@ export interface ReplicatorLimits {
   readonly applyPauseMs: number;
   /** The journal keeps up to this many bytes of entries that are applied and durable elsewhere. */
   readonly retainedBytes: number;
-  /** The journal keeps such entries no longer than this. */
+  /** The maximum time for which the journal retains entries that are applied and durable elsewhere. */
   readonly retainedMs: number;
-  /** When the journal is this long, no more changes are accepted: it contains entries that must not be removed. */
+  /** Writes are rejected when the journal reaches this size with entries that must not be removed. */
   readonly maxJournalBytes: number;
   /** The size of a journal segment. */
   readonly segmentBytes: number;
   /** The maximum number of bytes of one write to the journal. */
   readonly writeBytes: number;
-  /** The pause before a write is repeated after the disk was full. */
+  /** The delay before a write that failed on a full disk is retried. */
   readonly fullRetryMs: number;
   /**
    * A leader steps down when its journal has not responded for this long while the journals of others have; see {@link
@@ -61,7 +61,7 @@ export interface PeerLink {
   readonly electionTicks: number;
   /**
    * For this many ticks after a follower heard from its leader, it votes for no other member, even if the leader seems
-   * to have ended; see `RaftCore.lost`.
+   * to have exited; see `RaftCore.lost`.
    */
   readonly leaseTicks?: number;
   /** Ticks between a leader's heartbeats; 1 by default. */
@@ -78,7 +78,7 @@ export interface ReplicatorOptions {
   readonly directory: string;
   readonly clock: Clock;
   readonly random: Random;
-  readonly defer: NextTurn;
+  readonly defer: Defer;
   readonly applier: Applier;
   readonly observer: ReplicationObserver;
   /** True when no other member is configured. Only then may an empty directory become a new cluster by itself. */
@@ -87,11 +87,11 @@ export interface ReplicatorOptions {
   readonly joins?: boolean;
   /** True for a journal node: it applies nothing, becomes a candidate late, and never serves calls when it leads. */
   readonly isJournalNode?: boolean;
-  /** The newest version of the log's rules that this program knows. The leader is told. 0 by default. */
+  /** The newest log version that this release supports, which is reported to the leader. 0 by default. */
   readonly knownVersion?: number;
   /** Undefined for a group with one member. */
   readonly peers?: PeerLink;
-  /** Undefined if no state can be fetched. Then a member that the log no longer reaches stays behind. */
+  /** Undefined if no state can be fetched. A member whose next entry has been compacted then cannot catch up. */
   readonly transfer?: StateTransfer;
   /** Returns the data of the identity entry when a new cluster is created. Called at most once. */
   readonly identity: () => Uint8Array;
@@ -102,12 +102,12 @@ export interface ReplicatorOptions {
    * error.
    */
   readonly fatal: (error: Error) => void;
-  /** Called when the journal has reached a further step towards `maxBytes`, where changes stop. */
+  /** Called at each warning threshold as the journal grows towards `maxBytes`, at which writes are rejected. */
   readonly onJournalGrowth?: (bytes: number, maxBytes: number) => void;
   /** Called when a disk now counts as hung, and with undefined when all disks respond again. */
   readonly hung?: (disk: HungDisk | undefined) => void;
   readonly limits?: Partial<ReplicatorLimits>;
 }
 
-/** The data on a disk that does not respond. */
+/** Identifies a hung disk by the data that it stores. */
 export type HungDisk = 'journal' | 'state';

@@ -9,7 +9,7 @@ import { GroupView } from './index.js';
 
 const VOTERS = [1, 2, 3];
 
-/** Sends a read to a member. Returns the answers. */
+/** Sends a read to a member. Returns the responses. */
 function read(bench: Bench): { readable: number[]; refused: Failure[] } {
   const heard = { readable: [] as number[], refused: [] as Failure[] };
   bench.replicator.readIndex({
@@ -21,20 +21,20 @@ function read(bench: Bench): { readable: number[]; refused: Failure[] } {
 
 test('three members elect a leader, commit by majority, and continue when the leader dies', () => {
   const group = new SimulatedGroup(VOTERS);
-  const answers = new Answers();
+  const responses = new Answers();
   group.run(2000);
   const first = group.leader;
   assert.ok(first !== undefined);
-  for (const command of ['a', 'b']) first.replicator.propose(Buffer.from(command), answers.sink());
+  for (const command of ['a', 'b']) first.replicator.propose(Buffer.from(command), responses.sink());
   group.run(200);
-  assert.deepEqual(answers.heard, ['did a', 'did b']);
+  assert.deepEqual(responses.heard, ['did a', 'did b']);
 
   const dead = first.replicator.self;
   group.down.add(dead);
   group.run(3000);
   const second = group.leader;
   assert.ok(second !== undefined && second !== first);
-  second.replicator.propose(Buffer.from('c'), answers.sink());
+  second.replicator.propose(Buffer.from('c'), responses.sink());
   group.run(200);
 
   // The dead member restarts with the data on its disk, and follows the new leader.
@@ -49,12 +49,12 @@ test('three members elect a leader, commit by majority, and continue when the le
 
 test('proposals during a journal write are sent as one message, which also contains the commit index', () => {
   const group = new SimulatedGroup(VOTERS);
-  const answers = new Answers();
+  const responses = new Answers();
   group.run(2000);
   const leader = group.leader!;
   const disk = group.disks.get(leader.replicator.self)!;
   const propose = (command: string): void => {
-    leader.replicator.propose(Buffer.from(command), answers.sink());
+    leader.replicator.propose(Buffer.from(command), responses.sink());
     while (leader.turns.run());
   };
   propose('a');
@@ -66,7 +66,7 @@ test('proposals during a journal write are sent as one message, which also conta
   const counts = group.sent.map((message) => (message.type === 'appendEntries' ? message.entries.length : -1));
   assert.deepEqual(counts, [3, 3]);
   group.settle();
-  assert.deepEqual(answers.heard, ['did a', 'did b', 'did c', 'did d']);
+  assert.deepEqual(responses.heard, ['did a', 'did b', 'did c', 'did d']);
   const notices = group.sent.filter((message) => message.type === 'appendEntries' && message.noReply);
   assert.equal(notices.length, 2, 'one for each member when no more messages follow');
   for (const applier of group.appliers.values()) assert.deepEqual(applier.commands, ['a', 'b', 'c', 'd']);
@@ -74,35 +74,35 @@ test('proposals during a journal write are sent as one message, which also conta
 
 test('a leader that loses its majority refuses waiting calls and serves no more calls', () => {
   const group = new SimulatedGroup(VOTERS);
-  const answers = new Answers();
+  const responses = new Answers();
   group.run(2000);
   const leader = group.leader!;
   for (const follower of group.followers) group.down.add(follower.replicator.self);
-  leader.replicator.propose(Buffer.from('lost'), answers.sink());
+  leader.replicator.propose(Buffer.from('lost'), responses.sink());
   group.run(2000);
   assert.deepEqual(
-    answers.failures.map(({ code }) => code),
+    responses.failures.map(({ code }) => code),
     ['StandbyException'],
   );
-  leader.replicator.propose(Buffer.from('refused'), answers.sink());
-  assert.equal(answers.failures.length, 2);
+  leader.replicator.propose(Buffer.from('refused'), responses.sink());
+  assert.equal(responses.failures.length, 2);
   assert.equal(leader.replicator.leading, false);
 });
 
 test('a follower read sees everything that any member had committed before the read', () => {
   const group = new SimulatedGroup(VOTERS);
   group.run(2000);
-  const answers = new Answers();
-  group.leader!.replicator.propose(Buffer.from('a'), answers.sink());
+  const responses = new Answers();
+  group.leader!.replicator.propose(Buffer.from('a'), responses.sink());
   group.settle();
   const [follower] = group.followers;
   const heard = read(follower!);
   group.run(200);
   assert.equal(heard.readable.length, 1);
-  assert.ok(heard.readable[0]! >= answers.indexes[0]!);
+  assert.ok(heard.readable[0]! >= responses.indexes[0]!);
 });
 
-test('a read is refused when the leader does not answer, and at once when there is no leader', () => {
+test('a read is refused when the leader does not respond, and at once when there is no leader', () => {
   const group = new SimulatedGroup(VOTERS);
   group.run(2000);
   const [asking, other] = group.followers;
@@ -139,7 +139,7 @@ test('a leader has a lease while a quorum answers, and loses it once the quorum 
   assert.equal(leader.replicator.leased(), false);
 });
 
-test('listeners on every member are told about the new leader', () => {
+test('listeners on every member are notified of the new leader', () => {
   const group = new SimulatedGroup(VOTERS);
   const views = [...group.benches.values()].map((bench) => new GroupView(bench.replicator));
   const heard = views.map(() => 0);
@@ -160,12 +160,12 @@ test('listeners on every member are told about the new leader', () => {
 test('a learner that joins with an empty journal catches up, and remembers its id after a restart', () => {
   const group = new SimulatedGroup(VOTERS);
   group.run(2000);
-  const answers = new Answers();
+  const responses = new Answers();
   const leader = group.leader!.replicator;
-  leader.propose(Buffer.from('a'), answers.sink());
+  leader.propose(Buffer.from('a'), responses.sink());
   group.settle();
   const { voters, context } = leader.membership!;
-  leader.changeMembership({ voters, learners: [4], context }, answers.sink());
+  leader.changeMembership({ voters, learners: [4], context }, responses.sink());
   group.run(200);
   const joiner = group.open(4, { joins: true });
   assert.equal(joiner.replicator.mustJoin, true);
@@ -174,7 +174,7 @@ test('a learner that joins with an empty journal catches up, and remembers its i
   assert.deepEqual(group.appliers.get(4)!.commands, ['a']);
   assert.equal(new GroupView(joiner.replicator).votes, false);
   assert.equal(new GroupView(leader).votes, true);
-  leader.changeMembership({ voters: [...voters, 4], learners: [], context }, answers.sink());
+  leader.changeMembership({ voters: [...voters, 4], learners: [], context }, responses.sink());
   group.run(500);
   assert.equal(new GroupView(joiner.replicator).votes, true);
 

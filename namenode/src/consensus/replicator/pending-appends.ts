@@ -3,12 +3,12 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Journal } from '../journal/index.js';
 import type { Message, RaftCore, Ready } from '../raft/index.js';
 
-/** A running append to the journal, and what the core must be told when it is durable. */
+/** An in-flight journal append, and the position to report to the core once the append is durable. */
 interface PendingAppend {
   readonly ticket: number;
   readonly index: LogIndex;
   readonly term: Term;
-  /** The messages that may be sent then. */
+  /** The messages to send once the append is durable. */
   messages: readonly Message[];
 }
 
@@ -51,7 +51,8 @@ export class PendingAppends {
     if (messages.length === 0) return NOTHING;
     const newest = this.waiting.at(this.waiting.length - 1);
     if (newest === undefined) return messages;
-    // While a disk hangs, a member gets the same request again and again. Only the last of equal answers is kept.
+    // While its disk is hung, a member receives the same request repeatedly. Only the last of equivalent responses is
+    // kept.
     newest.messages = [...newest.messages.filter((old) => !messages.some((next) => replaces(next, old))), ...messages];
     return NOTHING;
   }

@@ -9,14 +9,14 @@ interface ReadBatch {
   readonly sinks: ReadSink[];
   /** The index that these reads wait for; undefined until the core reports it. */
   index: LogIndex | undefined;
-  /** The ticks that have passed since then. */
+  /** The age of the batch, in ticks. */
   age: number;
 }
 
-/** The ReadIndex request or its answer may be lost, so it is sent again after this many ticks. */
+/** The ReadIndex request or its response may be lost, so the request is resent after this many ticks. */
 const REPEAT_TICKS = 4;
-/** Reads wait at most this many election timeouts for the leader's answer. */
-const ANSWER_TIMEOUTS = 2;
+/** Reads wait at most this many election timeouts for the leader's response. */
+const RESPONSE_TIMEOUTS = 2;
 /** Reads wait at most this many election timeouts until this member has applied the index that they need. */
 const APPLY_TIMEOUTS = 10;
 
@@ -63,11 +63,11 @@ export class PendingReads {
     const again: number[] = [];
     const overdue: ReadBatch[] = [];
     for (const batch of this.batches) {
-      const asked = Math.floor(batch.age / REPEAT_TICKS);
+      const requested = Math.floor(batch.age / REPEAT_TICKS);
       batch.age += count;
-      const isAnswered = batch.index !== undefined;
-      if (batch.age >= (isAnswered ? APPLY_TIMEOUTS : ANSWER_TIMEOUTS) * electionTicks) overdue.push(batch);
-      else if (!isAnswered && Math.floor(batch.age / REPEAT_TICKS) > asked) again.push(batch.context);
+      const hasResponse = batch.index !== undefined;
+      if (batch.age >= (hasResponse ? APPLY_TIMEOUTS : RESPONSE_TIMEOUTS) * electionTicks) overdue.push(batch);
+      else if (!hasResponse && Math.floor(batch.age / REPEAT_TICKS) > requested) again.push(batch.context);
     }
     if (overdue.length > 0) {
       this.batches = this.batches.filter((batch) => !overdue.includes(batch));
@@ -78,7 +78,7 @@ export class PendingReads {
     return again;
   }
 
-  /** Answers the reads that need no more than `applied`. */
+  /** Completes the reads whose read index is at most `applied`. */
   release(applied: LogIndex): void {
     if (this.batches.length === 0) return;
     const ready = this.batches.filter(({ index }) => index !== undefined && index <= applied);

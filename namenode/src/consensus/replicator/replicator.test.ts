@@ -26,62 +26,62 @@ describe('a group of one', () => {
     assert.equal(again.replicator.term, 3);
   });
 
-  test('answers only durable proposals, in order, with the results and indexes of the state machine', () => {
+  test('responds only to durable proposals, in order, with the results and indexes of the state machine', () => {
     const disk = new SimulatedDisk();
     const applier = new ListApplier();
     const bench = started(disk, applier);
-    const answers = new Answers();
-    propose(bench, answers, 'a', 'b');
+    const responses = new Answers();
+    propose(bench, responses, 'a', 'b');
     while (bench.turns.run());
     assert.deepEqual(applier.commands, []);
-    assert.deepEqual(answers.heard, [], 'not written yet');
+    assert.deepEqual(responses.heard, [], 'not written yet');
     disk.step();
-    assert.deepEqual(answers.heard, ['did a', 'did b']);
-    assert.deepEqual(answers.indexes, [4, 5]);
+    assert.deepEqual(responses.heard, ['did a', 'did b']);
+    assert.deepEqual(responses.indexes, [4, 5]);
     assert.equal(bench.replicator.waiting.count, 0);
     assert.equal(bench.replicator.waiting.waitingBytes, 0);
   });
 
-  test('proposals of turns that each bring more become one write, and those during a sync become the next one', () => {
+  test('proposals of iterations that each bring more become one write, and those during a sync become the next one', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
     bench.writes.length = 0;
-    const answers = new Answers();
-    propose(bench, answers, ...Array.from({ length: 50 }, (_, i) => `first ${i}`));
+    const responses = new Answers();
+    propose(bench, responses, ...Array.from({ length: 50 }, (_, i) => `first ${i}`));
     bench.turns.run();
-    propose(bench, answers, ...Array.from({ length: 20 }, (_, i) => `second ${i}`));
+    propose(bench, responses, ...Array.from({ length: 20 }, (_, i) => `second ${i}`));
     while (bench.turns.run());
     for (let turn = 0; turn < 5; turn++) {
-      propose(bench, answers, `turn ${turn}`, `turn ${turn} too`);
+      propose(bench, responses, `turn ${turn}`, `turn ${turn} too`);
       bench.turns.run();
     }
     settle(disk, bench);
     assert.deepEqual(bench.writes, [70, 10]);
-    assert.equal(answers.heard.length, 80);
+    assert.equal(responses.heard.length, 80);
   });
 
   test('a single proposal does not wait for others', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
-    const answers = new Answers();
-    propose(bench, answers, 'alone');
+    const responses = new Answers();
+    propose(bench, responses, 'alone');
     bench.turns.run();
     disk.step();
-    assert.deepEqual(answers.heard, ['did alone']);
+    assert.deepEqual(responses.heard, ['did alone']);
   });
 
   test('when proposals never stop arriving, they are still written', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
     bench.writes.length = 0;
-    const answers = new Answers();
+    const responses = new Answers();
     for (let turn = 0; turn < 20; turn++) {
-      propose(bench, answers, `turn ${turn}`, `turn ${turn} too`);
+      propose(bench, responses, `turn ${turn}`, `turn ${turn} too`);
       bench.turns.run();
     }
     settle(disk, bench);
     assert.deepEqual(bench.writes, [16, 24]);
-    assert.equal(answers.heard.length, 40);
+    assert.equal(responses.heard.length, 40);
   });
 
   test('a restart replays the entries that the state machine has lost, in batches of limited size', () => {
@@ -146,28 +146,28 @@ describe('a group of one', () => {
     const disk = new SimulatedDisk();
     const applier = new ListApplier();
     const bench = started(disk, applier);
-    const answers = new Answers();
+    const responses = new Answers();
     applier.congested = true;
-    propose(bench, answers, 'a', 'b');
+    propose(bench, responses, 'a', 'b');
     settle(disk, bench);
     bench.clock.advance(1000);
     assert.deepEqual(applier.commands, []);
     applier.congested = false;
     bench.clock.advance(1000);
     assert.deepEqual(applier.commands, ['a', 'b']);
-    assert.deepEqual(answers.heard, ['did a', 'did b']);
+    assert.deepEqual(responses.heard, ['did a', 'did b']);
   });
 
-  test('reads wait for everything that was committed before them, and reads of one turn wait together', () => {
+  test('reads wait for everything that was committed before them, and reads of one iteration wait together', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
-    const answers = new Answers();
+    const responses = new Answers();
     const heard: string[] = [];
     const read = (name: string): void =>
       bench.replicator.readIndex({ readable: (index) => heard.push(`${name} at ${index}`), refused: () => {} });
     read('first');
     settle(disk, bench);
-    propose(bench, answers, 'a');
+    propose(bench, responses, 'a');
     settle(disk, bench);
     read('second');
     read('third');
@@ -177,35 +177,35 @@ describe('a group of one', () => {
 });
 
 describe('limits and failures', () => {
-  test('when too many proposals wait, new ones are told to try again', () => {
+  test('when too many proposals wait, new ones get a retriable error', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk, new ListApplier(), { limits: { waitingCount: 3, waitingBytes: 10 } });
-    const answers = new Answers();
-    propose(bench, answers, 'a', 'b', 'c', 'd');
+    const responses = new Answers();
+    propose(bench, responses, 'a', 'b', 'c', 'd');
     assert.deepEqual(
-      answers.failures.map(({ code }) => code),
+      responses.failures.map(({ code }) => code),
       ['RetriableException'],
     );
     settle(disk, bench);
-    propose(bench, answers, '12345678', '123');
-    assert.equal(answers.failures.length, 2);
+    propose(bench, responses, '12345678', '123');
+    assert.equal(responses.failures.length, 2);
     assert.equal(bench.refusedProposals, 2);
     settle(disk, bench);
-    propose(bench, answers, 'again');
+    propose(bench, responses, 'again');
     settle(disk, bench);
-    assert.equal(answers.heard.length, 5);
+    assert.equal(responses.heard.length, 5);
   });
 
   test('with a full disk changes are refused, reads work, and changes continue when there is space again', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
-    const answers = new Answers();
+    const responses = new Answers();
     disk.setFaults(({ kind }) => (kind === 'syncedWrite' ? 'ENOSPC' : undefined));
-    propose(bench, answers, 'a');
+    propose(bench, responses, 'a');
     settle(disk, bench);
-    propose(bench, answers, 'b');
-    assert.equal(answers.failures.length, 2);
-    assert.match(answers.failures[0]!.message, /SafeModeException: .*is full/);
+    propose(bench, responses, 'b');
+    assert.equal(responses.failures.length, 2);
+    assert.match(responses.failures[0]!.message, /SafeModeException: .*is full/);
     let readable = false;
     bench.replicator.readIndex({
       readable: () => {
@@ -218,35 +218,35 @@ describe('limits and failures', () => {
     disk.setFaults(undefined);
     bench.clock.advance(1000);
     settle(disk, bench);
-    propose(bench, answers, 'c');
+    propose(bench, responses, 'c');
     settle(disk, bench);
-    assert.deepEqual(answers.heard, ['did c'], 'the first one was applied too, but its caller was already refused');
+    assert.deepEqual(responses.heard, ['did c'], 'the first one was applied too, but its caller was already refused');
     assert.deepEqual(bench.fatals, []);
   });
 
   test('a failed sync stops the node, and waiting calls are refused', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
-    const answers = new Answers();
+    const responses = new Answers();
     disk.setFaults(({ kind }) => (kind === 'syncedWrite' ? 'EIO' : undefined));
-    propose(bench, answers, 'a');
+    propose(bench, responses, 'a');
     settle(disk, bench);
     assert.equal(bench.fatals.length, 1);
-    assert.equal(answers.failures.length, 1);
-    assert.deepEqual(answers.heard, []);
-    propose(bench, answers, 'b');
-    assert.equal(answers.failures.length, 2);
+    assert.equal(responses.failures.length, 1);
+    assert.deepEqual(responses.heard, []);
+    propose(bench, responses, 'b');
+    assert.equal(responses.failures.length, 2);
   });
 
   test('a state machine that throws stops the node', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
-    const answers = new Answers();
-    propose(bench, answers, 'throw', 'after');
+    const responses = new Answers();
+    propose(bench, responses, 'throw', 'after');
     settle(disk, bench);
     assert.match(bench.fatals[0]!.message, /state machine broke/);
-    assert.deepEqual(answers.heard, []);
-    assert.equal(answers.failures.length, 2);
+    assert.deepEqual(responses.heard, []);
+    assert.equal(responses.failures.length, 2);
   });
 
   test('an empty journal directory is refused if other members are configured or a state exists', () => {
@@ -291,14 +291,14 @@ describe('power loss', () => {
     for (let stopAt = 1; ; stopAt++) {
       const random = seededRandom(stopAt);
       const disk = new SimulatedDisk({ faults: ({ number }) => (number === stopAt ? 'stop' : undefined) });
-      const answers = new Answers();
+      const responses = new Answers();
       const applier = new ListApplier();
       let number = 0;
       try {
         const limits = { segmentBytes: 4500 };
         const bench = started(disk, applier, { limits });
         for (let i = 0; i < 20; i++) {
-          for (let count = 1 + random.below(4); count > 0; count--) propose(bench, answers, `command ${++number}`);
+          for (let count = 1 + random.below(4); count > 0; count--) propose(bench, responses, `command ${++number}`);
           bench.turns.run();
           for (let steps = random.below(3); steps > 0; steps--) disk.step();
         }
@@ -315,7 +315,7 @@ describe('power loss', () => {
       const bench = started(found, restarted);
       assert.equal(bench.serving, true, `stopped at ${stopAt}`);
       const commands = restarted.commands;
-      assert.ok(commands.length >= answers.heard.length, `stopped at ${stopAt}: ${commands.length} commands`);
+      assert.ok(commands.length >= responses.heard.length, `stopped at ${stopAt}: ${commands.length} commands`);
       assert.deepEqual(
         commands,
         Array.from({ length: commands.length }, (_, i) => `command ${i + 1}`),
@@ -341,11 +341,11 @@ test('all steps on a real disk', async () => {
         fatal: (error) => assert.fail(error),
       });
       await new Promise<void>((resolve) => replicator.start(resolve));
-      const answers = new Answers();
+      const responses = new Answers();
       await new Promise<void>((resolve, reject) => {
         let left = commands;
         for (let i = 0; i < commands; i++) {
-          const { applied } = answers.sink();
+          const { applied } = responses.sink();
           replicator.propose(Buffer.from(`real ${i}`), {
             applied: (result, index) => {
               applied(result, index);
@@ -355,7 +355,7 @@ test('all steps on a real disk', async () => {
           });
         }
       });
-      assert.equal(answers.heard.length, commands);
+      assert.equal(responses.heard.length, commands);
       await new Promise<void>((resolve) => replicator.close(resolve));
     };
     const first = new ListApplier();

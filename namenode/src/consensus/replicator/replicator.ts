@@ -33,10 +33,10 @@ import type { ProposalSink, ReadSink } from './types.js';
 const READ_CONTEXTS = 2 ** 20;
 
 /**
- * One member's path from proposal to answer, with the Raft core, the journal and the apply loop. Proposals that arrive
- * while the journal writes, or in several event loop iterations that each bring more, become its next batch, and one
- * message to each other member. Every entry goes through the same steps in this order: it is durable in this member's
- * journal, it is committed, it is applied, and then its sink is told.
+ * Drives a proposal to its result on one member, using the Raft core, the journal and the apply loop. Proposals that
+ * arrive during a journal write, or in consecutive event-loop iterations, form the next batch and one message to each
+ * other member. Every entry becomes durable in this member's journal, is committed, is applied, and is reported to its
+ * sink, in that order.
  */
 export class Replicator implements JournalObserver, ApplySource, SnapshotTarget, JournalOwner {
   private readonly options: ReplicatorOptions;
@@ -85,8 +85,8 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   }
 
   /**
-   * Opens the journal and checks that it reaches the state machine. Throws JournalCorruption or StartRefused with the
-   * reason. In that case nothing was changed that a later start would need.
+   * Opens the journal and checks that it continues from the state machine's applied index. Throws JournalCorruption or
+   * StartRefused with the reason. In that case nothing was changed that a later start would need.
    */
   static open(options: ReplicatorOptions): Replicator {
     const replicator = new Replicator(options);
@@ -121,12 +121,12 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     return this.core?.lastIndex ?? this.journal.lastIndex;
   }
 
-  /** The membership that is valid at `index`. The journal must still contain that index. */
+  /** The membership in effect at `index`. The journal must still contain that index. */
   membershipAt(index: LogIndex): Membership | undefined {
     return this.core?.membershipAt(index);
   }
 
-  /** On the leader: what it knows about another member. Undefined elsewhere, and for other nodes. */
+  /** On the leader: a member's replication progress. Undefined on other members, and if `peer` is not a member. */
   progressOf(peer: PeerId): PeerProgress | undefined {
     return this.core?.role === 'leader' ? this.core.progressOf(peer) : undefined;
   }
@@ -155,7 +155,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     return this.loop.appliedIndex;
   }
 
-  /** The proposals that wait for an answer. */
+  /** The proposals that wait for a result. */
   get waiting(): Pick<Proposals, 'count' | 'waitingBytes'> {
     return this.proposals;
   }
@@ -177,7 +177,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     return isSoleVoterIn(this.journal);
   }
 
-  /** The group that the journal describes, also before the start. */
+  /** The roster stored in the journal, also available before startup. */
   get storedRoster(): Roster {
     return rosterIn(this.journal) ?? NO_ROSTER;
   }
@@ -212,7 +212,10 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     return true;
   }
 
-  /** Processes messages that arrived together, and answers them together. Those for an earlier id of this node are ignored. */
+  /**
+   * Processes a batch of messages and sends the responses as a batch. Messages for a former id of this node are
+   * ignored.
+   */
   receiveAll(messages: readonly Message[]): void {
     const { core } = this;
     if (this.isStopped || core === undefined) return;
@@ -221,7 +224,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.processReady();
   }
 
-  /** The process of another member has probably ended. This may be wrong. */
+  /** Reports that the process of another member has probably exited. False positives are tolerated. */
   lost(peer: PeerId): void {
     if (this.isStopped || this.core === undefined) return;
     this.elections?.catchUp();
@@ -240,7 +243,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
 
   /**
    * Calls the sink once everything that was committed before this call is applied here (thesis 6.4). A follower asks
-   * its leader (thesis 6.4.1). The read is refused when there is no leader or when it does not answer.
+   * its leader (thesis 6.4.1). The read is refused when there is no leader or the leader does not respond.
    */
   readIndex(sink: ReadSink): void {
     if (this.isStopped || this.leader === NO_PEER) {
@@ -256,7 +259,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.retention.compactBelow(index);
   }
 
-  /** Refuses waiting calls, lets a running write end, then calls `done`. No method may be called afterwards. */
+  /** Fails pending requests, waits for the running write, then calls `done`. No method may be called afterwards. */
   close(done: () => void): void {
     this.halt(stopping());
     this.journal.close(done);
@@ -303,7 +306,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   /** @inheritdoc ApplySource */
   appliedBatch(entries: readonly LogEntry[], results: readonly unknown[]): void {
     const applied = entries[entries.length - 1]!.index;
-    // A client hears of its change only when the entry is durable here too.
+    // A client gets its response only after the entry is durable on this member too.
     assert(applied <= this.journal.lastIndex, 'an entry was applied before it was durable');
     this.core!.applied(applied);
     for (let i = 0; i < entries.length; i++) {
@@ -368,7 +371,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     for (const message of messages) if (message.to === core.self) core.step(message);
   }
 
-  /** After a change of leadership, earlier proposals and reads may never be answered, so they are refused. */
+  /** After a change of leadership, earlier proposals and reads may never complete, so they are refused. */
   private checkLeadership(core: RaftCore): void {
     if (!this.leadership.changed(core)) return;
     this.proposals.refuseAll(notLeading());

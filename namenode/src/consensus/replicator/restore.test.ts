@@ -48,31 +48,31 @@ class TestTransfer implements StateTransfer {
 }
 
 /** A group whose member 3 was down while the others continued and removed the start of their journals. */
-function groupWithSleeper(): { group: SimulatedGroup; answers: Answers; transfer: TestTransfer } {
+function groupWithSleeper(): { group: SimulatedGroup; responses: Answers; transfer: TestTransfer } {
   const group = new SimulatedGroup(VOTERS);
   const applier = group.appliers.get(3)!;
   const transfer = new TestTransfer(group, applier);
   for (const id of VOTERS) group.open(id, { limits: LIMITS, ...(id === 3 ? { transfer } : {}) }).start();
-  const answers = new Answers();
+  const responses = new Answers();
   group.run(2000);
   group.down.add(3);
   group.run(3000);
   for (let i = 0; i < 20; i++) {
-    group.leader!.replicator.propose(Buffer.from(`command ${i}`), answers.sink());
+    group.leader!.replicator.propose(Buffer.from(`command ${i}`), responses.sink());
     group.run(100);
   }
   for (const id of [1, 2]) group.benches.get(id)!.replicator.compactBelow(group.appliers.get(id)!.appliedIndex);
   group.run(1000);
-  return { group, answers, transfer };
+  return { group, responses, transfer };
 }
 
 test('a member that the log no longer reaches gets a state, restarts its journal and follows the leader again', () => {
-  const { group, answers, transfer } = groupWithSleeper();
+  const { group, responses, transfer } = groupWithSleeper();
   const leader = group.leader!.replicator;
   assert.ok(leader.firstIndex > 10, `the journal starts with ${leader.firstIndex}`);
   group.down.clear();
   group.run(2000);
-  group.leader!.replicator.propose(Buffer.from('after'), answers.sink());
+  group.leader!.replicator.propose(Buffer.from('after'), responses.sink());
   group.run(500);
   assert.equal(transfer.fetches, 1);
   assert.deepEqual(group.appliers.get(3)!.commands, group.appliers.get(1)!.commands);
@@ -84,7 +84,7 @@ test('a member that the log no longer reaches gets a state, restarts its journal
   group.disks.set(3, group.disks.get(3)!.crash(seededRandom(9)));
   group.appliers.set(3, new ListApplier([...commands], appliedIndex));
   group.open(3, { limits: LIMITS }).start();
-  group.leader!.replicator.propose(Buffer.from('later'), answers.sink());
+  group.leader!.replicator.propose(Buffer.from('later'), responses.sink());
   group.run(1000);
   assert.equal(group.appliers.get(3)!.commands.at(-1), 'later');
 });

@@ -16,8 +16,8 @@ export interface SnapshotTarget {
 }
 
 /**
- * The follower's side of InstallSnapshot. The steps have a fixed order: the snapshot has arrived and is verified; applying
- * stops; the next start would use the snapshot; the journal is reset; the snapshot replaces the old state.
+ * The follower's side of InstallSnapshot. The steps have a fixed order: the snapshot has arrived and is verified;
+ * applying stops; the next start would use the snapshot; the journal is reset; the snapshot replaces the old state.
  */
 export class SnapshotInstaller {
   private readonly transfer: StateTransfer | undefined;
@@ -36,7 +36,7 @@ export class SnapshotInstaller {
   }
 
   /**
-   * The leader `from` no longer has the entries that follow this member's log. Its state is that of `mark`, or newer.
+   * Starts fetching a snapshot at or after `mark` from the leader `from`, which has compacted this member's next entry.
    */
   begin(mark: SnapshotMeta, from: PeerId): void {
     if (this.transfer === undefined) {
@@ -45,9 +45,9 @@ export class SnapshotInstaller {
     }
     const { loop, target } = this;
     const requirement: SnapshotRequirement = {
-      // A state that ends below the entries committed here cannot be used: there must be a new leader by now. And
-      // the journal must not be reset below entries that it already has, because they may be acknowledged once they are
-      // durable. A reset would lose them, and the log does reach this member.
+      // A snapshot that ends below the locally committed entries is unusable; in that case there must be a new leader.
+      // The journal must also not be reset below entries that it already has: they may be acknowledged once durable, a
+      // reset would lose them, and the member can catch up from the log anyway.
       get minIndex() {
         return Math.max(loop.appliedIndex + 1, Math.min(mark.index, target.lastIndex)) as LogIndex;
       },

@@ -12,7 +12,7 @@ import {
 } from '../raft/index.js';
 import { decodeRoster, type Roster } from './members/roster.js';
 import type { ReplicatorOptions } from './options.js';
-import type { NextTurn } from './types.js';
+import type { Defer } from './types.js';
 
 /** The Raft id of the member that creates a cluster. Members that join get other ids. */
 export const FIRST_MEMBER_ID = 1;
@@ -38,8 +38,8 @@ export function isSoleVoterIn({ memberships, owner }: Pick<Journal, 'memberships
 }
 
 /**
- * Checks that the journal reaches the state machine, and that an empty journal is allowed. Throws StartRefused or
- * JournalCorruption.
+ * Checks that the journal continues from the state machine's applied index, and that an empty journal is allowed.
+ * Throws StartRefused or JournalCorruption.
  */
 export function checkStart(journal: Journal, options: ReplicatorOptions): void {
   const { directory, alone, joins } = options;
@@ -82,16 +82,16 @@ export function bootstrap(journal: Journal, options: ReplicatorOptions): void {
 }
 
 /**
- * Reads the entries that were written before the start, if there are other members, which may need them. If they were
- * read all at once, the first member that needs an old entry would block everything else. Corruption is reported later, to
- * the reader that needs the corrupt part.
+ * Preloads the entries written before startup, if there are other members that may need them. Loading them all on
+ * demand would block the event loop when a member first needs an old entry. Corruption is reported later, to the reader
+ * that needs the corrupt entries.
  */
-export function readForOthers(journal: Journal, { voters, learners }: Membership, defer: NextTurn): void {
+export function readForOthers(journal: Journal, { voters, learners }: Membership, defer: Defer): void {
   if (voters.length + learners.length > 1) readAhead(journal, defer);
 }
 
 /** Reads a little in each event loop iteration. */
-function readAhead(journal: Journal, defer: NextTurn): void {
+function readAhead(journal: Journal, defer: Defer): void {
   try {
     if (journal.readAhead(READ_AHEAD_BYTES)) defer(() => readAhead(journal, defer));
   } catch (error) {
@@ -100,8 +100,8 @@ function readAhead(journal: Journal, defer: NextTurn): void {
 }
 
 /**
- * Creates the Raft core for the owner of this journal. `joined` is the membership that admitted it; it is not in its
- * log yet.
+ * Creates the Raft core for the owner of this journal. `joined` is the membership that admitted the member, and is not
+ * in the log yet.
  */
 export function coreOf(journal: Journal, options: ReplicatorOptions, joined?: Membership): RaftCore {
   const { peers } = options;

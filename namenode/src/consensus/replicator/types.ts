@@ -3,14 +3,14 @@ import type { LogIndex } from '@rfs/base/ids';
 import type { Journal } from '../journal/index.js';
 import type { LogEntry, PeerId, SnapshotMeta } from '../raft/index.js';
 
-/** What an applier may ask the journal at a start. */
+/** The subset of the journal that an applier may query at startup. */
 export type OpenedJournal = Pick<Journal, 'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships'>;
 
 /** The state machine behind the log. */
 export interface Applier {
   /** Index of the last entry whose effects are in the state, also after a restart. */
   readonly appliedIndex: LogIndex;
-  /** So much applied data waits in memory to be written to disk that the next batches should wait. */
+  /** True if so much applied data is waiting to be flushed to disk that the next batches should wait. */
   readonly congested: boolean;
   /** The disk of the state is full. What is applied stays in memory until there is space. */
   readonly isDiskFull?: boolean;
@@ -21,8 +21,8 @@ export interface Applier {
   opened?(committed: LogIndex, journal: OpenedJournal): void;
   /**
    * Applies committed entries of all kinds, in order and without gaps, as one transaction. The result of entry i is
-   * stored in `results[i]`. If it throws, the node stops. It may end after any entry; then it shortens `results`.
-   * If it applies none, it must be congested.
+   * stored in `results[i]`. If this method throws, the node stops. The method may return after any entry, and then
+   * shortens `results`. If it applies no entry, `congested` must be true.
    */
   applyBatch(entries: readonly LogEntry[], results: unknown[]): void;
 }
@@ -38,15 +38,15 @@ export interface ProposalSink {
   refused(failure: Failure): void;
 }
 
-/** Is told, exactly once, when a linearizable read may be served. */
+/** Is notified, exactly once, when a linearizable read may be served. */
 export interface ReadSink {
   /** Everything that was committed when the read was requested is applied. `index` is the applied index now. */
   readable(index: LogIndex): void;
   refused(failure: Failure): void;
 }
 
-/** Calls `action` once the work of this event loop iteration is done. It is setImmediate, or a queue of a test. */
-export type NextTurn = (action: () => void) => void;
+/** Calls `action` after the current event-loop iteration: setImmediate in production, a queue in tests. */
+export type Defer = (action: () => void) => void;
 
 /** Receives measurements as they happen, for histograms and counters. */
 export interface ReplicationObserver {
@@ -75,10 +75,10 @@ export interface SnapshotRequirement {
 /** Fetches and installs a snapshot when the log entries that lead to it no longer exist. */
 export interface StateTransfer {
   /**
-   * Fetches a snapshot from the member `from` and calls `done` once. The result is the fetched snapshot if it was accepted
-   * and is durable, so that the next start would use it. It is null if the next start would still use the old state. It
-   * is an error if it is unknown which one the next start would use; then the node must stop. The transfer continues
-   * after lost connections for a while.
+   * Fetches a snapshot from the member `from` and calls `done` once. The result is the fetched snapshot if it was
+   * accepted and is durable, so that the next start would use it. It is null if the next start would still use the old
+   * state. It is an error if it is unknown which one the next start would use; then the node must stop. The transfer
+   * continues after lost connections for a while.
    */
   fetch(requirement: SnapshotRequirement, from: PeerId, done: (got: SnapshotMeta | null | Error) => void): void;
   /**
@@ -86,6 +86,6 @@ export interface StateTransfer {
    * before `done`. After an error the node cannot continue.
    */
   install(done: (error: Error | null) => void): void;
-  /** Gives up. No callbacks are called afterwards. */
+  /** Aborts the transfer. No callbacks are called afterwards. */
   close(): void;
 }

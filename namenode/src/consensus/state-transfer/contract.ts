@@ -8,7 +8,10 @@ export interface StateIndex {
   readonly term: Term;
 }
 
-/** The store under the namespace, as the code for snapshots uses it. A snapshot of the store is a directory with one file. */
+/**
+ * The store under the namespace, as the code for snapshots uses it. A snapshot of the store is a directory with one
+ * file.
+ */
 export interface StateEngine {
   /** Name of the file in a snapshot's directory. */
   readonly fileName: string;
@@ -20,8 +23,8 @@ export interface StateEngine {
   /** Returns the index of the snapshot in `directory`, which an engine of the same kind has made. */
   inspect(directory: string, done: (result: StateIndex | Error) => void): void;
   /**
-   * Replaces the current state, for all its readers, by the snapshot in `directory`. From now on the directory belongs to the
-   * engine.
+   * Replaces the current state, for all its readers, by the snapshot in `directory`. From now on the directory belongs
+   * to the engine.
    */
   adopt(directory: string, done: (error: Error | null) => void): void;
   /** Removes a directory and its content if it exists. Its name can be used again at once. */

@@ -6,13 +6,13 @@ import { CHUNK_BYTES, type SnapshotOffer, type StateEngine, type StateIndex } fr
 
 export interface SnapshotSourceOptions {
   readonly disk: Disk;
-  /** The directory that contains the snapshots. */
+  /** The directory that contains the Raft snapshots. */
   readonly directory: string;
   readonly engine: StateEngine;
   readonly clock: Clock;
   readonly random: Random;
   readonly defer: (action: () => void) => void;
-  /** The membership that is valid at an index of the log; undefined for a node without a group. */
+  /** The membership in effect at an index of the log; undefined for a node without a group. */
   readonly membershipAt: (index: LogIndex) => Membership | undefined;
   /**
    * Tells the log to keep all entries above `index` until the returned function is called: the receiver of the snapshot
@@ -35,7 +35,8 @@ export interface LocalSnapshot {
 const ID_HIGH = 2 ** 16;
 
 /**
- * Makes a snapshot of the current state. Stops when `isWanted` returns false. After an error no part of the snapshot is left.
+ * Makes a snapshot of the current state. Stops when `isWanted` returns false. After an error no part of the snapshot is
+ * left.
  */
 export function createSnapshot(
   options: SnapshotSourceOptions,

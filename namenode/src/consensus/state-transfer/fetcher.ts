@@ -46,15 +46,15 @@ interface Request {
   readonly done: Done;
 }
 
-/** After a lost connection the source is asked again this often. */
+/** The retry interval after a lost connection. */
 const RETRY_MS = 200;
-/** The transfer is given up when nothing has arrived for this long. The received part is kept for the next attempt. */
+/** The transfer is aborted when nothing has arrived for this long. The received part is kept for the next attempt. */
 const GIVE_UP_MS = 5000;
 
 /**
- * Fetches a snapshot from another member in checked chunks, into a separate directory next to the current state. After a lost
- * connection it continues with the same snapshot. The next start of the node uses the fetched snapshot only if it is complete
- * and durable, its digest is right, and it was accepted.
+ * Fetches a snapshot from another member in checksummed chunks, into a separate directory next to the current state.
+ * After a lost connection the transfer resumes with the same snapshot. The next start of the node uses the fetched
+ * snapshot only if it is complete and durable, its digest matches, and it was accepted.
  */
 export class SnapshotFetcher implements StateTransfer {
   private readonly options: SnapshotFetcherOptions;
@@ -203,10 +203,7 @@ export class SnapshotFetcher implements StateTransfer {
     });
   }
 
-  /**
-   * The whole state was received. It is checked first, because once it is recorded as installed, the next start uses
-   * it.
-   */
+  /** Verifies the fully received snapshot, and then records it as installed, so that the next start uses it. */
   private complete(): void {
     const { offer, file, hasher, path, name } = this.download!;
     const { disk, directory } = this.options;
@@ -257,7 +254,7 @@ export class SnapshotFetcher implements StateTransfer {
     this.timer = clock.setTimer(RETRY_MS, again);
   }
 
-  /** The received data cannot be used. */
+  /** Discards the received data and fails the transfer. */
   private abort(error: Error): void {
     this.options.log.warn('the received snapshot cannot be used', { error });
     this.discardDownload();

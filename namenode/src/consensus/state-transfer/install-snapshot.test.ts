@@ -203,7 +203,7 @@ test('a transfer is given up after a while, and continued at the next request', 
   assert.equal(pair.offsets.filter((offset) => offset === 0).length, 1);
 });
 
-test('a transfer whose write fails while it waits to ask for a chunk again does not continue after the wait', () => {
+test('a transfer whose write fails while it waits to request a chunk again does not continue after the wait', () => {
   const pair = new Pair();
   pair.flip = CHUNK_BYTES;
   pair.fetch();
@@ -274,16 +274,16 @@ test('the log keeps its entries once a snapshot is started, and a request for ne
   const pair = new Pair();
   const { source, sourceEngine } = pair;
   const heard: string[] = [];
-  const ask = (index: number): void =>
+  const request = (index: number): void =>
     source.offer(index as LogIndex, (result) =>
       heard.push(result instanceof Failure ? result.message : `${index} gets ${result.mark.index}`),
     );
-  ask(40);
+  request(40);
   assert.deepEqual([pair.pins, sourceEngine.snapshots], [1, 1]);
   sourceEngine.index = 50 as LogIndex;
-  ask(41);
-  ask(45);
-  ask(60);
+  request(41);
+  request(45);
+  request(60);
   pair.run();
   assert.deepEqual(heard, ['40 gets 42', '41 gets 42', '45 gets 50', 'Entry 60 is not in this state yet']);
   assert.deepEqual([pair.pins, sourceEngine.snapshots], [2, 2]);

@@ -36,15 +36,15 @@ export function stateName(index: LogIndex, id: number): string {
 }
 
 /**
- * A directory name for a state that is being removed; `n` counts these in this process. After a crash it is removed like
- * any other unused state.
+ * A directory name for a state that is being removed; `n` counts these in this process. After a crash it is removed
+ * like any other unused state.
  */
 export function removedName(n: number): string {
   return `${REMOVED}${n}`;
 }
 
 /**
- * Reads which state a start must use. Undefined for a node that only has its own state. Throws if the file is broken.
+ * Reads which state a start must use. Undefined for a node that only has its own state. Throws if the file is corrupt.
  */
 export function readInstalled(disk: Disk, directory: string): InstalledState | undefined {
   const path = `${directory}/${FILE}`;

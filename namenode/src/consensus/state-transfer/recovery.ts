@@ -2,8 +2,9 @@ import { hasEntry, Journal, type JournalObserver, type JournalOptions } from '..
 import { encodeMembership, type SnapshotMeta } from '../raft/index.js';
 
 /**
- * Called before a start. If a crash came after a state was installed but before the journal was reset to it, the journal is reset now. The result is false when the journal is empty: then the owner of the state is no longer
- * known. Throws JournalCorruption.
+ * Called before startup. If a crash came after a state was installed but before the journal was reset to it, the
+ * journal is reset now. The result is false when the journal is empty: then the owner of the state is no longer known.
+ * Throws JournalCorruption.
  */
 export function recoverInstalledSnapshot(
   mark: SnapshotMeta,

@@ -12,7 +12,7 @@ type OfferDone = (result: SnapshotOffer | Failure) => void;
 interface Waiter {
   readonly index: LogIndex;
   readonly done: OfferDone;
-  /** The request arrived while a snapshot was being made, and that snapshot may contain less. */
+  /** True if the request arrived while a snapshot was being created, so that the snapshot may not include `index`. */
   readonly isLate: boolean;
 }
 
@@ -24,15 +24,18 @@ interface CachedSnapshot extends LocalSnapshot {
 
 /** A snapshot that was not read for this long is removed. Then the log no longer has to keep the entries after it. */
 const KEEP_MS = 60_000;
-/** Installing a state may take this many times as long as reading it. Its reader sends no requests during that time. */
+/**
+ * Installing a snapshot may take this multiple of the time to read it. The receiver sends no requests while it
+ * installs.
+ */
 const INSTALL_FACTOR = 4;
-/** New requests get an existing snapshot if it is not older than this. For an older one it is worth making a new snapshot. */
+/** The maximum age of an existing snapshot that is offered to new requests. */
 const FRESH_MS = 30_000;
 const SWEEP_MS = 5000;
 
 /**
- * The sender's side of a snapshot transfer. A snapshot is a hot copy of this node's store. It is made on request, and kept
- * while it is being read.
+ * The sender's side of a snapshot transfer. A snapshot is a hot copy of this node's store. It is made on request, and
+ * kept while it is being read.
  */
 export class SnapshotSource {
   private readonly options: SnapshotSourceOptions;
@@ -78,7 +81,7 @@ export class SnapshotSource {
     this.timer?.cancel();
     for (const copy of this.snapshots) this.drop(copy);
     this.snapshots = [];
-    this.answer(new Error('the namenode is stopping'));
+    this.respond(new Error('the namenode is stopping'));
   }
 
   private make(): void {
@@ -86,20 +89,21 @@ export class SnapshotSource {
     const isWanted = (): boolean => !this.closed;
     createSnapshot(this.options, isWanted, (result) => {
       this.making = false;
-      if (result instanceof Error) this.answer(result);
+      if (result instanceof Error) this.respond(result);
       else if (this.closed) this.drop(result);
       else {
         this.snapshots.push({ ...result, usedMs: result.madeMs, isRead: false });
         this.timer ??= this.options.clock.setTimer(SWEEP_MS, this.sweep);
-        this.answer(result.offer);
+        this.respond(result.offer);
       }
     });
   }
 
   /**
-   * A snapshot was made, or could not be made. A request that arrived during the copying and needs more gets another snapshot.
+   * Responds to the waiting requests after a snapshot was created or has failed. A request that arrived during the copy
+   * and needs a later index waits for another snapshot.
    */
-  private answer(result: SnapshotOffer | Error): void {
+  private respond(result: SnapshotOffer | Error): void {
     const waiters = this.waiting;
     this.waiting = [];
     for (const { index, done, isLate } of waiters) {

@@ -41,7 +41,7 @@ function node(harness: Harness) {
   };
 }
 
-test('every namenode applies an order until it is withdrawn, even one that starts later', async () => {
+test('every namenode applies a command until it is withdrawn, even one that starts later', async () => {
   const harness = Harness.made();
   const [leader, follower] = [node(harness), node(harness)];
   const give = leader.orders.set.bind(leader.orders);
@@ -72,7 +72,7 @@ test('requests at different namenodes do not overwrite each other, and a repeate
   assert.deepEqual(other.states(), ['NORMAL', 'ENTERING_MAINTENANCE']);
 });
 
-test('only superusers may give orders, and the files of hosts have priority over orders', async () => {
+test('only superusers may change admin states, and the host files take precedence', async () => {
   const { admission, orders, states } = node(Harness.made());
   const refusal = await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'alice' });
   assert.equal(refusal?.code, 'AccessControlException');
@@ -82,7 +82,7 @@ test('only superusers may give orders, and the files of hosts have priority over
   assert.equal(checkNotExcluded(admission, '10.0.0.1:9867'), undefined);
 });
 
-test('an order stays with its datanode when two datanodes swap their addresses', async () => {
+test('a command stays with its datanode when two datanodes swap their addresses', async () => {
   const { clock, blocks, admission, orders } = node(Harness.made());
   await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'root' });
   clock.advance(10_000);

@@ -22,7 +22,7 @@ export class AdminStates {
   private readonly blocks: BlockManager;
   private readonly admission: HostManager;
   private readonly service: ClientService;
-  /** The requests that were applied last, as text. */
+  /** The requests that were applied last, serialized as JSON. */
   private applied = '[]';
 
   constructor(machine: StateMachine, blocks: BlockManager, admission: HostManager, service: ClientService) {
@@ -59,13 +59,13 @@ export class AdminStates {
       }
       const removal = callInternally(caller, 'removeXAttr', { src: '/', xAttr: DATANODE_REQUESTS.xattr(uuid) });
       // Without a request there is nothing to withdraw.
-      return removal.then((answer) =>
-        isFailure(answer) && answer.code === 'IOException' && !this.requests.has(uuid) ? undefined : answer,
+      return removal.then((response) =>
+        isFailure(response) && response.code === 'IOException' && !this.requests.has(uuid) ? undefined : response,
       );
     };
-    const answers = await Promise.all(names.map((name) => request(known.get(canonicalName(name)) as string)));
+    const responses = await Promise.all(names.map((name) => request(known.get(canonicalName(name)) as string)));
     this.refresh();
-    return answers.find(isFailure);
+    return responses.find(isFailure);
   }
 
   private get requests(): Map<string, AdminStateRequest> {
@@ -79,9 +79,9 @@ function canonicalName(name: string): string {
   return address === undefined ? name : `${address.host}:${address.port}`;
 }
 
-/** Why a request cannot take a datanode back into service: the operator's own files take it out. */
+/** Refuses to recommission a datanode that the operator's hosts files take out of service. */
 export function checkNotExcluded(admission: HostManager, name: string): Failure | undefined {
   if (!admission.excludes(name)) return undefined;
-  const text = `A file of hosts (dfs.hosts, dfs.hosts.exclude) takes ${name} out of service: change it and refresh`;
+  const text = `A hosts file (dfs.hosts, dfs.hosts.exclude) takes ${name} out of service: edit the file and run rfs dfsadmin -refreshNodes`;
   return failure('IllegalArgumentException', text);
 }

@@ -53,13 +53,13 @@ function parseJson(text: string): readonly unknown[] | undefined {
 function hostOf(value: unknown): HostProperties | Failure {
   if (typeof value !== 'object' || value === null) return wrong(value, 'it is not an object');
   const fields = value as Readonly<Record<string, unknown>>;
-  const stranger = Object.keys(fields).find((name) => !FIELDS.includes(name));
-  if (stranger !== undefined) return wrong(value, `${stranger} is none of ${FIELDS.join(', ')}`);
+  const unknownField = Object.keys(fields).find((name) => !FIELDS.includes(name));
+  if (unknownField !== undefined) return wrong(value, `${unknownField} is not one of ${FIELDS.join(', ')}`);
   const { hostName, port = 0, adminState = 'NORMAL', maintenanceExpireTimeInMS = Number.POSITIVE_INFINITY } = fields;
   if (typeof hostName !== 'string' || hostName === '') return wrong(value, 'it has no hostName');
   if (typeof port !== 'number' || !Number.isInteger(port) || port < 0 || port > 65_535) return wrong(value, 'port');
   const state = STATES.find((each) => each === adminState);
-  if (state === undefined) return wrong(value, `adminState is none of ${STATES.join(', ')}`);
+  if (state === undefined) return wrong(value, `adminState is not one of ${STATES.join(', ')}`);
   if (typeof maintenanceExpireTimeInMS !== 'number') return wrong(value, 'maintenanceExpireTimeInMS is not a number');
   return { hostName, port: port === 0 ? undefined : port, adminState: state, untilMs: maintenanceExpireTimeInMS };
 }

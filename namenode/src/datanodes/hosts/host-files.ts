@@ -39,8 +39,8 @@ async function readCombined(path: string, logger: Logger): Promise<HostLists | F
   if (isFailure(text)) return text;
   const hosts = parseCombinedHosts(text);
   if (isFailure(hosts)) {
-    logger.warn('a list of hosts cannot be used', { path, why: hosts.message });
-    return failure('IOException', `The list of hosts ${path} cannot be used: ${hosts.message}`);
+    logger.warn('a hosts file is invalid', { path, why: hosts.message });
+    return failure('IOException', `The hosts file ${path} is invalid: ${hosts.message}`);
   }
   const found = await Promise.all(
     hosts.map(async (host) =>
@@ -64,7 +64,7 @@ async function readHosts(path: string | undefined, logger: Logger): Promise<Host
     parseHosts(text).map((word) => {
       const entry = parseHostEntry(word);
       if (entry !== undefined) return resolve(entry.host, entry.port, path, logger);
-      logger.warn('a word in a list of hosts is neither host nor host:port', { path, word });
+      logger.warn('an entry in a hosts file is neither host nor host:port', { path, word });
       return [];
     }),
   );
@@ -75,8 +75,8 @@ async function readText(path: string, logger: Logger): Promise<string | Failure>
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
-    logger.warn('a list of hosts cannot be read', { path, error });
-    return failure('IOException', `The list of hosts ${path} cannot be read`);
+    logger.warn('a hosts file cannot be read', { path, error });
+    return failure('IOException', `The hosts file ${path} cannot be read`);
   }
 }
 
@@ -86,7 +86,7 @@ async function resolve(host: string, port: number | undefined, path: string, log
     const addresses = (await resolveUncached(host)).map(canonicalHost);
     return addresses.map((address) => (port === undefined ? address : `${address}:${port}`));
   } catch (error) {
-    logger.warn('a host in a list of hosts is ignored', { path, word: host, error });
+    logger.warn('a host in a hosts file is ignored', { path, word: host, error });
     return [];
   }
 }

@@ -95,7 +95,7 @@ test('words that are not hosts are ignored; when a list cannot be read, the old 
   rmSync(join(directory, 'excluded'));
   const refusal = await admission.refresh();
   assert.ok(isFailure(refusal));
-  assert.equal(refusal.message, `The list of hosts ${join(directory, 'excluded')} cannot be read`);
+  assert.equal(refusal.message, `The hosts file ${join(directory, 'excluded')} cannot be read`);
   assert.equal(datanode.adminState, 'DECOMMISSION_INPROGRESS');
   write('excluded', 'a:b:c:x 10.0.0.1:9866\n');
   assert.equal(await admission.refresh(), undefined);
@@ -143,18 +143,18 @@ test('a JSON list with a mistake is refused, and the old one stays valid', async
     ['[{"port":1}]', '{"port":1}: it has no hostName'],
     [
       '[{"hostName":"a","adminState":"GONE"}]',
-      '{"hostName":"a","adminState":"GONE"}: adminState is none of NORMAL, DECOMMISSION_INPROGRESS, DECOMMISSIONED, ENTERING_MAINTENANCE, IN_MAINTENANCE',
+      '{"hostName":"a","adminState":"GONE"}: adminState is not one of NORMAL, DECOMMISSION_INPROGRESS, DECOMMISSIONED, ENTERING_MAINTENANCE, IN_MAINTENANCE',
     ],
     [
       '[{"hostname":"a"}]',
-      '{"hostname":"a"}: hostname is none of hostName, port, upgradeDomain, adminState, maintenanceExpireTimeInMS',
+      '{"hostname":"a"}: hostname is not one of hostName, port, upgradeDomain, adminState, maintenanceExpireTimeInMS',
     ],
   ] as const;
   for (const [text, why] of wrong) {
     write('included', text);
     const refusal = await admission.refresh();
     assert.ok(isFailure(refusal));
-    assert.equal(refusal.message, `The list of hosts ${join(directory, 'included')} cannot be used: ${why}`);
+    assert.equal(refusal.message, `The hosts file ${join(directory, 'included')} is invalid: ${why}`);
   }
   assert.equal(datanode.adminState, 'DECOMMISSION_INPROGRESS');
 });

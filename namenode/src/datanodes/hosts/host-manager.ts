@@ -18,7 +18,7 @@ export type HostListReader = () => Promise<HostLists | Failure>;
  * Applies the include and exclude lists: admission, decommissioning and maintenance (HostConfigManager,
  * DatanodeManager.refreshNodes). If the include list is not empty, datanodes that are not in it are refused. An
  * excluded datanode is decommissioned: its blocks are copied to others, and then it can be stopped. A datanode in
- * maintenance can be stopped as soon as enough other datanodes have its blocks.
+ * maintenance can be stopped as soon as enough other datanodes store its blocks.
  */
 export class HostManager {
   private readonly blocks: BlockManager;
@@ -90,12 +90,13 @@ export class HostManager {
     const { ipAddr, xferPort } = datanode.registration;
     const { lists, requested } = this;
     const nowMs = this.clock.monotonicMs();
-    const order = requested.get(datanode.uuid);
-    const orderedUntilMs = order === null ? Number.POSITIVE_INFINITY : typeof order === 'number' ? order : 0;
-    const untilMs = lists.maintenance.get(ipAddr, xferPort) ?? orderedUntilMs;
+    const requestedEnd = requested.get(datanode.uuid);
+    const requestedUntilMs =
+      requestedEnd === null ? Number.POSITIVE_INFINITY : typeof requestedEnd === 'number' ? requestedEnd : 0;
+    const untilMs = lists.maintenance.get(ipAddr, xferPort) ?? requestedUntilMs;
     const leftMs = untilMs - this.clock.nowMs();
     if (leftMs > 0) this.blocks.setMaintenance(datanode, nowMs + leftMs, nowMs);
-    else if (lists.excluded.has(ipAddr, xferPort) || order === 'decommissioned')
+    else if (lists.excluded.has(ipAddr, xferPort) || requestedEnd === 'decommissioned')
       this.blocks.setDecommissioning(datanode, true, nowMs);
     else if (!keep) this.blocks.setDecommissioning(datanode, false, nowMs);
   }

@@ -12,13 +12,13 @@ class Target {
 
 function setUp(maxAddresses = 2) {
   const target = new Target();
-  const asked: { addresses: readonly string[]; answer: Parameters<RackLookup>[1] }[] = [];
-  const racks = new Racks(target, (addresses, answer) => asked.push({ addresses, answer }), maxAddresses);
+  const requested: { addresses: readonly string[]; respond: Parameters<RackLookup>[1] }[] = [];
+  const racks = new Racks(target, (addresses, respond) => requested.push({ addresses, respond }), maxAddresses);
   const done: string[] = [];
   const resolve = (address: string): void =>
     racks.resolve(address, () => done.push(`${address} ${target.table.get(address) ?? '-'}`));
-  const answer = (...found: string[]): void => asked.shift()?.answer(found);
-  return { target, asked, racks, done, resolve, answer };
+  const respond = (...found: string[]): void => requested.shift()?.respond(found);
+  return { target, requested, racks, done, resolve, respond };
 }
 
 test('with only a table, no caller waits', () => {
@@ -31,52 +31,52 @@ test('with only a table, no caller waits', () => {
   assert.equal(target.table.get('h1'), '/r1');
 });
 
-test('hosts that arrive during a question are collected for the next ones, and each is asked about only once', () => {
-  const { asked, done, resolve, answer } = setUp();
+test('hosts that arrive during a query are collected for the next ones, and each is asked about only once', () => {
+  const { requested, done, resolve, respond } = setUp();
   for (const address of ['a', 'b', 'b', 'c', 'd']) resolve(address);
-  assert.deepEqual(asked[0]?.addresses, ['a']);
-  answer('/r1');
-  assert.deepEqual(asked[0]?.addresses, ['b', 'c']);
-  answer('/r2', '/r3');
-  answer('/r4');
+  assert.deepEqual(requested[0]?.addresses, ['a']);
+  respond('/r1');
+  assert.deepEqual(requested[0]?.addresses, ['b', 'c']);
+  respond('/r2', '/r3');
+  respond('/r4');
   assert.deepEqual(done, ['a /r1', 'b /r2', 'b /r2', 'c /r3', 'd /r4']);
   resolve('c');
-  answer('/r5');
+  respond('/r5');
   assert.equal(done.at(-1), 'c /r5', 'an address may belong to another host at its next registration');
 });
 
 test('a host in the default rack is asked about again, less and less often, until it has a rack', () => {
-  const { target, asked, racks, resolve, answer } = setUp();
+  const { target, requested, racks, resolve, respond } = setUp();
   resolve('a');
-  answer('/default-rack');
+  respond('/default-rack');
   const retries: number[] = [];
   for (let heartbeat = 1; heartbeat <= 600; heartbeat++) {
     racks.retryIfUnknown('a');
-    if (asked.length === 0) continue;
+    if (requested.length === 0) continue;
     retries.push(heartbeat);
-    answer(heartbeat < 300 ? '/default-rack' : '/r1');
+    respond(heartbeat < 300 ? '/default-rack' : '/r1');
   }
   assert.deepEqual(retries, [1, 2, 4, 8, 16, 32, 64, 128, 256, 384]);
   assert.equal(target.table.get('a'), '/r1');
 });
 
-test('a host without an answer gets no rack, and is asked about again when it comes back', () => {
-  const { asked, done, resolve, answer } = setUp();
+test('a host without a response gets no rack, and is asked about again when it comes back', () => {
+  const { requested, done, resolve, respond } = setUp();
   resolve('a');
-  asked.shift()?.answer(undefined);
+  requested.shift()?.respond(undefined);
   assert.deepEqual(done, ['a -']);
   resolve('a');
-  answer('/r1');
+  respond('/r1');
   assert.deepEqual(done, ['a -', 'a /r1']);
 });
 
-test('an answer from before a refresh is ignored', () => {
-  const { asked, racks, done, resolve, answer } = setUp();
+test('a response from before a refresh is ignored', () => {
+  const { requested, racks, done, resolve, respond } = setUp();
   resolve('a');
   racks.replace(new Map());
-  answer('/old');
+  respond('/old');
   assert.deepEqual(done, []);
-  assert.deepEqual(asked[0]?.addresses, ['a']);
-  answer('/new');
+  assert.deepEqual(requested[0]?.addresses, ['a']);
+  respond('/new');
   assert.deepEqual(done, ['a /new']);
 });

@@ -5,22 +5,19 @@ export interface RackTable {
   setTable(table: ReadonlyMap<string, string>): void;
 }
 
-/** Looks up the racks of some addresses. The result is undefined when there is no answer now. */
+/** Looks up the racks of some addresses. The result is undefined if the lookup fails. */
 export type RackLookup = (addresses: readonly string[], done: (racks: readonly string[] | undefined) => void) => void;
 
-/**
- * The maximum number of hosts with a known answer of the script. If there are more, all are removed and asked about
- * again.
- */
+/** The maximum number of hosts whose script result is cached. Beyond it, the cache is cleared. */
 const MAX_KNOWN = 100_000;
-/** The script is asked again about a host without a rack after 1, 2, 4, ... heartbeats, and at least this often. */
+/** The script is run again for a host without a rack after 1, 2, 4, ... heartbeats, and at least this often. */
 const MAX_RETRY_HEARTBEATS = 128;
 
 /**
- * The racks of hosts. They are known before blocks are placed or datanodes are sorted. Either all racks come from a
- * table, or the script is asked whenever a datanode registers, because a container platform reuses addresses. Addresses
- * that arrive together share one lookup. The default rack, or no answer, may only mean "not known yet", so the script is
- * asked again.
+ * The racks of hosts, which are resolved before blocks are placed or datanodes are sorted. Either all racks come from a
+ * table, or the script is run whenever a datanode registers, because container platforms reuse addresses. Addresses
+ * that arrive together share one lookup. The default rack or a failed lookup may only mean "not known yet", so the
+ * script is run again.
  */
 export class Racks {
   private readonly target: RackTable;
@@ -30,7 +27,7 @@ export class Racks {
   private readonly waiting = new Map<string, (() => void)[]>();
   /** For hosts without a rack: their heartbeats since they registered. */
   private readonly unknown = new Map<string, number>();
-  private asking = false;
+  private isRequesting = false;
 
   /** @param maxAddresses the maximum number of addresses in one lookup (net.topology.script.number.args) */
   constructor(target: RackTable, lookup?: RackLookup, maxAddresses = 100) {
@@ -46,13 +43,13 @@ export class Racks {
     this.target.setTable(this.known);
   }
 
-  /** A datanode registers. Calls `done` once the target has the present rack of its host. */
+  /** Resolves the rack of a registering datanode. Calls `done` once the target has the current rack of its host. */
   resolve(address: string, done: () => void): void {
     this.unknown.delete(address);
     this.enqueue(address, done);
   }
 
-  /** A datanode has sent a heartbeat. If its host has no rack, the script may be asked again. */
+  /** Called for a datanode's heartbeat. If its host has no rack, the script may be run again. */
   retryIfUnknown(address: string): void {
     const count = this.unknown.get(address);
     if (count === undefined) return;
@@ -72,22 +69,22 @@ export class Racks {
       return;
     }
     this.waiting.set(address, [done]);
-    if (!this.asking) this.ask(this.lookup);
+    if (!this.isRequesting) this.request(this.lookup);
   }
 
-  private ask(lookup: RackLookup): void {
+  private request(lookup: RackLookup): void {
     const addresses: string[] = [];
     for (const address of this.waiting.keys()) {
       addresses.push(address);
       if (addresses.length === this.maxAddresses) break;
     }
-    this.asking = addresses.length > 0;
-    if (!this.asking) return;
+    this.isRequesting = addresses.length > 0;
+    if (!this.isRequesting) return;
     const { known } = this;
     lookup(addresses, (racks) => {
-      // An answer from before a replacement may be outdated, so the same question is asked again.
+      // A result from before a `replace` may be outdated, so the lookup is repeated.
       if (known === this.known) this.answered(addresses, racks);
-      this.ask(lookup);
+      this.request(lookup);
     });
   }
 

@@ -43,8 +43,8 @@ export class ClusterTopology {
    */
   static async open(target: RackTable, options: TopologyOptions): Promise<ClusterTopology> {
     const { mapping, script, logger } = options;
-    const asked = mapping === 'ScriptBasedMapping' && script !== undefined;
-    const racks = new Racks(target, asked ? runScript(script, options) : undefined, options.scriptArguments);
+    const usesScript = mapping === 'ScriptBasedMapping' && script !== undefined;
+    const racks = new Racks(target, usesScript ? runScript(script, options) : undefined, options.scriptArguments);
     const tableFile = mapping === 'TableMapping' ? options.table : undefined;
     if (mapping === 'TableMapping' && tableFile === undefined) {
       logger.warn('no topology table is configured, all hosts are in the default rack');
@@ -64,7 +64,7 @@ export class ClusterTopology {
     this.racks.retryIfUnknown(address);
   }
 
-  /** Reads the table again, or asks the script again. If the table cannot be read, the old one stays valid. */
+  /** Reads the table again, or runs the script again. If the table cannot be read, the old one stays valid. */
   async refresh(): Promise<void> {
     if (this.tableFile === undefined) {
       this.racks.replace(new Map());
@@ -110,7 +110,7 @@ function runScript(script: string, options: TopologyOptions): RackLookup {
       else {
         logger.warn('the topology script printed the wrong number of racks', {
           script,
-          asked: addresses.length,
+          requested: addresses.length,
           printed: racks.length,
         });
         done(undefined);

@@ -82,7 +82,7 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
       leading: () => true,
     }),
     federation: { neighbours: () => undefined, status: () => undefined, ownersOf: () => [] },
-    orders: {
+    groupAdmin: {
       transfer: (_to, done) => done(undefined),
       remove: (member, done) => done(failure('IOException', member)),
     },
@@ -104,7 +104,7 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
       resolve: ({ user }, _operation, done) => done(new Caller(user, ['staff'], user === 'root')),
     },
     scheme: 'http',
-    askPeer: (address, path, init, login) =>
+    requestPeer: (address, path, init, login) =>
       fetch(`http://${address}${path}${typeof login === 'object' ? `&user.name=${login.identity.user}` : ''}`, init),
     logger: { error: assert.fail },
     feed: {
@@ -133,12 +133,12 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
   const endpoint = await openHttp({ ...options, overviewAt, routeAccess: [routeAccess] });
   t.after(() => endpoint.close());
   const address = `127.0.0.1:${endpoint.port}`;
-  const ask = async (path: string, init: RequestInit = {}) => {
+  const request = async (path: string, init: RequestInit = {}) => {
     const response = await fetch(`http://${address}${path}`, init);
     return { status: response.status, headers: response.headers, text: await response.text() };
   };
   const changed = (): void => {
     for (const listener of listeners) listener();
   };
-  return { address, ask, changed, paths };
+  return { address, request, changed, paths };
 }

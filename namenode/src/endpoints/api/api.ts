@@ -11,7 +11,7 @@ import { ChangeStreams } from './changes/endpoint.js';
 import { addApi } from './endpoint.js';
 import { describePaths } from './openapi.js';
 import { Watcher } from './overview/watcher.js';
-import type { AskPeer, Peers } from './peer-endpoints.js';
+import type { Peers, RequestPeer } from './peer-endpoints.js';
 import { PeerEndpoints } from './peer-endpoints.js';
 import type { Route } from './route.js';
 import type { ReadAccess } from './routes/access.js';
@@ -38,7 +38,7 @@ export interface AdminApiOptions
   readonly watchGroup: (listener: () => void) => () => void;
   readonly datanodes: DatanodeAdmin;
   readonly readAccess: ReadAccess;
-  readonly askPeer: AskPeer;
+  readonly requestPeer: RequestPeer;
   /** dfs.replication */
   readonly replication: number;
   /** dfs.user.home.dir.prefix */
@@ -68,9 +68,9 @@ export interface ApiExtension {
 /** Builds the API. `complete` returns its plugin and its description, with those of the extensions. */
 export function openAdminApi(options: AdminApiOptions) {
   const { group, activity, callers, nameservices, clock } = options;
-  const others = new PeerEndpoints(() => neighboursOf(group()), options.askPeer);
-  const answers = async (address: string) => (await others.read(address, '/health')) !== undefined;
-  const watcher = new Watcher({ ...options, answers });
+  const others = new PeerEndpoints(() => neighboursOf(group()), options.requestPeer);
+  const isResponsive = async (address: string) => (await others.read(address, '/health')) !== undefined;
+  const watcher = new Watcher({ ...options, isResponsive });
   const api: AdminApi = { ...options, watcher, others };
   const readTopReport: ReadTopReport = async (minutes) =>
     (await withOtherNamenodes({ ...options, others }, activity.calls.of(minutes), minutes)).report;

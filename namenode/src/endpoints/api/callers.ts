@@ -8,7 +8,7 @@ import type { Caller } from '../../namespace/index.js';
 import { checkedIdentity } from '../nameservices.js';
 
 export interface CallerOptions {
-  /** The pattern for the names that a request gives without proof. */
+  /** The pattern that unauthenticated user names must match. */
   readonly userPattern: JavaPattern;
   /** `operation` names the request in Ranger's audit log. */
   readonly resolve: (identity: Identity, operation: string, done: (caller: Caller | Failure) => void) => void;

@@ -4,7 +4,7 @@ import { internalContext } from '../../clients/index.js';
 import type { ApiRequest } from './route.js';
 
 /** Calls the service like a client, as the user who sent the request. */
-export function ask<M extends ClientMethod>(
+export function callService<M extends ClientMethod>(
   service: ClientService,
   method: M,
   request: RequestOf<M>,
@@ -16,8 +16,10 @@ export function ask<M extends ClientMethod>(
   });
 }
 
-/** The same for a change, whose answer is an empty object. */
-export async function call<M extends ClientMethod>(...args: Parameters<typeof ask<M>>): Promise<Failure | object> {
-  const answer = await ask(...args);
-  return isFailure(answer) ? answer : {};
+/** Like `callService`, for a change whose response is an empty object. */
+export async function call<M extends ClientMethod>(
+  ...args: Parameters<typeof callService<M>>
+): Promise<Failure | object> {
+  const response = await callService(...args);
+  return isFailure(response) ? response : {};
 }

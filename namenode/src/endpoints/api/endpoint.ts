@@ -2,9 +2,9 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { CSRF_HEADER, loginOf, missingCsrfHeader, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { type Nameservices, partAskedIn } from '../nameservices.js';
+import { type Nameservices, requestedPartOf } from '../nameservices.js';
 import { type CallerOptions, callerOf } from './callers.js';
-import { answerPart, joinParts } from './federated-reads.js';
+import { joinParts, servePart } from './federated-reads.js';
 import { HANDED, type PeerEndpoints } from './peer-endpoints.js';
 import { API, type Route } from './route.js';
 import { readQuery, validate } from './validation.js';
@@ -32,18 +32,18 @@ export function addApi(scope: FastifyInstance, routes: readonly Route[], options
       method: route.method,
       url: `${API}${route.path}`,
       handler: async (request, reply) => {
-        const answer = await answerTo(request, reply, route, options);
-        if (!isFailure(answer)) return answer;
-        // A follower passes calls on to the leader, so it refuses as a standby only while there is none.
-        // Another nameservice that asks for a part looks for the leader by itself.
-        const hasNoLeader = answer.code === 'StandbyException' && partAskedIn(request) === undefined;
-        return refuse(reply, hasNoLeader ? noLeader() : answer);
+        const response = await responseTo(request, reply, route, options);
+        if (!isFailure(response)) return response;
+        // A follower forwards calls to the leader, so it refuses as a standby only while there is no leader. Another
+        // nameservice that requests a partial result finds the leader itself.
+        const hasNoLeader = response.code === 'StandbyException' && requestedPartOf(request) === undefined;
+        return refuse(reply, hasNoLeader ? noLeader() : response);
       },
     });
   }
 }
 
-async function answerTo(
+async function responseTo(
   request: FastifyRequest,
   reply: FastifyReply,
   route: Route,
@@ -61,32 +61,32 @@ async function answerTo(
   reply.raw.once('close', () => gone.abort());
   const { identity } = loginOf(request);
   const isForwarded = request.headers[HANDED] !== undefined;
-  const question = { caller, identity, isForwarded, query, body: request.body ?? {}, signal: gone.signal };
+  const apiRequest = { caller, identity, isForwarded, query, body: request.body ?? {}, signal: gone.signal };
   if (route.parts !== undefined && nameservices !== undefined) {
-    const fingerprint = partAskedIn(request);
-    if (fingerprint !== undefined) return answerPart(nameservices, route, question, fingerprint);
-    if (nameservices.gatherer.count > 1) return joinParts(nameservices, route, question);
+    const fingerprint = requestedPartOf(request);
+    if (fingerprint !== undefined) return servePart(nameservices, route, apiRequest, fingerprint);
+    if (nameservices.gatherer.count > 1) return joinParts(nameservices, route, apiRequest);
   }
   const run = async (): Promise<unknown> => {
-    const answer = await route.run(question);
+    const response = await route.run(apiRequest);
     const isRepeated = route.by === 'everyone' && isForwarded;
-    if (route.action && !isFailure(answer) && !isRepeated) recordAction(caller.user, route.action(question));
-    return answer;
+    if (route.action && !isFailure(response) && !isRepeated) recordAction(caller.user, route.action(apiRequest));
+    return response;
   };
   if (route.by === 'everyone') {
-    const answer = await run();
-    if (!isFailure(answer)) await others.broadcast(request);
-    return answer;
+    const response = await run();
+    if (!isFailure(response)) await others.broadcast(request);
+    return response;
   }
   if (route.by !== 'here' && !others.leadsHere) {
-    const handed = await others.askLeader(request);
+    const handed = await others.requestFromLeader(request);
     if (handed !== undefined) {
       return reply.code(handed.status).type('application/json; charset=utf-8').send(handed.body);
     }
     if (route.by === 'leader') return noLeader();
   }
-  if (route.warn === undefined || !(question.body as { readonly ask?: boolean }).ask) return run();
-  const warnings = await route.warn(question);
+  if (route.warn === undefined || !(apiRequest.body as { readonly dryRun?: boolean }).dryRun) return run();
+  const warnings = await route.warn(apiRequest);
   return isFailure(warnings) ? warnings : { warnings };
 }
 
@@ -94,7 +94,7 @@ function noLeader(): Failure {
   return failure('RetriableException', 'There is no active namenode now; try again in a moment');
 }
 
-/** Answers the methods that a path does not support with a refusal that lists the supported ones. */
+/** Refuses the methods that a path does not support, and lists the supported ones. */
 export function refuseOthers(scope: FastifyInstance, url: string, own: readonly string[]): void {
   const allowed = [...own, ...(own.includes('GET') ? ['HEAD'] : []), 'OPTIONS'];
   scope.options(url, (_request, reply) => reply.header('Allow', allowed.join(', ')).code(204).send());

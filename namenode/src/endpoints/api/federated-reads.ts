@@ -1,7 +1,7 @@
 import type { Nameservices } from '../nameservices.js';
 import { API, type ApiRequest, type Route, type RouteParts } from './route.js';
 
-/** Answers a read for the whole tree, from the replies of the nameservices. */
+/** Serves a read for the whole tree by joining the partial results of the nameservices. */
 export function joinParts(
   nameservices: Nameservices,
   route: Route,
@@ -11,21 +11,24 @@ export function joinParts(
   const parameters = Object.entries(query as object).map(([name, value]): [string, string] => [name, String(value)]);
   const url = `${API}${route.path}?${new URLSearchParams(parameters)}`;
   return nameservices.gather(parts.path(query), identity, async (scope) => {
-    const ask = async (owner: number): Promise<unknown> =>
+    const request = async (owner: number): Promise<unknown> =>
       JSON.parse(await nameservices.read(owner, { url, identity, scope, signal }));
-    if (parts.join === undefined || scope.owners.length === 1) return ask(scope.owners[0] as number);
-    return parts.join(await Promise.all(scope.owners.map(ask)), query);
+    if (parts.join === undefined || scope.owners.length === 1) return request(scope.owners[0] as number);
+    return parts.join(await Promise.all(scope.owners.map(request)), query);
   });
 }
 
-/** Answers for this nameservice, if its part is the one that the sender expects, before and afterwards. */
-export async function answerPart(
+/**
+ * Serves this nameservice's partial result. Checks before and after the read that the ownership of paths is as the
+ * sender expects.
+ */
+export async function servePart(
   nameservices: Nameservices,
   route: Route,
   request: ApiRequest,
   fingerprint: string,
 ): Promise<unknown> {
   const part = { path: (route.parts as RouteParts).path(request.query), fingerprint };
-  const answer = nameservices.gatherer.beginPart(part) ?? (await route.run(request));
-  return nameservices.gatherer.checkPart(part) ?? answer;
+  const response = nameservices.gatherer.beginPart(part) ?? (await route.run(request));
+  return nameservices.gatherer.checkPart(part) ?? response;
 }

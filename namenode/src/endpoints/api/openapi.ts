@@ -15,7 +15,7 @@ export const REFUSAL_RESPONSES = {
 
 export const USER_PARAMETERS = [
   { name: 'user.name', in: 'query', description: 'The calling user, as in WebHDFS.', schema: { type: 'string' } },
-  { name: 'doas', in: 'query', description: 'The user that this one acts for.', schema: { type: 'string' } },
+  { name: 'doas', in: 'query', description: 'The user to impersonate.', schema: { type: 'string' } },
 ];
 
 const HEADER = {
@@ -90,18 +90,18 @@ const CHANGES = {
         path: Type.String({ default: '/', description: 'Only changes of this path and of everything below it.' }),
         from: Type.String({
           pattern: '^([0-9]{1,15}|now)$',
-          description: 'The index of the first change, or "now". Without it, the oldest one that is kept.',
+          description: 'The index of the first event, or "now". By default the oldest retained event.',
         }),
         follow: Type.Boolean({
           default: true,
-          description: 'Whether the answer continues with new changes, or ends at the newest one.',
+          description: 'Whether the response continues with new events, or ends at the newest one.',
         }),
       }),
     ),
     {
       name: 'Last-Event-ID',
       in: 'header',
-      description: 'The index of the last change that the caller has seen. It counts more than "from".',
+      description: 'The index of the last event that the caller has seen. It takes precedence over "from".',
       schema: { type: 'string', pattern: '^[0-9]{1,15}$' },
     },
   ],

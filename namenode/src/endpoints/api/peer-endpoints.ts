@@ -3,20 +3,18 @@ import type { FastifyRequest } from 'fastify';
 import type { Updates } from './contract/updates.js';
 import { API } from './route.js';
 
-/** The answer of the leading namenode. */
-export interface RelayedAnswer {
+/** The response of the leading namenode. */
+export interface RelayedResponse {
   readonly status: number;
   readonly body: string;
 }
 
-/**
- * Header of a request that a namenode forwards for a client. The receiver answers it itself and does not forward it.
- */
+/** Header of a request that a namenode forwards for a client. The receiver serves it and does not forward it. */
 export const HANDED = 'x-rfs-handed-over';
-/** A leader that does not answer for this long counts as gone. For live events the limit is shorter. */
+/** Timeouts of requests to the leader. The one for live updates is the shortest. */
 const UPDATES_TIMEOUT_MS = 1500;
 const TIMEOUT_MS = 5000;
-/** Shorter, so that a leader which waits for a daemon still answers in time. */
+/** The timeout of reads. It is short, so that a leader that waits for a daemon still responds in time. */
 const READ_TIMEOUT_MS = 3000;
 /** Changes may take longer, because the leader waits for other members. */
 const CHANGE_TIMEOUT_MS = 30_000;
@@ -27,15 +25,15 @@ export interface Peers {
   readonly leads: boolean;
   /** host:port of the HTTP port of the leader; undefined when no other namenode leads. */
   readonly leader: string | undefined;
-  /** The same for all other namenodes. */
+  /** host:port of the HTTP ports of all other namenodes. */
   readonly others: readonly string[];
 }
 
 /**
- * Sends a request to `host:port` for a caller, or else in the name of this namenode. Rejects without an answer. Only
- * namenodes accept tokens. With `own credentials`, this namenode shows its certificate or Kerberos ticket instead.
+ * Sends a request to `host:port` on behalf of a caller, or else as this namenode. Rejects if there is no response. Only
+ * namenodes accept tokens. With `own credentials`, this namenode presents its certificate or Kerberos ticket instead.
  */
-export type AskPeer = (
+export type RequestPeer = (
   address: string,
   path: string,
   init: RequestInit,
@@ -45,10 +43,10 @@ export type AskPeer = (
 /** Sends requests to the HTTP ports of the other namenodes, and of other daemons. */
 export class PeerEndpoints {
   private readonly peers: () => Peers;
-  private readonly ask: AskPeer;
+  private readonly request: RequestPeer;
 
-  constructor(peers: () => Peers, ask: AskPeer) {
-    this.ask = ask;
+  constructor(peers: () => Peers, request: RequestPeer) {
+    this.request = request;
     this.peers = peers;
   }
 
@@ -62,37 +60,43 @@ export class PeerEndpoints {
     return this.peers().others;
   }
 
-  /** Reads a page of any daemon, by default in the name of this namenode. Undefined without an answer. */
+  /** Reads a page of any daemon, by default in the name of this namenode. Undefined without a response. */
   read(
     address: string,
     path: string,
     login?: Login | 'own credentials',
     timeoutMs = READ_TIMEOUT_MS,
-  ): Promise<RelayedAnswer | undefined> {
-    return send(this.ask, address, path, { signal: AbortSignal.timeout(timeoutMs) }, login);
+  ): Promise<RelayedResponse | undefined> {
+    return send(this.request, address, path, { signal: AbortSignal.timeout(timeoutMs) }, login);
   }
 
-  /** Forwards a user's request to the leader. Undefined when there is no leader or it does not answer. */
-  async askLeader(request: FastifyRequest): Promise<RelayedAnswer | undefined> {
+  /** Forwards a user's request to the leader. Undefined when there is no leader or it does not respond. */
+  async requestFromLeader(request: FastifyRequest): Promise<RelayedResponse | undefined> {
     const { leader } = this.peers();
-    return leader === undefined ? undefined : passOn(this.ask, leader, request);
+    return leader === undefined ? undefined : passOn(this.request, leader, request);
   }
 
-  /** Forwards a request to all other namenodes. Those that do not answer are ignored. */
+  /** Forwards a request to all other namenodes. Those that do not respond are ignored. */
   async broadcast(request: FastifyRequest): Promise<void> {
-    await Promise.all(this.peers().others.map((other) => passOn(this.ask, other, request)));
+    await Promise.all(this.peers().others.map((other) => passOn(this.request, other, request)));
   }
 
-  /** The updates from the leader; undefined as in `askLeader`. */
+  /** The updates from the leader; undefined as in `requestFromLeader`. */
   async updates(): Promise<Updates | undefined> {
     const { leader } = this.peers();
     if (leader === undefined) return undefined;
-    const answer = await send(this.ask, leader, `${API}/updates`, { signal: AbortSignal.timeout(UPDATES_TIMEOUT_MS) });
-    return answer?.status === 200 ? (JSON.parse(answer.body) as Updates) : undefined;
+    const response = await send(this.request, leader, `${API}/updates`, {
+      signal: AbortSignal.timeout(UPDATES_TIMEOUT_MS),
+    });
+    return response?.status === 200 ? (JSON.parse(response.body) as Updates) : undefined;
   }
 }
 
-async function passOn(ask: AskPeer, http: string, request: FastifyRequest): Promise<RelayedAnswer | undefined> {
+async function passOn(
+  requestPeer: RequestPeer,
+  http: string,
+  request: FastifyRequest,
+): Promise<RelayedResponse | undefined> {
   if (request.headers[HANDED] !== undefined) return undefined;
   const mark = request.url.indexOf('?');
   const query = new URLSearchParams(mark < 0 ? '' : request.url.slice(mark + 1));
@@ -105,18 +109,18 @@ async function passOn(ask: AskPeer, http: string, request: FastifyRequest): Prom
     ...(isChange ? { body: JSON.stringify(request.body ?? {}) } : {}),
     signal: AbortSignal.timeout(isChange ? CHANGE_TIMEOUT_MS : TIMEOUT_MS),
   };
-  return send(ask, http, `${path}?${query}`, init, loginOf(request));
+  return send(requestPeer, http, `${path}?${query}`, init, loginOf(request));
 }
 
 async function send(
-  ask: AskPeer,
-  ...[http, path, init, login]: Parameters<AskPeer>
-): Promise<RelayedAnswer | undefined> {
+  request: RequestPeer,
+  ...[http, path, init, login]: Parameters<RequestPeer>
+): Promise<RelayedResponse | undefined> {
   try {
-    const answer = await ask(http, path, { ...init, headers: { ...init.headers, [HANDED]: '1' } }, login);
-    return { status: answer.status, body: await answer.text() };
+    const response = await request(http, path, { ...init, headers: { ...init.headers, [HANDED]: '1' } }, login);
+    return { status: response.status, body: await response.text() };
   } catch {
-    // The caller is told that there is no leader.
+    // The caller reports that there is no leader.
     return undefined;
   }
 }

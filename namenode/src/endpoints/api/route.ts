@@ -10,20 +10,20 @@ export const API = '/api/v1';
 export interface ApiRequest<Query = unknown, Body = unknown> {
   readonly caller: Caller;
   readonly identity: Identity;
-  /** True when another namenode has sent it. */
+  /** True if another namenode has forwarded the request. */
   readonly isForwarded: boolean;
   readonly query: Query;
   readonly body: Body;
-  /** Aborted when nobody waits for the answer any longer. */
+  /** Aborted when the client has disconnected. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Who answers a request. `here`: every namenode, from its own state. `leader`: the leader, whichever namenode was
- * asked. `leader if any`: the leader, or the asked namenode while there is no leader. `everyone`: the asked namenode,
- * and then all other namenodes do the same.
+ * Which namenode serves a request. `here`: the receiving namenode, from its own state. `leader`: the leader. `leader if
+ * any`: the leader, or the receiving namenode while there is no leader. `everyone`: the receiving namenode, and then
+ * all others.
  */
-export type AnsweredBy = 'here' | 'leader' | 'leader if any' | 'everyone';
+export type ServedBy = 'here' | 'leader' | 'leader if any' | 'everyone';
 
 /**
  * One path of the API. The server, the checks and the OpenAPI document are derived from it.
@@ -36,33 +36,35 @@ export interface Route {
   readonly query: TObject;
   readonly body: TSchema | undefined;
   readonly reply: TSchema;
-  readonly by: AnsweredBy;
-  /** Without it, only superusers may POST. With it, `run` must check the permissions. */
+  readonly by: ServedBy;
+  /** If unset, only superusers may POST. If set, `run` must check the permissions. */
   readonly anyUser?: true;
-  run(question: ApiRequest): unknown;
-  /** For a read of the tree. In a federation, the nameservices answer for their parts. */
+  run(request: ApiRequest): unknown;
+  /** Set for a read of the namespace. In a federation, each nameservice returns a partial result. */
   readonly parts?: RouteParts;
   /** What the timeline says when the change has succeeded. */
-  action?(question: ApiRequest): string;
-  /** The consequences that a change would have, as sentences. Called for bodies with `ask`. */
-  warn?(question: ApiRequest): Answer<readonly string[]>;
+  action?(request: ApiRequest): string;
+  /** The warnings about the consequences that a change would have. Called for a dry run, which is a body with `dryRun`. */
+  warn?(request: ApiRequest): Result<readonly string[]>;
 }
 
 /** How a read of the tree is divided among nameservices. */
 export interface RouteParts<Query = unknown, Reply = unknown> {
-  /** The answer is about what is at and below this path. */
+  /** The root of the subtree that the response covers. */
   path(query: Query): string;
-  /** Without it, the answer is about the path itself, and one owner is asked. */
+  /**
+   * Merges the partial results. If absent, the response concerns only the path itself, and only one owner is queried.
+   */
   join?(replies: readonly Reply[], query: Query): Reply;
 }
 
 interface Facts<R> {
   readonly summary: string;
-  readonly by: AnsweredBy;
+  readonly by: ServedBy;
   readonly reply: R;
 }
 
-type Answer<R> = R | Failure | Promise<R | Failure>;
+type Result<R> = R | Failure | Promise<R | Failure>;
 
 /** Declares a path that returns information. */
 export function get<R extends TSchema, P extends TProperties>(
@@ -70,7 +72,7 @@ export function get<R extends TSchema, P extends TProperties>(
   facts: Facts<R> & {
     readonly query: P;
     readonly parts?: RouteParts<Static<TObject<P>>, Static<R>>;
-    run(question: ApiRequest<Static<TObject<P>>>): Answer<Static<R>>;
+    run(request: ApiRequest<Static<TObject<P>>>): Result<Static<R>>;
   },
 ): Route {
   return { method: 'GET', path, body: undefined, ...facts, query: Type.Object(facts.query) } as unknown as Route;
@@ -82,9 +84,9 @@ export function post<R extends TSchema, B extends TSchema>(
   facts: Facts<R> & {
     readonly body: B;
     readonly anyUser?: true;
-    run(question: ApiRequest<unknown, Static<B>>): Answer<Static<R>>;
-    action?(question: ApiRequest<unknown, Static<B>>): string;
-    warn?(question: ApiRequest<unknown, Static<B>>): Answer<readonly string[]>;
+    run(request: ApiRequest<unknown, Static<B>>): Result<Static<R>>;
+    action?(request: ApiRequest<unknown, Static<B>>): string;
+    warn?(request: ApiRequest<unknown, Static<B>>): Result<readonly string[]>;
   },
 ): Route {
   return { method: 'POST', path, query: Type.Object({}), ...facts } as unknown as Route;

@@ -5,7 +5,7 @@ import type { MethodActivity, NamenodeSnapshot } from './view.js';
 
 type ClientMethod = keyof typeof protocols.client.methods;
 
-/** Which successful calls of clients the attributes of NameNodeActivity count (NameNodeMetrics). */
+/** Maps each attribute of NameNodeActivity to the client methods whose successful calls it counts (NameNodeMetrics). */
 const OPERATIONS = {
   AddBlockOps: ['addBlock'],
   AllowSnapshotOps: ['allowSnapshot'],
@@ -36,7 +36,7 @@ const OPERATIONS = {
   SnapshotDiffReportOps: ['getSnapshotDiffReport', 'getSnapshotDiffReportListing'],
 } as const satisfies Record<string, readonly ClientMethod[]>;
 
-/** The bean NameNodeActivity: how often clients have done what, and the writes of the journal. */
+/** The bean NameNodeActivity: counts of client operations and of journal writes. */
 export function nameNodeActivity({ hostName, rpc, journal }: NamenodeSnapshot): JmxObject {
   const done = (names: readonly ClientMethod[]): number =>
     rpc.methods
@@ -63,7 +63,10 @@ export function nameNodeActivity({ hostName, rpc, journal }: NamenodeSnapshot): 
   };
 }
 
-/** The bean RpcActivityForPort. Processing is all the time of a call outside the queue. */
+/**
+ * The JMX bean RpcActivityForPort. RpcProcessingTime is the total response time of a call minus its time in the call
+ * queue.
+ */
 export function rpcActivity({ hostName, rpc }: NamenodeSnapshot): JmxObject {
   const { queue } = rpc;
   return {

@@ -51,7 +51,7 @@ function bean(
 ): Bean<NamenodeSnapshot> {
   return makeBean(`Hadoop:service=NameNode,name=${name}`, modelerType, async (from) => {
     const all = await attributes(from);
-    // Apache's standby says 0 here, which looks like a healthy cluster.
+    // Apache's standby reports 0 for these attributes, which looks like a healthy cluster.
     return from.hasCheckedAllBlocks
       ? all
       : Object.fromEntries(Object.entries(all).filter(([key]) => !FROM_CHECK.test(key)));

@@ -42,7 +42,7 @@ export function liveNodes(datanodes: readonly DatanodeFacts[]): string {
   );
 }
 
-/** The slow datanodes, and what others have measured of them (SlowPeerJsonReport). */
+/** The slow datanodes, with the latencies that their peers have measured (SlowPeerJsonReport). */
 export function slowPeersReport(datanodes: readonly DatanodeFacts[]): string {
   const slow = datanodes.filter(({ slowReports }) => slowReports.length > 0);
   return compactJson(

@@ -21,26 +21,26 @@ async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start'])
   return endpoint;
 }
 
-test('a check gets the caller and the parameters, and its text is the answer', async (t) => {
-  const asked: string[] = [];
+test('a check gets the caller and the parameters, and its text is the response', async (t) => {
+  const requested: string[] = [];
   const start = (request: { parameters: URLSearchParams; identity: Identity }, output: TextOutput): void => {
-    asked.push(`${request.identity.user} ${request.identity.clientAddress} ${request.parameters.get('path')}`);
+    requested.push(`${request.identity.user} ${request.identity.clientAddress} ${request.parameters.get('path')}`);
     output.write('first\n');
     output.write('the filesystem is HEALTHY');
     output.end();
   };
   const endpoint = await openEndpoint(t, start);
   const base = `http://127.0.0.1:${endpoint.port}/fsck`;
-  const answer = await fetch(`${base}?ugi=alice,staff&path=%2Fd%20e`);
-  assert.equal(answer.status, 200);
-  assert.equal(answer.headers.get('content-type'), 'text/plain;charset=utf-8');
-  assert.equal(await answer.text(), 'first\nthe filesystem is HEALTHY');
+  const response = await fetch(`${base}?ugi=alice,staff&path=%2Fd%20e`);
+  assert.equal(response.status, 200);
+  assert.equal(response.headers.get('content-type'), 'text/plain;charset=utf-8');
+  assert.equal(await response.text(), 'first\nthe filesystem is HEALTHY');
   await (await fetch(`${base}?path=/`)).text();
   await (await fetch(`${base}?user.name=bob&ugi=alice`)).text();
   const headers = { 'user-agent': 'Mozilla/5.0 (X11; Linux x86_64)' };
   const page = await fetch(`${base}?ugi=root&path=/&delete=1`, { headers });
   assert.deepEqual([page.status, await page.text()], [403, 'Web pages may not use delete: run "rfs fsck" instead.\n']);
-  assert.deepEqual(asked, ['alice 127.0.0.1 /d e', 'dr.who 127.0.0.1 /', 'bob 127.0.0.1 null']);
+  assert.deepEqual(requested, ['alice 127.0.0.1 /d e', 'dr.who 127.0.0.1 /', 'bob 127.0.0.1 null']);
 });
 
 const PIECE = `${'x'.repeat(65_535)}\n`;

@@ -4,12 +4,12 @@ import { type HttpPlugin, loginOf, refuse } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { FsckParts, FsckRequest } from '../../admin/index.js';
 import type { PathScope } from '../../federation/index.js';
-import { checkedIdentity, type Nameservices, partAskedIn } from '../nameservices.js';
+import { checkedIdentity, type Nameservices, requestedPartOf } from '../nameservices.js';
 import { COMMON_HEADERS } from './server.js';
 
-/** Receives the text of an answer, at the speed of the reader. */
+/** Receives the text of a response, at the speed of the reader. */
 export interface TextOutput {
-  /** Returns false when the reader is behind. Then continue when `onceReady` calls back. */
+  /** Returns false on backpressure. The writer must then wait for `onceReady`. */
   write(text: string): boolean;
   /** Calls `goOn` when more can be written, or when the reader has disconnected. */
   onceReady(goOn: () => void): void;
@@ -42,7 +42,7 @@ export function fsckEndpoint({ start, nameservices }: FsckEndpointOptions): Http
         return reply.code(403).headers(COMMON_HEADERS).type('text/plain;charset=utf-8').send(text);
       }
       const { identity } = loginOf(request);
-      const fingerprint = partAskedIn(request);
+      const fingerprint = requestedPartOf(request);
       const part = fingerprint === undefined ? undefined : { path: pathIn(parameters), fingerprint };
       const checkPart = part && (() => nameservices?.gatherer.checkPart(part));
       const refusal = part && nameservices?.gatherer.beginPart(part);
@@ -57,7 +57,7 @@ export function fsckEndpoint({ start, nameservices }: FsckEndpointOptions): Http
   };
 }
 
-/** A block may be anywhere. */
+/** The path that a check covers. A block that is given by its id may be anywhere in the namespace. */
 function pathIn(parameters: URLSearchParams): string {
   return (parameters.has('blockId') ? null : parameters.get('path')) ?? '/';
 }
@@ -70,7 +70,7 @@ function partsOf(
 ): FsckParts {
   const gone = new AbortController();
   response.once('close', () => gone.abort());
-  // Of a repeated parameter the first value counts.
+  // If a parameter is repeated, its first value is used.
   const own = [...parameters].filter(([name]) => !/^(?:doas|user\.name|delegation|ugi)$/i.test(name)).reverse();
   let scope: PathScope | undefined;
   return {
@@ -79,11 +79,11 @@ function partsOf(
       scope ??= nameservices.gatherer.scopeOf(pathIn(parameters));
       return scope.owners;
     },
-    async *ask(nameservice, changes) {
+    async *request(nameservice, changes) {
       const url = `/fsck?${new URLSearchParams({ ...Object.fromEntries(own), ...changes })}`;
       yield* nameservices.bodyOf(
         nameservice,
-        await nameservices.ask(nameservice, { url, identity, scope, signal: gone.signal }),
+        await nameservices.request(nameservice, { url, identity, scope, signal: gone.signal }),
       );
     },
   };

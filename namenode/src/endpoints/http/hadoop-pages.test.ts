@@ -19,16 +19,16 @@ test('scripts and commands find the settings and the racks where Apache has them
     plugins: [plugin],
   });
   t.after(() => endpoint.close());
-  const ask = (path: string, accept = '*/*') =>
+  const request = (path: string, accept = '*/*') =>
     fetch(`http://127.0.0.1:${endpoint.port}${path}`, { headers: { accept } });
 
-  assert.match(await (await ask('/conf')).text(), /<name>dfs.replication<\/name><value>3</);
-  assert.equal((await ask('/conf?name=none')).status, 404);
+  assert.match(await (await request('/conf')).text(), /<name>dfs.replication<\/name><value>3</);
+  assert.equal((await request('/conf?name=none')).status, 404);
   assert.equal(
-    await (await ask('/topology')).text(),
+    await (await request('/topology')).text(),
     'Rack: /a\n   127.0.0.1:33187 (two)\n\nRack: /default-rack\n   127.0.0.1:33187 (localhost)\n\n',
   );
-  assert.deepEqual(await (await ask('/topology', 'application/json')).json(), [
+  assert.deepEqual(await (await request('/topology', 'application/json')).json(), [
     { '/a': [{ ip: '127.0.0.1:33187', hostname: 'two' }] },
     { '/default-rack': [{ ip: '127.0.0.1:33187', hostname: 'localhost' }] },
   ]);

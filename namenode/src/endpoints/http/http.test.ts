@@ -28,9 +28,9 @@ async function open(t: TestContext, changes: Partial<NamenodeSnapshot> = {}, plu
 
 const bean = (name: string): string => `/jmx?qry=Hadoop:service=NameNode,name=${name}`;
 
-test('FSNamesystemState has the lines of the answer of Apache, except those about features that rfs lacks', async (t) => {
-  const ask = await open(t);
-  const { response, text } = await ask(bean('FSNamesystemState'));
+test('FSNamesystemState has the lines of the response of Apache, except those about features that rfs lacks', async (t) => {
+  const request = await open(t);
+  const { response, text } = await request(bean('FSNamesystemState'));
   assert.equal(response.status, 200);
   assert.equal(response.headers.get('content-type'), 'application/json; charset=utf8');
   assert.equal(response.headers.get('access-control-allow-origin'), null);
@@ -84,13 +84,13 @@ test('NameNodeStatus has the report of slow datanodes that Apache prints', () =>
   );
 });
 
-test('NameNodeStatus and NameNodeInfo equal the answers of Apache for the same cluster', async (t) => {
-  const ask = await open(t);
-  const status = (await ask(bean('NameNodeStatus'))).text;
+test('NameNodeStatus and NameNodeInfo equal the responses of Apache for the same cluster', async (t) => {
+  const request = await open(t);
+  const status = (await request(bean('NameNodeStatus'))).text;
   for (const line of ['"State" : "active"', '"HostAndPort" : "localhost:58713"', '"SlowPeersReport" : "[]"']) {
     assert.ok(status.includes(`    ${line}`), line);
   }
-  const info = (await ask(bean('NameNodeInfo'))).text;
+  const info = (await request(bean('NameNodeInfo'))).text;
   const live =
     '"{\\"localhost:33187\\":{\\"infoAddr\\":\\"127.0.0.1:48455\\",\\"infoSecureAddr\\":\\"127.0.0.1:0\\",' +
     '\\"xferaddr\\":\\"127.0.0.1:33187\\",\\"location\\":\\"/default-rack\\",\\"lastContact\\":1,\\"usedSpace\\":24576,' +
@@ -110,14 +110,14 @@ test('NameNodeStatus and NameNodeInfo equal the answers of Apache for the same c
   ]) {
     assert.ok(info.includes(`    ${line}`), line);
   }
-  const system = (await ask(bean('FSNamesystem'))).text;
+  const system = (await request(bean('FSNamesystem'))).text;
   for (const line of ['"tag.HAState" : "active"', '"CapacityTotalGB" : 252.0', '"CapacityRemainingGB" : 75.0']) {
     assert.ok(system.includes(`    ${line}`), line);
   }
 });
 
 test('safe mode and datanodes out of service are shown', async (t) => {
-  const ask = await open(t, {
+  const request = await open(t, {
     safeMode: 'It was turned on manually.',
     datanodes: [
       DATANODE,
@@ -133,7 +133,7 @@ test('safe mode and datanodes out of service are shown', async (t) => {
     ],
   });
   const get = async (path: string): Promise<Record<string, unknown>> => {
-    const { text } = await ask(path);
+    const { text } = await request(path);
     return (JSON.parse(text) as { beans: Record<string, unknown>[] }).beans[0] as Record<string, unknown>;
   };
   const state = await get(bean('FSNamesystemState'));
@@ -162,7 +162,7 @@ test('safe mode and datanodes out of service are shown', async (t) => {
       decommissionDuration: 4500,
     },
   });
-  const page = (await ask('/')).text;
+  const page = (await request('/')).text;
   assert.match(page, /Safe mode is ON\. It was turned on manually\./);
   assert.match(page, /stale, Decommission In Progress/);
   assert.match(page, /&#60;b&#62;three:33187/);
@@ -170,11 +170,11 @@ test('safe mode and datanodes out of service are shown', async (t) => {
 });
 
 test('metrics, health and the active role are served, and other paths are not found', async (t) => {
-  const ask = await open(t);
-  const metrics = await ask('/metrics');
+  const request = await open(t);
+  const metrics = await request('/metrics');
   assert.match(metrics.response.headers.get('content-type') ?? '', /^text\/plain; version=0\.0\.4/);
   assert.match(metrics.text, /^rfs_one 1$/m);
-  const health = await ask('/health');
+  const health = await request('/health');
   assert.equal(health.response.status, 200);
   assert.deepEqual(JSON.parse(health.text), {
     ready: true,
@@ -183,19 +183,19 @@ test('metrics, health and the active role are served, and other paths are not fo
     safeMode: false,
     appliedIndex: 17,
   });
-  assert.equal((await ask('/isActive')).text, 'I am Active!');
-  assert.equal((await ask('/nothing')).response.status, 404);
-  assert.equal((await ask('/jmx?get=%zz')).response.status, 200);
+  assert.equal((await request('/isActive')).text, 'I am Active!');
+  assert.equal((await request('/nothing')).response.status, 404);
+  assert.equal((await request('/jmx?get=%zz')).response.status, 200);
 
-  const ill = await open(t, { fault: 'The disk of the journal has not answered for 12 s' });
+  const ill = await open(t, { fault: 'The disk of the journal has not responded for 12 s' });
   const told = await ill('/health');
   assert.equal(told.response.status, 503);
-  assert.equal(JSON.parse(told.text).fault, 'The disk of the journal has not answered for 12 s');
+  assert.equal(JSON.parse(told.text).fault, 'The disk of the journal has not responded for 12 s');
 
   const standby = await open(t, { role: 'standby', filesystem: undefined });
   assert.equal((await standby('/health')).response.status, 503);
   assert.equal((await standby('/isActive')).response.status, 405);
-  assert.match((await standby('/')).text, /not made yet/);
+  assert.match((await standby('/')).text, /not created yet/);
 });
 
 test('a plugin adds routes with long paths, and its failures do not affect other paths', async (t) => {
@@ -205,9 +205,9 @@ test('a plugin adds routes with long paths, and its failures do not affect other
       throw new Error('secret');
     });
   };
-  const ask = await open(t, {}, [plugin]);
-  assert.equal((await ask(`/webhdfs/v1/${'a'.repeat(24_000)}`)).text, '{"length":24000}');
-  const broken = await ask('/fsck');
+  const send = await open(t, {}, [plugin]);
+  assert.equal((await send(`/webhdfs/v1/${'a'.repeat(24_000)}`)).text, '{"length":24000}');
+  const broken = await send('/fsck');
   assert.equal(broken.response.status, 500);
   assert.equal(broken.text, 'Internal error\n');
 });
@@ -221,8 +221,8 @@ test('beans show snapshots, and the calls of the RPC port', async (t) => {
     { protocol: 'rfs.GroupProtocol', name: 'join', calls: 1, failures: 0, averageMs: 2 },
   ];
   const rpc = { ...SNAPSHOT.rpc, port: 8020, calls: 7, averageMs: 0.25, connections: 2, methods };
-  const ask = await open(t, { snapshottableDirectories: 1, snapshots: 2, rpc });
-  const read = async (name: string) => JSON.parse((await ask(bean(name))).text).beans[0];
+  const request = await open(t, { snapshottableDirectories: 1, snapshots: 2, rpc });
+  const read = async (name: string) => JSON.parse((await request(bean(name))).text).beans[0];
   const { SnapshottableDirectories, Snapshots } = await read('FSNamesystem');
   assert.deepEqual([SnapshottableDirectories, Snapshots], [1, 2]);
   assert.equal((await read('NameNodeInfo')).NumberOfSnapshottableDirs, 1);
@@ -233,12 +233,12 @@ test('beans show snapshots, and the calls of the RPC port', async (t) => {
   assert.deepEqual([CreateFileOps, FilesRenamed, TotalFileOps, SyncsNumOps], [2, 3, 5, 3]);
   const detailed = await read('RpcDetailedActivityForPort8020');
   assert.deepEqual([detailed.Rename2NumOps, detailed.CreateAvgTime, detailed.JoinNumOps], [1, 0.5, undefined]);
-  assert.match((await ask('/jmx')).text, /"name" : "java.lang:type=Runtime"/);
+  assert.match((await request('/jmx')).text, /"name" : "java.lang:type=Runtime"/);
 });
 
 test('the namespace on disk counts as the last checkpoint', async (t) => {
-  const ask = await open(t);
-  const read = async (name: string) => JSON.parse((await ask(bean(name))).text).beans[0];
+  const request = await open(t);
+  const read = async (name: string) => JSON.parse((await request(bean(name))).text).beans[0];
   const { TransactionsSinceLastCheckpoint, LastCheckpointTime } = await read('FSNamesystem');
   assert.deepEqual([TransactionsSinceLastCheckpoint, LastCheckpointTime], [5, 1795263639000]);
   assert.deepEqual(JSON.parse((await read('NameNodeInfo')).JournalTransactionInfo), {

@@ -47,7 +47,7 @@ export interface MachineViewOptions {
     readonly queue: Pick<FairCallQueue, 'length' | 'total'>;
     readonly methods: readonly MethodTotals[];
   };
-  /** The journal; `syncSeconds` is what all writes took together. */
+  /** The journal's activity. `syncSeconds` is the total duration of all writes. */
   readonly journal: () => Omit<JournalActivity, 'averageSyncMs'> & { readonly syncSeconds: number };
 }
 

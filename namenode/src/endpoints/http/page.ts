@@ -9,7 +9,7 @@ const STYLE =
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
-/** The overview for people, as one HTML page that loads nothing else. */
+/** The human-readable overview, as one self-contained HTML page. */
 export function overviewPage(from: NamenodeSnapshot): string {
   const title = `rfs namenode ${from.hostAndPort}`;
   const body = [
@@ -29,13 +29,14 @@ export function overviewPage(from: NamenodeSnapshot): string {
 function overview(from: NamenodeSnapshot): string {
   const { stats, filesystem } = from;
   const share = percentUsed(stats.usedBytes, stats.capacityBytes).toFixed(2);
-  const checked = (count: number): string => (from.hasCheckedAllBlocks ? String(count) : 'not known here now');
+  const checked = (count: number): string =>
+    from.hasCheckedAllBlocks ? String(count) : 'currently unknown on this namenode';
   const rows: readonly (readonly [string, string])[] = [
     ['Role', from.role],
     ['Started', new Date(from.startedMs).toISOString()],
     ['Version', from.version],
-    ['Cluster', filesystem?.clusterId ?? 'not made yet'],
-    ['Block pool', filesystem?.blockPoolId ?? 'not made yet'],
+    ['Cluster', filesystem?.clusterId ?? 'not created yet'],
+    ['Block pool', filesystem?.blockPoolId ?? 'not created yet'],
     ['Applied index', String(from.appliedIndex)],
     ['Files and directories', String(from.inodes)],
     ['Open files', String(from.openFiles)],
@@ -45,7 +46,7 @@ function overview(from: NamenodeSnapshot): string {
     ['Remaining', sizeText(stats.remainingBytes)],
     ['Used by others', sizeText(stats.nonDfsUsedBytes)],
     ['Missing blocks', checked(stats.missingBlocks)],
-    ['Blocks that lack replicas', checked(stats.lowRedundancyBlocks)],
+    ['Under-replicated blocks', checked(stats.lowRedundancyBlocks)],
     ['Corrupt replicas', String(stats.corruptReplicaBlocks)],
     ['Deletions pending', String(stats.pendingDeletionBlocks)],
   ];
@@ -76,7 +77,7 @@ function datanodeRow(node: DatanodeFacts): string {
   return `<tr${node.alive ? '' : ' class="warn"'}>${cells.join('')}</tr>`;
 }
 
-/** "252.0 GiB" */
+/** Formats a size like "252.0 GiB". */
 function sizeText(bytes: number): string {
   let value = bytes;
   let unit = 0;

@@ -1,4 +1,4 @@
-import { answerJmx, type Bean, type JmxQuery } from '@rfs/base/jmx';
+import { type Bean, type JmxQuery, serveJmx } from '@rfs/base/jmx';
 import { type HttpPlugin, type HttpServer, type HttpServerOptions, openHttpServer } from '@rfs/protocol/http';
 import type { FastifyInstance } from 'fastify';
 import { namenodeBeans } from './beans.js';
@@ -9,13 +9,13 @@ import type { NamenodeSnapshot, NamenodeView } from './view.js';
 export interface HttpOptions extends HttpServerOptions {
   /** The view of a namenode; undefined on a journal node, which serves only metrics and health. */
   readonly view?: NamenodeView;
-  /** The beans of parts that the view does not know. */
+  /** Additional beans, of components that the view does not cover. */
   readonly beans?: readonly Bean<NamenodeSnapshot>[];
-  /** Without it, JMX has no TopUserOpCounts. */
+  /** If absent, JMX has no TopUserOpCounts. */
   readonly readTopReport?: ReadTopReport;
   /** The path of the plain overview, for browsers without JavaScript. */
   readonly overviewAt?: '/' | '/plain';
-  /** The answer of /health on a node without a namespace. */
+  /** The response of /health on a node without a namespace. */
   readonly health?: () => {
     readonly ready: boolean;
     readonly role: string;
@@ -27,7 +27,7 @@ export interface HttpOptions extends HttpServerOptions {
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
 }
 
-/** The headers of HttpServer2. They also forbid caching of the answers. */
+/** The headers of HttpServer2. They also forbid caching of the responses. */
 export const COMMON_HEADERS = {
   'Cache-Control': 'no-cache',
   Pragma: 'no-cache',
@@ -69,7 +69,7 @@ function addNamenodePages(scope: FastifyInstance, view: NamenodeView, options: H
       reply
         // The same spelling as in Apache's servlet. A serializer would change it.
         .header('Content-Type', 'application/json; charset=utf8')
-        .send(await answerJmx([...namenodeBeans(snapshot, readTopReport), ...beans], snapshot, request.query))
+        .send(await serveJmx([...namenodeBeans(snapshot, readTopReport), ...beans], snapshot, request.query))
     );
   });
   scope.get('/health', (_request, reply) => {

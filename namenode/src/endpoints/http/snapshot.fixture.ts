@@ -2,7 +2,7 @@ import { ProcessActivity } from '@rfs/base/metrics';
 import { VirtualClock } from '@rfs/base/system';
 import type { DatanodeFacts, NamenodeSnapshot } from './view.js';
 
-/** The facts of an Apache cluster with one datanode. The tests expect that cluster's answers. */
+/** The facts of an Apache cluster with one datanode. The tests expect that cluster's responses. */
 export const DATANODE: DatanodeFacts = {
   uuid: 'a1',
   hostName: 'localhost',

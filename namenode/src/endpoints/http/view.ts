@@ -25,7 +25,7 @@ export interface MethodActivity {
   readonly name: string;
   readonly calls: number;
   readonly failures: number;
-  /** Ms from a call to its answer, over the last calls. */
+  /** The average response time of recent calls, in ms. */
   readonly averageMs: number;
 }
 
@@ -34,17 +34,19 @@ export interface RpcActivity {
   readonly port: number;
   readonly authenticationFailures: number;
   readonly authorizationFailures: number;
-  /** Calls answered since the start. */
+  /** Calls completed since the start. */
   readonly calls: number;
-  /** Ms from a call to its answer, over the last calls. */
+  /** The average response time of recent calls, in ms. */
   readonly averageMs: number;
   readonly connections: number;
   readonly connectionsByUser: Readonly<Record<string, number>>;
   /** The connections that were closed because there were too many. */
   readonly connectionsRefused: number;
-  /** The calls without an answer, with those in the queue. */
+  /** The calls that have no response yet, including queued calls. */
   readonly callsInFlight: number;
-  /** The calls that wait now, those that were refused since the start, and the wait in ms over the last calls. */
+  /**
+   * The call queue: its current length, the calls refused since startup, and the average wait of recent calls in ms.
+   */
   readonly queue: { readonly length: number; readonly refused: number; readonly averageMs: number };
   readonly receivedBytes: number;
   readonly sentBytes: number;
@@ -54,7 +56,7 @@ export interface RpcActivity {
 /** The writes of the journal since the start, and how much of it the namespace on disk contains. */
 export interface JournalActivity {
   readonly syncs: number;
-  /** Ms for one write and its sync, over the last writes. */
+  /** The average duration of recent journal writes including the sync, in ms. */
   readonly averageSyncMs: number;
   readonly entries: number;
   /** The index of the last entry whose changes are durable in the namespace on disk. */
@@ -63,11 +65,11 @@ export interface JournalActivity {
   readonly storedMs: number;
 }
 
-/** The backups that namenodes take by themselves, as far as they are in this node's directory. */
+/** The status of the automatic backups in this node's backup directory. */
 export interface BackupStatus {
   readonly directory: string;
   readonly intervalMs: number;
-  /** When the newest complete one began. Wall clock, ms since the epoch; undefined without one. */
+  /** When the newest complete backup began. Wall clock, ms since the epoch; undefined if there is none. */
   readonly lastMs: number | undefined;
   /** Why the last attempt has failed. */
   readonly error: string | undefined;
@@ -75,17 +77,17 @@ export interface BackupStatus {
 
 /** The access policies, and their source. */
 export interface PolicyStatus {
-  /** Undefined if the settings of this node name none. */
+  /** The source of the policies; undefined if none is configured on this node. */
   readonly source: string | undefined;
   readonly intervalMs: number;
   /** Why the last poll has failed. Only the leader knows it. */
   readonly error: string | undefined;
-  /** Undefined before the first version. */
+  /** The policies in effect; undefined until the first version is loaded. */
   readonly inForce:
     | {
         readonly version: number;
         readonly count: number;
-        /** When the source last had them. Wall clock, ms since the epoch. */
+        /** When the source last confirmed the policies. Wall clock, ms since the epoch. */
         readonly confirmedMs: number;
         /** The policies with something that rfs cannot evaluate. */
         readonly undecidable: readonly string[];
@@ -133,19 +135,19 @@ export interface NamenodeSnapshot {
   readonly safeModeByHand: boolean;
   /** Safe mode is on because datanodes have blocks that are newer than the namespace. */
   readonly needsForceExit: boolean;
-  /** Why the mount table may be outdated. That keeps safe mode on. */
+  /** Why the mount table may be outdated. Safe mode stays on while this is set. */
   readonly mountTableReason?: string | undefined;
   /** False while the counts of missing and under-replicated blocks in `stats` are too low, as on a standby. */
   readonly hasCheckedAllBlocks: boolean;
   readonly appliedIndex: number;
   /** Directories (the root among them), files and symbolic links. */
   readonly inodes: number;
-  /** The number of directories among them. */
+  /** The number of directories among `inodes`. */
   readonly directories: number;
   /** rfs.delete.retention, and the space of the deleted files that this nameservice retains. */
   readonly deleteRetentionMs: number;
   readonly retainedBytes: number;
-  /** Set while the cluster can go back to Apache HDFS. */
+  /** Set during a migration trial, while a rollback to Apache HDFS is possible. */
   readonly trial?: { readonly startedMs: number; readonly heldBytes: number } | undefined;
   /** rfs.delete.retention.min-free */
   readonly minFreeRatio: number;
@@ -229,7 +231,7 @@ export interface DatanodeFacts {
   readonly failedVolumes: number;
   /** Undefined when no volume has failed. */
   readonly failures?: VolumeFailures | undefined;
-  /** The other datanodes that call it slow. */
+  /** The reports of peers that consider this datanode slow. */
   readonly slowReports: readonly SlowReport[];
   readonly staleStorages: number;
   /**

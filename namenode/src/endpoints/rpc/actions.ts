@@ -31,12 +31,12 @@ export function recordActions(table: ProtocolTable, { leading, record }: ActionO
     });
   }
   on(protocols.client, 'setSafeMode', ({ action }) => SAFE_MODE[action]);
-  on(protocols.client, 'refreshNodes', () => 'Had the lists of hosts read again.');
+  on(protocols.client, 'refreshNodes', () => 'Refreshed the hosts files.');
   on(protocols.client, 'setBalancerBandwidth', ({ bandwidth }) => `Set the balancer's bandwidth to ${bandwidth} B/s.`);
-  on(protocols.reconfiguration, 'startReconfiguration', () => 'Had the settings of a namenode read again.');
-  on(protocols.haService, 'transitionToActive', () => (leading() ? undefined : 'Handed the leadership over.'));
-  on(protocols.haService, 'transitionToStandby', () => (leading() ? 'Handed the leadership over.' : undefined));
-  // A follower answers these only with the address of the leader.
-  on(groupProtocol, 'transfer', () => (leading() ? 'Handed the leadership over.' : undefined));
+  on(protocols.reconfiguration, 'startReconfiguration', () => 'Reloaded the settings of a namenode.');
+  on(protocols.haService, 'transitionToActive', () => (leading() ? undefined : 'Transferred leadership.'));
+  on(protocols.haService, 'transitionToStandby', () => (leading() ? 'Transferred leadership.' : undefined));
+  // A follower responds to these calls only with the address of the leader.
+  on(groupProtocol, 'transfer', () => (leading() ? 'Transferred leadership.' : undefined));
   on(groupProtocol, 'remove', ({ member }) => (leading() ? `Removed the member ${member}.` : undefined));
 }

@@ -3,8 +3,8 @@ import type { Clock } from '@rfs/base/env';
 const PAUSE_MS = 1000;
 
 /**
- * Runs an action for many callers, but at most once a second. Callers who come in the meantime share the next run. So
- * each gets the result of a run that began after their request.
+ * Runs an action for many callers, but at most once a second. Callers that arrive in the meantime share the next run,
+ * so each gets the result of a run that began after its request.
  */
 export class CoalescedAction<Result> {
   private readonly clock: Clock;

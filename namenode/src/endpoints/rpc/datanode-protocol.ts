@@ -6,7 +6,7 @@ import type { ServicePolicy } from '@rfs/protocol/users';
 import type { BlockChanges, ClusterTopology, DatanodeService } from '../../datanodes/index.js';
 
 const NOTHING = {};
-/** A request of this size has its memory for itself. */
+/** A request of at least this size has a buffer of its own, which can be freed. */
 const LARGE_BYTES = 1 << 20;
 
 /**
@@ -22,17 +22,17 @@ export function addDatanodeProtocol(
 ): void {
   const handlers: Handlers<typeof protocols.datanode.methods> = {
     versionRequest: (call, { rfsClusterId }) =>
-      answer(call, service.versionRequest(rfsClusterId, call.clientAddress), (info) => ({ info })),
+      finish(call, service.versionRequest(rfsClusterId, call.clientAddress), (info) => ({ info })),
     registerDatanode: (call, request) => {
       // The rack must be known first, because registration puts the datanode into it.
       racks.resolve(call.clientAddress, () => {
         const result = service.register(request.registration, call.clientAddress);
-        answer(call, result, (registration) => ({ registration }));
+        finish(call, result, (registration) => ({ registration }));
       });
     },
     sendHeartbeat: (call, request) => {
       racks.retryIfUnknown(call.clientAddress);
-      answer(call, service.heartbeat(request, call.clientAddress), (reply) => reply);
+      finish(call, service.heartbeat(request, call.clientAddress), (reply) => reply);
     },
     blockReport: (call, request) =>
       service.blockReport(request, call.clientAddress, {
@@ -43,8 +43,8 @@ export function addDatanodeProtocol(
         fail: (failure) => call.fail(failure),
       }),
     blockReceivedAndDeleted: (call, request) =>
-      answer(call, service.incrementalReport(request, call.clientAddress), (response) => response),
-    cacheReport: (call, request) => answer(call, service.cacheReport(request, call.clientAddress), () => NOTHING),
+      finish(call, service.incrementalReport(request, call.clientAddress), (response) => response),
+    cacheReport: (call, request) => finish(call, service.cacheReport(request, call.clientAddress), () => NOTHING),
     errorReport: (call) => call.reply(NOTHING),
     reportBadBlocks: (call, request) => changes.reportBadBlocks(request.blocks, call),
     commitBlockSynchronization: (call, request) => changes.commitBlockSynchronization(request, call),
@@ -62,7 +62,7 @@ function freeIfLarge({ reports }: BlockReportRequestProto): void {
   if (memory instanceof ArrayBuffer && memory.byteLength >= LARGE_BYTES) freeMemory(memory);
 }
 
-function answer<Result, Response>(
+function finish<Result, Response>(
   call: RpcCall<Response>,
   result: Result | Failure,
   respond: (result: Result) => Response,

@@ -4,17 +4,17 @@ import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { guarded, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
 
-/** What operators and failover tools can ask this node, and order it to do. */
+/** The queries and commands that operators and failover tools can send to this node. */
 export interface HighAvailability {
   /** True while this node leads its Raft group. */
   readonly leading: boolean;
   /** Why the node cannot lead; undefined when it can. */
-  readonly unfit: string | undefined;
+  readonly ineligibleReason: string | undefined;
   /** Why the node cannot do its work, leading or not; undefined while it can. */
   readonly fault: string | undefined;
-  /** Makes this node the leader. It leads when `done` is called without a refusal. */
+  /** Makes this node the leader. The node is the leader when `done` is called without a refusal. */
   becomeActive(done: (refusal: Failure | undefined) => void): void;
-  /** Makes another node the leader. It leads when `done` is called without a refusal. */
+  /** Makes another node the leader. That node is the leader when `done` is called without a refusal. */
   becomeStandby(done: (refusal: Failure | undefined) => void): void;
 }
 
@@ -31,7 +31,7 @@ export function addHaProtocol(table: ProtocolTable, node: HighAvailability, supe
     if (refusal === undefined) call.reply(NOTHING);
     else call.fail(refusal);
   };
-  const orders = guarded<typeof protocols.haService.methods>(superusers, {
+  const adminCalls = guarded<typeof protocols.haService.methods>(superusers, {
     monitorHealth: (call) => {
       if (node.fault === undefined) call.reply(NOTHING);
       else call.fail(failure('HealthCheckFailedException', node.fault));
@@ -44,12 +44,12 @@ export function addHaProtocol(table: ProtocolTable, node: HighAvailability, supe
       ),
   });
   table.add(protocols.haService, {
-    ...orders,
+    ...adminCalls,
     getServiceStatus: (call) =>
       call.reply({
         state: node.leading ? HAServiceStateProto.ACTIVE : HAServiceStateProto.STANDBY,
-        readyToBecomeActive: node.unfit === undefined,
-        notReadyReason: node.unfit,
+        readyToBecomeActive: node.ineligibleReason === undefined,
+        notReadyReason: node.ineligibleReason,
         rfsIsRfs: true,
       }),
   });

@@ -13,7 +13,7 @@ export interface RefreshDeps {
   readonly callers: Callers;
   readonly settings: Reconfiguration;
   readonly clock: Clock;
-  /** In this namenode. */
+  /** Reloads the settings of this namenode only. */
   readonly refresh: Refresh;
   readonly federation: Pick<FederationLayer, 'refreshAll'>;
 }
@@ -25,12 +25,12 @@ export interface RefreshDeps {
 export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): void {
   const { callers, settings, clock, refresh, federation } = deps;
   const { superusers } = callers;
-  // Any namenode takes any call, so a right that one of them keeps is not revoked.
+  // Refreshes all namenodes. Every namenode accepts every call, so a permission stays usable until all have revoked it.
   const refreshAll = coalesced(clock, (what) => new Promise((done) => federation.refreshAll(what, done)));
   const everywhere = (what: Refreshed) => (call: RpcCall<typeof NOTHING>) => {
-    const answer = (refusal: Failure | undefined): void =>
+    const respond = (refusal: Failure | undefined): void =>
       refusal === undefined ? call.reply(NOTHING) : call.fail(refusal);
-    refresh(what, (refusal) => (refusal === undefined ? refreshAll(what, answer) : answer(refusal)));
+    refresh(what, (refusal) => (refusal === undefined ? refreshAll(what, respond) : respond(refusal)));
   };
   table.add(protocols.refreshUserMappings, {
     refreshUserToGroupsMappings: everywhere(Refreshed.GROUPS),
@@ -42,7 +42,7 @@ export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): vo
   );
   table.add(protocols.refreshAuthorizationPolicy, { refreshServiceAcl: everywhere(Refreshed.SERVICE_ACLS) });
   table.add(protocols.refreshCallQueue, { refreshCallQueue: everywhere(Refreshed.CALL_QUEUE) });
-  // Hadoop's registry for things that plug-ins refresh by name. It is empty here.
+  // Hadoop's registry of refresh handlers that plug-ins register by name. It is empty in rfs.
   table.add(protocols.genericRefresh, {
     refresh: (call, { identifier }) => {
       const text = `Identifier '${identifier}' does not exist in RefreshRegistry. Valid options are: `;

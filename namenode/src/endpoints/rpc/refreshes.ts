@@ -12,13 +12,13 @@ export interface RefreshesDeps {
   readonly impersonation: Impersonation;
   readonly acls: ServiceAcls;
   readonly clock: Clock;
-  /** Gives the call queue its settings. Throws ConfigError. */
+  /** Applies the configuration to the call queue. Throws ConfigError. */
   readonly configureCallQueue: (config: Config) => void;
   /** Reads the configuration again from its files. Throws ConfigError if it is invalid. */
   readonly reread: () => Config;
 }
 
-/** Reads again, in this namenode, who may do what, and who comes first. */
+/** Reloads the authorization and call queue settings of this namenode. */
 export function localRefresh({
   callers,
   impersonation,
@@ -41,7 +41,7 @@ export function localRefresh({
   });
 }
 
-/** As in HDFS, every user may ask for a refresh (NameNodeRpcServer). So it must not cost much, however many do. */
+/** As in HDFS, every user may request a refresh (NameNodeRpcServer), so concurrent requests are coalesced. */
 export function coalesced(clock: Clock, refresh: (what: Refreshed) => Promise<Failure | undefined>): Refresh {
   const actions = new Map(
     Object.values(Refreshed).map((what) => [what, new CoalescedAction(clock, () => refresh(what))]),

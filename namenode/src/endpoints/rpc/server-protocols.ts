@@ -6,7 +6,7 @@ import type { DatanodeService } from '../../datanodes/index.js';
 
 const NOTHING = {};
 
-/** What is needed to answer the calls of tools and other servers. */
+/** The dependencies for serving the calls of tools and other servers. */
 export interface ServerProtocolDeps {
   readonly datanodes: DatanodeService;
   readonly blockTokens: BlockTokens;

@@ -17,9 +17,9 @@ import {
   NOT_LEADING,
   unreachableNameservice,
 } from '../links/index.js';
-import { answer, type BackupHandlers, type Participant } from '../participant.js';
+import { type BackupHandlers, type Participant, respond } from '../participant.js';
 import { BackupEncoder } from './format.js';
-import { Pins } from './pins.js';
+import { PinnedStates } from './pinned-states.js';
 import type { StateReader } from './state-reader.js';
 
 export interface BackupDeps {
@@ -35,48 +35,51 @@ export interface BackupDeps {
   readonly coordinator: () => Coordinator | undefined;
 }
 
-/** Takes the next piece of a backup. It throws FailureError if nobody wants more. */
+/** Writes the next chunk of a backup. Throws FailureError if the receiver has gone away. */
 type WritePiece = (bytes: Uint8Array) => Task<void>;
 
 /**
- * A namenode's part in backups (docs/explanation/decisions/namenodes/backup.md). A filesystem with one nameservice
- * takes the same path.
+ * A namenode's role in backups (docs/explanation/decisions/namenodes/backup.md). A filesystem with a single nameservice
+ * uses the same code.
  */
 export class Backups {
   private readonly deps: BackupDeps;
-  private readonly pins: Pins;
+  private readonly pinnedStates: PinnedStates;
 
   constructor(deps: BackupDeps) {
     this.deps = deps;
-    this.pins = new Pins(deps.group, deps.clock, deps.openReader);
+    this.pinnedStates = new PinnedStates(deps.group, deps.clock, deps.openReader);
   }
 
   readonly handlers: BackupHandlers = {
     cutBackup: ({ backupId }, sink) =>
-      run(this.cut(backupId), (parts) => answer(sink, isFailure(parts) ? parts : { parts })),
+      run(this.cut(backupId), (parts) => respond(sink, isFailure(parts) ? parts : { parts })),
     pinBackup: ({ backupId }, sink) => {
       const member = this.self;
       if (member === undefined) sink.fail(NOT_LEADING);
-      else this.pins.pin(backupId, (state) => answer(sink, isFailure(state) ? state : { member, state }));
+      else this.pinnedStates.pin(backupId, (state) => respond(sink, isFailure(state) ? state : { member, state }));
     },
-    backupPage: (request, sink) => this.pins.page(request, (page) => answer(sink, page)),
+    backupPage: (request, sink) => this.pinnedStates.page(request, (page) => respond(sink, page)),
     endBackup: ({ backupId }, sink) => {
-      this.pins.release(backupId);
+      this.pinnedStates.release(backupId);
       sink.reply({});
     },
   };
 
-  /** Writes a backup of all nameservices. Any namenode can do it. After a refusal, the pieces so far are a truncated backup. */
+  /**
+   * Writes a backup of all nameservices. Runs on any namenode. After a failure, the chunks written so far form a
+   * truncated backup.
+   */
   *take(isSecure: boolean, write: WritePiece): Task<void> {
     const { machine, clock, random } = this.deps;
     const backupId = random.uint32();
     const timeMs = clock.nowMs();
-    const parts = yield* this.askRoot(backupId);
+    const parts = yield* this.requestRoot(backupId);
     try {
       const encoder = new BackupEncoder();
       const clusterId = machine.identity?.clusterId ?? '';
       yield* write(encoder.header({ clusterId, timeMs, isSecure, nameservices: parts.map(({ state }) => state) }));
-      // The nameservices are read side by side, so that none of them keeps its state for long in vain.
+      // Read the nameservices in parallel, so that none keeps its state pinned longer than necessary.
       let cursors = parts.map((part, number) => ({ ...part, number, from: undefined as Uint8Array | undefined }));
       while (cursors.length > 0) {
         const pages = yield* runAll(cursors.map((cursor) => this.page(backupId, cursor, cursor.from)));
@@ -93,7 +96,7 @@ export class Backups {
   }
 
   close(): void {
-    this.pins.close();
+    this.pinnedStates.close();
   }
 
   private get self(): NameserviceMember | undefined {
@@ -102,13 +105,13 @@ export class Backups {
     return participant().members.find((member) => member.rpc === rpc);
   }
 
-  private *askRoot(backupId: number): Task<PinnedStateProto[]> {
+  private *requestRoot(backupId: number): Task<PinnedStateProto[]> {
     const { machine, leaders, participant, rootName } = this.deps;
     const root = machine.federation?.table.nameservices[ROOT_GROUP] ?? {
       name: rootName,
       members: participant().members,
     };
-    const cut = yield* leaders.ask<GroupResponse<'cutBackup'>>(root, (member, done) =>
+    const cut = yield* leaders.request<GroupResponse<'cutBackup'>>(root, (member, done) =>
       this.call(member, 'cutBackup', { backupId }, done),
     );
     return fromNameservice(root.name, cut).parts;
@@ -119,7 +122,7 @@ export class Backups {
     const pinned: PinnedStateProto[] = [];
     try {
       return yield* coordinator.cutBackup(function* (nameservice) {
-        const part = yield* coordinator.groups.ask(nameservice, 'pinBackup', { backupId });
+        const part = yield* coordinator.groups.request(nameservice, 'pinBackup', { backupId });
         pinned.push(part);
         return part;
       });
@@ -140,17 +143,19 @@ export class Backups {
     return fromNameservice(state.name ?? this.deps.rootName, page);
   }
 
-  /** A namenode that does not hear this releases its state when it has been idle for a while. */
+  /** Releases the pinned states. A namenode that misses this request releases its state after an idle timeout. */
   private release(backupId: number, parts: readonly PinnedStateProto[]): void {
     for (const { member } of parts) this.call(member, 'endBackup', { backupId }, () => undefined);
   }
 
-  /** A single namenode may have no member port, so it does not call itself there. */
+  /**
+   * Calls a namenode. Calls to this namenode bypass the network, because a standalone namenode may have no member port.
+   */
   private call<M extends GroupMethod>(
     member: NameserviceMember,
     method: M,
     request: GroupRequest<M>,
-    done: (answer: GroupResponse<M> | Failure) => void,
+    done: (response: GroupResponse<M> | Failure) => void,
   ): void {
     const { links, participant } = this.deps;
     if (member.rpc === this.self?.rpc) participant().call(method, request, { reply: done, fail: done });
@@ -158,7 +163,7 @@ export class Backups {
   }
 }
 
-function fromNameservice<Answer>(name: string, result: Answer | Failure): Answer {
+function fromNameservice<Reply>(name: string, result: Reply | Failure): Reply {
   if (!isFailure(result)) return result;
   throw new FailureError(isUnreachable(result) ? unreachableNameservice(name, result) : result);
 }

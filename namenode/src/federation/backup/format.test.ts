@@ -59,7 +59,7 @@ test('every changed bit, every truncation, and every misplaced frame is refused 
   const frames = framesOf();
   const file = Buffer.concat(frames);
   for (let at = 0; at < file.length; at++) {
-    assert.throws(() => read([file.subarray(0, at)]), /x\.backup is (truncated|not a backup)/);
+    assert.throws(() => read([file.subarray(0, at)]), /x\.backup is (truncated|not an rfs backup)/);
     for (let bit = 0; bit < 8; bit++)
       assert.throws(() => read([file.with(at, file[at]! ^ (1 << bit))]), /x\.backup is /);
   }
@@ -69,7 +69,7 @@ test('every changed bit, every truncation, and every misplaced frame is refused 
 });
 
 test('a foreign file, a newer format and a newer namespace are told apart from damage', () => {
-  assert.throws(() => read([Buffer.from('name/journal/ is in this tar file')]), /x\.backup is not a backup of rfs/);
+  assert.throws(() => read([Buffer.from('name/journal/ is in this tar file')]), /x\.backup is not an rfs backup/);
   assert.throws(
     () => read([Buffer.from('rfs backup\n\0\0\0\x02')]),
     /NewerRelease: x\.backup is a backup of version 2/,

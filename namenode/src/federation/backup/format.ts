@@ -1,4 +1,4 @@
-// The bytes of a backup file: docs/reference/formats/backup.md.
+// The format of a backup file: docs/reference/formats/backup.md.
 import { ByteReader, ByteWriter, encoded, MalformedBytes } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
@@ -14,10 +14,10 @@ const FrameKind = { HEADER: 1, ROWS: 2, END: 3 } as const;
 /** u8 kind, u8 nameservice, u32 length. The checksum follows the payload. */
 const FRAME_HEAD_BYTES = 6;
 const CHECKSUM_BYTES = 4;
-/** A page ends with the row that makes it 1 MiB long, so a longer frame than this is damaged. */
+/** A page ends with the row that takes it to 1 MiB, so a frame longer than this limit is corrupt. */
 const MAX_PAYLOAD_BYTES = 64 << 20;
 
-/** Makes the pieces of one backup, which must be written in the order of the calls. */
+/** Encodes the chunks of one backup, which must be written in the order of the calls. */
 export class BackupEncoder {
   private checksum = 0;
 
@@ -52,26 +52,26 @@ export class BackupEncoder {
   }
 }
 
-/** Some rows of one nameservice, for `visitRows`. */
+/** One page of a nameservice's rows, for `visitRows`. */
 export interface BackupPage {
   readonly nameservice: number;
   readonly rows: Uint8Array;
 }
 
-/** What a whole backup has. */
+/** The header and the totals of a complete backup. */
 export interface BackupSummary extends BackupHeader {
   readonly rowCount: number;
   readonly lengthBytes: number;
 }
 
 /**
- * Reads and checks a backup that arrives in pieces of any size. Its methods throw StartRefused for a damaged, truncated or
- * foreign file, and NewerRelease.
+ * Reads and checks a backup that arrives in chunks of any size. Its methods throw StartRefused for a corrupt, truncated
+ * or foreign file, and NewerRelease.
  */
 export class BackupDecoder {
   private readonly name: string;
-  /** What is being read, and the memory for it. */
-  private part: 'start' | 'frame head' | 'payload' | 'nothing more' = 'start';
+  /** The section of the file that is being read, and its buffer. */
+  private section: 'start' | 'frame head' | 'payload' | 'nothing more' = 'start';
   private bytes: Buffer = Buffer.alloc(START_BYTES);
   private filled = 0;
   private frame = { kind: 0, nameservice: 0, offset: 0 };
@@ -80,16 +80,16 @@ export class BackupDecoder {
   private rowCount = 0;
   private lengthBytes = 0;
 
-  /** @param name stands for the backup in messages */
+  /** @param name identifies the backup in error messages */
   constructor(name: string) {
     this.name = name;
   }
 
-  /** Returns the pages that this piece has completed. Their checksums are right. */
+  /** Consumes a chunk, and returns the pages that it completes. Their checksums are verified. */
   push(piece: Uint8Array): BackupPage[] {
     const pages: BackupPage[] = [];
     for (let at = 0; at < piece.length; ) {
-      if (this.part === 'nothing more') throw this.damaged('more bytes follow its end');
+      if (this.section === 'nothing more') throw this.damaged('unexpected data follows its end');
       const taken = piece.subarray(at, at + this.bytes.length - this.filled);
       this.bytes.set(taken, this.filled);
       at += taken.length;
@@ -100,18 +100,18 @@ export class BackupDecoder {
     return pages;
   }
 
-  /** There are no more pieces. */
+  /** Ends the input, and returns the summary of the backup. */
   end(): BackupSummary {
     const { header, rowCount, lengthBytes } = this;
-    if (this.part === 'start') throw this.foreign();
-    if (this.part === 'nothing more' && header !== undefined) return { ...header, rowCount, lengthBytes };
-    throw new StartRefused(`${this.name} is truncated: it breaks off after ${lengthBytes} bytes. Use another backup`);
+    if (this.section === 'start') throw this.foreign();
+    if (this.section === 'nothing more' && header !== undefined) return { ...header, rowCount, lengthBytes };
+    throw new StartRefused(`${this.name} is truncated: it ends after ${lengthBytes} bytes. Use another backup`);
   }
 
   private take(pages: BackupPage[]): void {
     try {
-      if (this.part === 'start') this.takeStart();
-      else if (this.part === 'frame head') this.takeFrameHead();
+      if (this.section === 'start') this.takeStart();
+      else if (this.section === 'frame head') this.takeFrameHead();
       else this.takePayload(pages);
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
@@ -158,8 +158,8 @@ export class BackupDecoder {
     return header;
   }
 
-  private expect(part: BackupDecoder['part'], lengthBytes: number): void {
-    this.part = part;
+  private expect(section: BackupDecoder['section'], lengthBytes: number): void {
+    this.section = section;
     this.bytes = Buffer.allocUnsafe(lengthBytes);
     this.filled = 0;
   }
@@ -169,6 +169,6 @@ export class BackupDecoder {
   }
 
   private foreign(): StartRefused {
-    return new StartRefused(`${this.name} is not a backup of rfs. Name a file that "rfs backup" has written`);
+    return new StartRefused(`${this.name} is not an rfs backup. Specify a file that was written by "rfs backup"`);
   }
 }

@@ -4,11 +4,14 @@ import type { BackupPageProto } from '../../generated/backup.js';
 import { Table } from '../../namespace/index.js';
 
 const FIRST_KEY = Uint8Array.of(0);
-/** No key of a store begins with this byte, and none is longer. */
+/** No key of a store starts with END_BYTE or is longer than MAX_KEY_BYTES. */
 const END_BYTE = 0xff;
 const MAX_KEY_BYTES = 511;
 
-/** Encodes the rows from the key `from` on, until they have `pageBytes`. The page has memory of its own. */
+/**
+ * Encodes rows, starting at the key `from`, until the page reaches `pageBytes`. The page does not share the store's
+ * memory.
+ */
 export function encodePage(store: StoreReader, from: Uint8Array | undefined, pageBytes: number): BackupPageProto {
   const writer = new ByteWriter(pageBytes);
   let next: Uint8Array | undefined;
@@ -17,7 +20,7 @@ export function encodePage(store: StoreReader, from: Uint8Array | undefined, pag
       next = Uint8Array.from(key);
       return false;
     }
-    // With these keys, the reader of a backup could compute the passwords of the tokens in it.
+    // Omit the master keys, with which a reader of the backup could compute the passwords of its tokens.
     if (key[0] === Table.MASTER_KEYS) return true;
     writer.delimited(key);
     writer.delimited(value);
@@ -26,7 +29,7 @@ export function encodePage(store: StoreReader, from: Uint8Array | undefined, pag
   return { rows: new Uint8Array(writer.written()), next };
 }
 
-/** The number of rows in a page. Throws MalformedBytes unless a store would take all of them. */
+/** Counts the rows in a page. Throws MalformedBytes if any row is not valid for a store. */
 export function countRows(page: Uint8Array): number {
   let count = 0;
   for (const reader = new ByteReader(page); reader.remaining > 0; count++) {

@@ -5,27 +5,32 @@ import type { BackedUpState, BackupPageProto } from '../../generated/backup.js';
 import { openStored, type StoredNamespace } from '../../namespace/index.js';
 import { encodePage } from './rows.js';
 
-/** What the rows of a nameservice say about themselves. */
+/** The metadata that a nameservice's store records about its own state. */
 export type StoredState = Omit<BackedUpState, 'lastMemberId'>;
 
-/** Reads the store of this namenode for one backup, while more of the log is applied. */
+/** Reads the store of this namenode for one backup, while the log continues to be applied. */
 export interface StateReader {
-  /** From now on pages are read from a state that has all that is applied now. It is quicker when it is called again. */
+  /**
+   * PinnedStates the currently applied state, from which all later pages are read. Repeated calls are faster than the first.
+   */
   pin(done: (state: StoredState | Failure) => void): void;
-  /** @param from the `next` of the page before; undefined for the first one */
+  /** @param from the `next` key of the previous page; undefined for the first page */
   page(from: Uint8Array | undefined, done: (page: BackupPageProto | Failure) => void): void;
   close(): void;
 }
 
-const NO_STATE = failure('RetriableException', 'This namenode has no filesystem yet, or has just received a new state');
+const NO_STATE = failure(
+  'RetriableException',
+  'This namenode has no file system yet, or has just installed a snapshot',
+);
 
-/** A reader that works in the thread of its caller. */
+/** A StateReader that runs in the caller's thread. */
 export class SnapshotReader implements StateReader {
   private readonly open: () => StoreSnapshot | undefined;
   private readonly pageBytes: number;
   private snapshot: StoreSnapshot | undefined;
 
-  /** @param open returns undefined if the store is gone */
+  /** @param open returns undefined if the store is no longer available */
   constructor(open: () => StoreSnapshot | undefined, pageBytes: number) {
     this.open = open;
     this.pageBytes = pageBytes;
@@ -50,12 +55,12 @@ export class SnapshotReader implements StateReader {
 
 function stateOf({ tree, state }: StoredNamespace): StoredState {
   return {
-    name: tree.federation?.part.name,
+    name: tree.federation?.participation.name,
     version: state.version,
     index: state.appliedIndex,
     term: state.appliedTerm,
     epoch: tree.federation?.epoch ?? 0,
-    attributesVersion: tree.federation?.part.attributesVersion ?? 0,
+    attributesVersion: tree.federation?.participation.attributesVersion ?? 0,
     fileCount: tree.root()?.fileCount ?? 0,
   };
 }

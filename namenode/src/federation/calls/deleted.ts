@@ -1,15 +1,16 @@
 import { compareUtf8 } from '@rfs/base/bytes';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { Task } from '../../runtime/index.js';
-import { askEach, everyNameservice, joinSorted, type Scatter, sumOf } from './parts.js';
+import { everyNameservice, joinSorted, requestEach, type Scatter, sumOf } from './scatter.js';
 
-// A retained entry stays in the nameservice where it was deleted, whoever owns its path now. So all of them are asked.
+// Lists deleted entries from all nameservices. A retained entry stays in the nameservice where it was deleted,
+// regardless of which one now owns its path.
 
 export function* sharedDeleted(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'rfsListDeleted'>,
 ): Task<ResponseOf<'rfsListDeleted'>> {
-  const pages = yield* askEach(parts, everyNameservice(parts), 'rfsListDeleted', request);
+  const pages = yield* requestEach(scatter, everyNameservice(scatter), 'rfsListDeleted', request);
   const { entries, hasMore } = joinSorted(
     pages,
     (a, b) => compareUtf8(a.cursor, b.cursor) || a.fileId - b.fileId,
@@ -18,8 +19,11 @@ export function* sharedDeleted(
   return { entries, hasMore };
 }
 
-export function* findDeleted(parts: Scatter, request: RequestOf<'rfsFindDeleted'>): Task<ResponseOf<'rfsFindDeleted'>> {
-  const pages = yield* askEach(parts, everyNameservice(parts), 'rfsFindDeleted', request);
+export function* findDeleted(
+  scatter: Scatter,
+  request: RequestOf<'rfsFindDeleted'>,
+): Task<ResponseOf<'rfsFindDeleted'>> {
+  const pages = yield* requestEach(scatter, everyNameservice(scatter), 'rfsFindDeleted', request);
   const { entries, hasMore } = joinSorted(
     pages,
     (a, b) => b.deletedMs - a.deletedMs || a.fileId - b.fileId,
@@ -29,9 +33,9 @@ export function* findDeleted(parts: Scatter, request: RequestOf<'rfsFindDeleted'
 }
 
 export function* purgeDeleted(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'rfsPurgeDeleted'>,
 ): Task<ResponseOf<'rfsPurgeDeleted'>> {
-  const answers = yield* askEach(parts, everyNameservice(parts), 'rfsPurgeDeleted', request);
-  return { count: sumOf(answers, 'count'), hasMore: answers.some(({ hasMore }) => hasMore) };
+  const responses = yield* requestEach(scatter, everyNameservice(scatter), 'rfsPurgeDeleted', request);
+  return { count: sumOf(responses, 'count'), hasMore: responses.some(({ hasMore }) => hasMore) };
 }

@@ -10,19 +10,19 @@ import type {
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { SharedDirectory } from '../../namespace/index.js';
 import { settleAll, type Task } from '../../runtime/index.js';
-import { askEach, joinSorted, type Scatter, sumOf } from './parts.js';
+import { joinSorted, requestEach, type Scatter, sumOf } from './scatter.js';
 
 type StatusMethod = 'getFileInfo' | 'getFileLinkInfo' | 'getLocatedFileInfo';
 
-/** The status of a spread directory. Each owner counts its own entries, and the shared ones. */
+/** The merged status of a spread directory. Each owner counts its own children and the shared ones. */
 export function* spreadStatus(
-  parts: Scatter,
+  scatter: Scatter,
   method: StatusMethod,
   request: RequestOf<StatusMethod>,
   directory: SharedDirectory,
 ): Task<ResponseOf<StatusMethod>> {
-  const answers = yield* askEach(parts, directory.owners, method, request);
-  const statuses = answers.flatMap(({ fs }) => fs ?? []);
+  const responses = yield* requestEach(scatter, directory.owners, method, request);
+  const statuses = responses.flatMap(({ fs }) => fs ?? []);
   return { fs: statuses.length === 0 ? undefined : joinStatuses(statuses, directory) };
 }
 
@@ -34,61 +34,67 @@ function joinStatuses(statuses: readonly HdfsFileStatusProto[], { children }: Sh
   };
 }
 
-/** Whether a spread directory is in a mirror's target. All owners have its attributes, so the first response counts. */
+/**
+ * Whether a spread directory is in the target of a mirror. All owners have its attributes, so the first response is
+ * used.
+ */
 export function* spreadMirrorCheck(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'rfsIsInMirrorTarget'>,
   { owners }: SharedDirectory,
 ): Task<ResponseOf<'rfsIsInMirrorTarget'>> {
-  const [first] = yield* askEach(parts, owners, 'rfsIsInMirrorTarget', request);
+  const [first] = yield* requestEach(scatter, owners, 'rfsIsInMirrorTarget', request);
   return { result: first?.result === true };
 }
 
-/** The newest time among the owners counts, so each of them sets it. */
+/** Sets the times of a spread directory on every owner, because reads return the newest time among the owners. */
 export function* spreadTimes(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'setTimes'>,
   { owners }: SharedDirectory,
 ): Task<ResponseOf<'setTimes'>> {
-  yield* askEach(parts, owners, 'setTimes', request);
+  yield* requestEach(scatter, owners, 'setTimes', request);
   return {};
 }
 
-/** A page of a directory that is spread, or has shared directories in it. */
+/** A listing page of a directory that is spread or contains shared directories. */
 export function* dividedListing(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'getListing'>,
   directory: SharedDirectory,
 ): Task<ResponseOf<'getListing'>> {
-  const answers = yield* askEach(parts, directory.owners, 'getListing', request);
-  const { partialListing, remainingEntries } = joinPages(answers.flatMap(({ dirList }) => dirList ?? []));
+  const responses = yield* requestEach(scatter, directory.owners, 'getListing', request);
+  const { partialListing, remainingEntries } = joinPages(responses.flatMap(({ dirList }) => dirList ?? []));
   const shared = partialListing.flatMap((status, at) => {
     const child = directory.children.get(Buffer.from(status.path).toString());
     return child === undefined ? [] : [{ child, at }];
   });
-  const statuses = yield* settleAll(shared.map(({ child }) => ownersStatus(parts, child)));
+  const statuses = yield* settleAll(shared.map(({ child }) => ownersStatus(scatter, child)));
   for (const [position, { at }] of shared.entries()) {
     const status = statuses[position];
     if (isFailure(status) && hasSubcode(status, 'NOT_HERE')) throw new FailureError(status);
     const copy = partialListing[at] as HdfsFileStatusProto;
-    // If its owner is down, the listing shows the copy, which lacks only the time and the number of entries.
+    // If the owner is down, list the local copy, which lacks only the modification time and the number of children.
     if (status !== undefined && !isFailure(status) && status.fileId === copy.fileId)
       partialListing[at] = { ...status, path: copy.path };
   }
   return { dirList: { partialListing, remainingEntries } };
 }
 
-function* ownersStatus(parts: Scatter, directory: SharedDirectory): Task<HdfsFileStatusProto | undefined> {
+function* ownersStatus(scatter: Scatter, directory: SharedDirectory): Task<HdfsFileStatusProto | undefined> {
   const statuses: HdfsFileStatusProto[] = [];
   for (const owner of directory.owners) {
-    const { fs } = yield* parts.ask(owner, 'getFileInfo', { src: directory.path });
+    const { fs } = yield* scatter.request(owner, 'getFileInfo', { src: directory.path });
     if (fs === undefined) return undefined;
     statuses.push(fs);
   }
   return joinStatuses(statuses, directory);
 }
 
-/** Shared directories are in the pages of all owners. Only while there are more pages, the rest may count them twice. */
+/**
+ * Merges listing pages. Shared directories appear in the pages of all owners, so `remainingEntries` may count them more
+ * than once until the last page.
+ */
 function joinPages(pages: readonly DirectoryListingProto[]): DirectoryListingProto {
   const elsewhere = sumOf(pages, 'remainingEntries');
   const { entries, leftOut } = joinSorted(
@@ -99,15 +105,18 @@ function joinPages(pages: readonly DirectoryListingProto[]): DirectoryListingPro
   return { partialListing: entries, remainingEntries: elsewhere + leftOut };
 }
 
-/** The sums over all nameservices with entries below a directory. It has no quota. */
+/**
+ * The content summary of a divided directory, summed over all nameservices with entries below it. Such a directory has
+ * no quota.
+ */
 export function* dividedSummary(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'getContentSummary'>,
   directory: SharedDirectory,
 ): Task<ResponseOf<'getContentSummary'>> {
   const { owners, copies } = below(directory);
-  const answers = yield* askEach(parts, owners, 'getContentSummary', request);
-  const summaries = answers.map(({ summary }) => summary);
+  const responses = yield* requestEach(scatter, owners, 'getContentSummary', request);
+  const summaries = responses.map(({ summary }) => summary);
   return {
     summary: {
       ...(summaries[0] as ContentSummaryProto),
@@ -124,15 +133,15 @@ export function* dividedSummary(
   };
 }
 
-/** The same for getQuotaUsage. */
+/** The quota usage of a divided directory, summed as in `dividedSummary`. */
 export function* dividedUsage(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'getQuotaUsage'>,
   directory: SharedDirectory,
 ): Task<ResponseOf<'getQuotaUsage'>> {
   const { owners, copies } = below(directory);
-  const answers = yield* askEach(parts, owners, 'getQuotaUsage', request);
-  const usages = answers.map(({ usage }) => usage);
+  const responses = yield* requestEach(scatter, owners, 'getQuotaUsage', request);
+  const usages = responses.map(({ usage }) => usage);
   return {
     usage: {
       ...(usages[0] as QuotaUsageProto),
@@ -143,7 +152,10 @@ export function* dividedUsage(
   };
 }
 
-/** The nameservices with entries at or below a directory, and how many directories they count too much: each has all shared ones. */
+/**
+ * The nameservices with entries at or below a directory, and the number of directories that their sums count more than
+ * once, because each nameservice has a copy of every shared directory.
+ */
 function below(directory: SharedDirectory): { owners: number[]; copies: number } {
   const owners = directory.ownersBelow;
   return { owners, copies: (owners.length - 1) * directory.subtree().length };

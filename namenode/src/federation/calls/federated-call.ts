@@ -21,25 +21,25 @@ import { settle, settleAll, type Task, wait } from '../../runtime/index.js';
 import { isUnanswered, isUnreachable, type Leaders, unreachableNameservice } from '../links/index.js';
 import type { FormerOwners } from './former-owners.js';
 import type { HeldCalls, Retry } from './held-calls.js';
-import { ANY_EPOCH, type Scatter } from './parts.js';
 import { type PathFinder, type Plan, type PlannedContext, planOf } from './plan.js';
+import { ANY_EPOCH, type Scatter } from './scatter.js';
 
-/** Each attempt of a procedure freezes paths and writes to the logs. */
+/** The maximum backoff for coordinated calls. Each attempt of a procedure freezes paths and writes to the logs. */
 const LONGEST_PROCEDURE_PAUSE_MS = 500;
 
-/** What happened to the calls that reached this namenode since its start. */
+/** Counters of the federated calls that this namenode has received since startup. */
 export interface FederatedCounts {
-  /** Sent to another nameservice, as a whole or as one part. */
+  /** Requests sent to another nameservice, for a whole call or for a partial result. */
   forwarded: number;
   gathered: number;
-  /** Had to be tried again: frozen, an old mount table, or no leader. */
+  /** Calls that were retried because of a frozen path, an outdated mount table or a missing leader. */
   delayed: number;
 }
 
 export interface FederatedCallDeps {
   readonly machine: StateMachine;
   readonly group: { readonly self: number };
-  /** This nameservice. */
+  /** The client service of this nameservice. */
   readonly local: ClientService;
   readonly find: PathFinder;
   readonly leaders: Leaders;
@@ -49,24 +49,26 @@ export interface FederatedCallDeps {
   readonly listings: Scatter['listings'];
 }
 
-/** A response, or its bytes. They are valid until the task waits again. */
-export type Answer = { readonly response: unknown } | { readonly bytes: Uint8Array };
+/** A response, decoded or as bytes. The bytes are valid only until the task next waits. */
+export type CallResult = { readonly response: unknown } | { readonly bytes: Uint8Array };
 
 const writer = new ByteWriter(1024);
 
-/** One call of a client on its way to the nameservices that answer it. */
+/** Routes one client call to the nameservices that serve it. */
 export class FederatedCall {
-  /** Its last attempt was answered from parts, so no nameservice has counted or audited it. */
+  /**
+   * True if the last attempt was merged from partial results, so that no nameservice has counted or audited the call.
+   */
   isGathered = false;
   private readonly deps: FederatedCallDeps;
   private readonly method: ClientMethod;
   private readonly request: unknown;
   private context: CallContext;
-  /** An earlier attempt may have been done. */
+  /** True if an earlier attempt may have been executed. */
   private isRepeated: boolean;
   private isCoordinated = false;
   private isDelayed = false;
-  /** By nameservice, the epoch in which it had no answer to an earlier attempt. */
+  /** For each nameservice, the epoch in which its retry cache had no response to an earlier attempt. */
   private readonly searched: number[] = [];
 
   constructor(deps: FederatedCallDeps, method: ClientMethod, request: unknown, context: CallContext) {
@@ -77,8 +79,8 @@ export class FederatedCall {
     this.isRepeated = context.retryCount > 0;
   }
 
-  /** Tries until a nameservice has answered, for as long as a call waits for a leader. */
-  answer(): Task<Answer> {
+  /** Retries until a nameservice responds, for at most as long as a call waits for a leader. */
+  respond(): Task<CallResult> {
     return this.deps.held.repeat(
       this.context.user,
       () => this.attempt(),
@@ -86,7 +88,10 @@ export class FederatedCall {
     );
   }
 
-  /** Does not wait for a remote store. The call then goes its way as if the inode were in another group. */
+  /**
+   * Finds a path without waiting for a remote store. After a cache miss, the call is routed as if another nameservice
+   * had the inode.
+   */
   private findInMemory(query: LocateRequestProto): string | undefined {
     const path = this.deps.machine.misses.orMiss(() => this.deps.find(query), 'THROW');
     return path instanceof RowMiss ? undefined : path;
@@ -101,12 +106,12 @@ export class FederatedCall {
     this.isRepeated = true;
     return {
       longestPauseMs: this.isCoordinated ? LONGEST_PROCEDURE_PAUSE_MS : undefined,
-      // The other parts of a count may have worked for long.
+      // Other nameservices may have spent a long time on their partial results, for example for a content summary.
       hasWorked: this.isGathered && isNotHere,
     };
   }
 
-  private *attempt(): Task<Answer> {
+  private *attempt(): Task<CallResult> {
     const { machine, counts } = this.deps;
     const federation = machine.federation as Federation;
     const { method } = this;
@@ -120,25 +125,26 @@ export class FederatedCall {
     this.isGathered = plan.kind === 'GATHER';
     if (plan.kind === 'GATHER') {
       counts.gathered++;
-      return { response: yield* plan.gathering(this.parts(federation, federation.changedEpochOf(plan.path))) };
+      return { response: yield* plan.gathering(this.scatter(federation, federation.changedEpochOf(plan.path))) };
     }
     const owner = ownerIn(plan, federation.self);
     const request = plan.kind === 'COORDINATOR' ? withRealPaths(this.request, plan) : this.request;
-    const mayHaveAnswer =
+    const mayHaveResponse =
       this.isRepeated && plan.kind !== 'ANY' && isChange(callOf(method).route) && hasCallId(this.context);
-    const before = mayHaveAnswer
-      ? yield* this.earlierAnswer(federation, plan, this.isCoordinated ? undefined : owner)
+    const before = mayHaveResponse
+      ? yield* this.earlierResponse(federation, plan, this.isCoordinated ? undefined : owner)
       : undefined;
     if (before !== undefined) return before;
-    // With a newer table, yet another group may have the earlier answer, or the inode.
-    const epoch = mayHaveAnswer || (isLocated && plan.kind === 'LOCATE') ? federation.epoch : undefined;
+    // Require this epoch: under a newer mount table, another nameservice may have the cached response or the inode.
+    const epoch = mayHaveResponse || (isLocated && plan.kind === 'LOCATE') ? federation.epoch : undefined;
     const planned = plan.kind === 'OWNER' && !isLocated ? { plan, federation, request } : undefined;
     return yield* this.send(federation, owner, method, request, epoch, planned);
   }
 
   /**
-   * Asks all groups for the inodes and blocks that the call names. The plan stays `LOCATE` if none has one. Only answers under
-   * the epoch of `federation` count: by an older table the call could go to a group that says that there is no such file.
+   * Queries all nameservices for the inodes and blocks that the call references. The plan stays `LOCATE` if no
+   * nameservice has one. Only responses in the epoch of `federation` count: an older mount table could route the call
+   * to a nameservice that reports the file as missing.
    */
   private *locate(federation: Federation, first: Plan): Task<Plan> {
     const found = new Map<number | undefined, string>();
@@ -154,49 +160,55 @@ export class FederatedCall {
   }
 
   private *pathOf({ table }: Federation, query: LocateRequestProto): Task<string | undefined> {
-    const asked = table.nameservices.filter(({ isRemoved }) => !isRemoved);
-    const answers = yield* settleAll(asked.map((each) => this.deps.leaders.call(each, 'locate', query)));
-    for (const answer of answers)
-      if (!isFailure(answer) && answer.epoch === table.epoch && answer.path !== undefined) return answer.path;
-    for (const [at, answer] of answers.entries()) {
-      if (isFailure(answer)) throw new FailureError(unreachableNameservice((asked[at] as Nameservice).name, answer));
-      if (answer.epoch !== table.epoch) throw new FailureError(NOT_HERE);
+    const requested = table.nameservices.filter(({ isRemoved }) => !isRemoved);
+    const responses = yield* settleAll(requested.map((each) => this.deps.leaders.call(each, 'locate', query)));
+    for (const response of responses)
+      if (!isFailure(response) && response.epoch === table.epoch && response.path !== undefined) return response.path;
+    for (const [at, response] of responses.entries()) {
+      if (isFailure(response))
+        throw new FailureError(unreachableNameservice((requested[at] as Nameservice).name, response));
+      if (response.epoch !== table.epoch) throw new FailureError(NOT_HERE);
     }
     return undefined;
   }
 
   /**
-   * The retry cache stays with the group that has done the call. So a repeated call goes first to the groups that have given
-   * entries away lately, or to all if its inode or block is gone. Each answers from its cache, or refuses with `NOT_HERE`.
+   * Looks for the cached response to a retried call. The retry cache entry stays in the nameservice that executed the
+   * call, so a retry first goes to the nameservices that recently exported entries, or to all if its inode or block no
+   * longer exists. Each nameservice responds from its retry cache, or fails with `NOT_HERE`.
    */
-  private *earlierAnswer(federation: Federation, plan: Plan, except: number | undefined): Task<Answer | undefined> {
+  private *earlierResponse(
+    federation: Federation,
+    plan: Plan,
+    except: number | undefined,
+  ): Task<CallResult | undefined> {
     const { table } = federation;
     for (const nameservice of plan.kind === 'LOCATE' ? federation.numbers : this.deps.formerOwners.of(table)) {
       if (nameservice === except || this.searched[nameservice] === federation.epoch) continue;
-      const answer = yield* settle(this.send(federation, nameservice, this.method, this.request, ANY_EPOCH));
-      if (!isFailure(answer)) return answer;
-      if (isUnreachable(answer) || (answer.code === 'RetriableException' && !hasSubcode(answer, 'NOT_HERE')))
-        throw new FailureError(answer);
+      const response = yield* settle(this.send(federation, nameservice, this.method, this.request, ANY_EPOCH));
+      if (!isFailure(response)) return response;
+      if (isUnreachable(response) || (response.code === 'RetriableException' && !hasSubcode(response, 'NOT_HERE')))
+        throw new FailureError(response);
       this.searched[nameservice] = federation.epoch;
     }
     return undefined;
   }
 
-  private parts(federation: Federation, changedEpoch: number): Scatter {
+  private scatter(federation: Federation, changedEpoch: number): Scatter {
     const call = this;
     return {
       federation,
       listings: this.deps.listings,
       *route<M extends ClientMethod>(method: M, request: RequestOf<M>) {
         const part = new FederatedCall(call.deps, method, request, { ...call.context, isPart: true });
-        return responseIn(yield* part.answer(), method) as ResponseOf<M>;
+        return responseIn(yield* part.respond(), method) as ResponseOf<M>;
       },
-      askMembers: (nameservice, method, request) => {
+      requestMembers: (nameservice, method, request) => {
         const context = { ...this.context, partEpoch: ANY_EPOCH, isPart: true };
         const { members } = federation.table.nameservices[nameservice] as Nameservice;
         return this.deps.leaders.callAll(members, 'forwardToMember', this.message(method, request, context));
       },
-      *ask<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>, epoch = changedEpoch) {
+      *request<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>, epoch = changedEpoch) {
         return responseIn(yield* call.send(federation, nameservice, method, request, epoch), method) as ResponseOf<M>;
       },
     };
@@ -209,7 +221,7 @@ export class FederatedCall {
     request: unknown,
     partEpoch?: number,
     planned?: PlannedContext['planned'],
-  ): Task<Answer> {
+  ): Task<CallResult> {
     const { local, leaders, counts } = this.deps;
     const context =
       partEpoch === undefined
@@ -218,7 +230,7 @@ export class FederatedCall {
     if (to === federation.self) {
       const own: PlannedContext = planned === undefined ? context : { ...context, planned };
       return orThrow(
-        yield* wait<Answer | Failure>((done) =>
+        yield* wait<CallResult | Failure>((done) =>
           local.call(method, request as never, own, {
             reply: (response) => done({ response }),
             replyBytes: (bytes) => done({ bytes }),
@@ -229,11 +241,11 @@ export class FederatedCall {
     }
     counts.forwarded++;
     const nameservice = federation.table.nameservices[to] as Nameservice;
-    const answer = yield* leaders.call(nameservice, 'forward', this.message(method, request, context), context.span);
-    if (!isFailure(answer)) return { bytes: answer.response };
-    if (!isUnreachable(answer)) throw new FailureError(answer);
-    const refusal = unreachableNameservice(nameservice.name, answer);
-    if (!isUnanswered(answer)) throw new FailureError(refusal);
+    const reply = yield* leaders.call(nameservice, 'forward', this.message(method, request, context), context.span);
+    if (!isFailure(reply)) return { bytes: reply.response };
+    if (!isUnreachable(reply)) throw new FailureError(reply);
+    const refusal = unreachableNameservice(nameservice.name, reply);
+    if (!isUnanswered(reply)) throw new FailureError(refusal);
     this.context = { ...this.context, resendCount: (this.context.resendCount ?? 0) + 1 };
     throw new FailureError(isRepeatable(method, context) ? refusal : failure('StandbyException', refusal.message));
   }
@@ -247,17 +259,19 @@ export class FederatedCall {
   }
 }
 
-/** The response as a message. Throws IOException if its bytes are malformed. */
-export function responseIn(answer: Answer, method: ClientMethod): unknown {
-  if ('response' in answer) return answer.response;
+/** Decodes the response if necessary. Throws IOException if its bytes are malformed. */
+export function responseIn(response: CallResult, method: ClientMethod): unknown {
+  if ('response' in response) return response.response;
   try {
     return (protocols.client.methods[method].response as Codec<unknown>).decode(
-      new ByteReader(answer.bytes),
-      answer.bytes.length,
+      new ByteReader(response.bytes),
+      response.bytes.length,
     );
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
-    throw new FailureError(failure('IOException', `Another nameservice's answer to ${method}: ${error.message}`));
+    throw new FailureError(
+      failure('IOException', `Invalid response to ${method} from another nameservice: ${error.message}`),
+    );
   }
 }
 
@@ -267,7 +281,7 @@ function ownerIn(plan: Plan, self: number): number {
   return (plan.kind === 'LOCATE' ? plan.hint : undefined) ?? self;
 }
 
-/** The coordinator does not know where the inodes of other groups are. */
+/** Replaces inode paths with real paths, because the coordinator cannot resolve the inodes of other nameservices. */
 function withRealPaths(request: unknown, { path, destination = [] }: Plan & { kind: 'COORDINATOR' }): unknown {
   const { src, dst } = request as { readonly src: string; readonly dst?: string };
   const real = (text: string, components: readonly string[]): string =>

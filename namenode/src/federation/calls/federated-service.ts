@@ -14,7 +14,7 @@ import type { Federation } from '../../namespace/index.js';
 import { callOf } from '../../routing/index.js';
 import { run, type Task } from '../../runtime/index.js';
 import {
-  type Answer,
+  type CallResult,
   FederatedCall,
   type FederatedCallDeps,
   type FederatedCounts,
@@ -23,7 +23,7 @@ import {
 
 type Recorders = Pick<DispatcherDeps, 'topCalls' | 'audit'>;
 
-/** ClientProtocol for the whole tree, as all endpoints call it once there is a mount table. */
+/** ClientProtocol for the whole federated namespace. All endpoints use it once a mount table exists. */
 export class FederatedService implements ClientService {
   private readonly deps: FederatedCallDeps & Recorders;
 
@@ -35,7 +35,7 @@ export class FederatedService implements ClientService {
     return this.deps.counts;
   }
 
-  /** More of the log was applied. */
+  /** Called after log entries were applied. */
   applied(): void {
     const { machine, formerOwners } = this.deps;
     if (machine.federation !== undefined) formerOwners.observe(machine.federation.table);
@@ -53,32 +53,32 @@ export class FederatedService implements ClientService {
   ): void {
     const { machine, local } = this.deps;
     const federation = machine.federation as Federation;
-    // A state id says nothing about another group, or about a subtree that has moved. Without one, a read is linearizable.
+    // A state id is meaningless for another nameservice or a moved subtree. A read without a state id is linearizable.
     const context = given.stateId === NO_STATE_ID ? given : { ...given, stateId: NO_STATE_ID };
     const { target, audit } = callOf(method);
     if (target === 'ANY') {
       local.call(method, request, context, sink);
       return;
     }
-    const refusal = federation.self < 0 ? notAdded(federation.part.name) : checkRequestSize(method, request);
+    const refusal = federation.self < 0 ? notAdded(federation.participation.name) : checkRequestSize(method, request);
     if (refusal !== undefined) {
       sink.fail(refusal);
       return;
     }
     const call = new FederatedCall(this.deps, method, request, context);
-    run(answerFor(call, method, sink), (answer) => {
+    run(responseFor(call, method, sink), (response) => {
       const client = call.isGathered ? recorded(this.deps, method, audit, request, context, sink) : sink;
-      if (isFailure(answer)) client.fail(answer);
-      else if ('bytes' in answer) client.replyBytes?.(answer.bytes, this.stateId);
-      else client.reply(answer.response as ResponseOf<M>);
+      if (isFailure(response)) client.fail(response);
+      else if ('bytes' in response) client.replyBytes?.(response.bytes, this.stateId);
+      else client.reply(response.response as ResponseOf<M>);
     });
   }
 }
 
-/** The answer in a form that the sink takes. */
-function* answerFor(call: FederatedCall, method: ClientMethod, sink: ReplySink<never>): Task<Answer> {
-  const answer = yield* call.answer();
-  return sink.replyBytes === undefined ? { response: responseIn(answer, method) } : answer;
+/** Runs the call, and returns its response in a form that the sink accepts. */
+function* responseFor(call: FederatedCall, method: ClientMethod, sink: ReplySink<never>): Task<CallResult> {
+  const response = yield* call.respond();
+  return sink.replyBytes === undefined ? { response: responseIn(response, method) } : response;
 }
 
 function notAdded(name: string) {

@@ -3,21 +3,21 @@ import type { MountTable } from '../../generated/mounts.js';
 import { RETRY_EXPIRY_MS } from '../../namespace/index.js';
 
 /**
- * Knows which nameservices have given entries away so lately that they may have the answer to a repeated call about them. The
- * time counts from when this process first saw the export in its mount table, on its own monotonic clock. That is never before
- * the export, whatever the clocks of other machines show.
+ * Tracks the nameservices that exported entries so recently that their retry cache may have the response to a retried
+ * call. The age of an export is measured on this process's monotonic clock, from when the process first saw the export
+ * in its mount table. That is never before the export, regardless of clock skew.
  */
 export class FormerOwners {
   private readonly clock: Clock;
   private table: MountTable | undefined;
-  /** By nameservice. */
+  /** The last export of each nameservice, by nameservice number. */
   private exports: readonly { readonly epoch: number | undefined; readonly seenMs: number }[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
-  /** Takes note of the exports in this namenode's table. */
+  /** Records the exports in this namenode's mount table. */
   observe(table: MountTable): void {
     if (table === this.table) return;
     this.table = table;
@@ -27,7 +27,7 @@ export class FormerOwners {
     });
   }
 
-  /** The numbers of these nameservices, by this table or a newer one. */
+  /** The numbers of the nameservices that recently exported entries, according to `table` or a newer mount table. */
   of(table: MountTable): number[] {
     if (table.epoch > (this.table?.epoch ?? -1)) this.observe(table);
     const sinceMs = this.clock.monotonicMs() - RETRY_EXPIRY_MS;

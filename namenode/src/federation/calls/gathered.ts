@@ -23,22 +23,22 @@ import {
   snapshottableDirectories,
 } from './lists.js';
 import { doEverywhere, inotify, refreshNodes, safeMode } from './operators.js';
-import { ANY_EPOCH, everyNameservice, type Scatter } from './parts.js';
+import { ANY_EPOCH, everyNameservice, type Scatter } from './scatter.js';
 
-/** Answers one call from the answers of several nameservices. */
-export type Gathering = (parts: Scatter) => Task<unknown>;
+/** Computes the response to one call from the partial results of several nameservices. */
+export type Gathering = (scatter: Scatter) => Task<unknown>;
 
-/** The calls about a directory that is divided among nameservices. */
+/** The handlers of calls on a directory that is divided among nameservices. */
 const OF_DIRECTORIES: {
   readonly [M in ClientMethod]?: (
-    parts: Scatter,
+    scatter: Scatter,
     request: RequestOf<M>,
     directory: SharedDirectory,
   ) => Task<ResponseOf<M>>;
 } = {
-  getFileInfo: (parts, request, directory) => spreadStatus(parts, 'getFileInfo', request, directory),
-  getFileLinkInfo: (parts, request, directory) => spreadStatus(parts, 'getFileLinkInfo', request, directory),
-  getLocatedFileInfo: (parts, request, directory) => spreadStatus(parts, 'getLocatedFileInfo', request, directory),
+  getFileInfo: (scatter, request, directory) => spreadStatus(scatter, 'getFileInfo', request, directory),
+  getFileLinkInfo: (scatter, request, directory) => spreadStatus(scatter, 'getFileLinkInfo', request, directory),
+  getLocatedFileInfo: (scatter, request, directory) => spreadStatus(scatter, 'getLocatedFileInfo', request, directory),
   getListing: dividedListing,
   rfsGetEntry: spreadEntry,
   rfsListEntries: dividedKeys,
@@ -49,9 +49,9 @@ const OF_DIRECTORIES: {
   rfsListDeleted: sharedDeleted,
 };
 
-/** The calls about the whole filesystem. */
+/** The handlers of calls on the whole filesystem. */
 const OF_FILESYSTEM: {
-  readonly [M in GatheredMethod]: (parts: Scatter, request: RequestOf<M>) => Task<ResponseOf<M>>;
+  readonly [M in GatheredMethod]: (scatter: Scatter, request: RequestOf<M>) => Task<ResponseOf<M>>;
 } = {
   getBatchedListing: batchedListing,
   listOpenFiles: openFiles,
@@ -60,52 +60,60 @@ const OF_FILESYSTEM: {
   getSnapshottableDirListing: snapshottableDirectories,
   listCorruptFileBlocks: corruptFiles,
   getFsStats: fsStats,
-  getFsReplicatedBlockStats: (parts, request) => blockStats(parts, 'getFsReplicatedBlockStats', request),
-  getFsECBlockGroupStats: (parts, request) => blockStats(parts, 'getFsECBlockGroupStats', request),
+  getFsReplicatedBlockStats: (scatter, request) => blockStats(scatter, 'getFsReplicatedBlockStats', request),
+  getFsECBlockGroupStats: (scatter, request) => blockStats(scatter, 'getFsECBlockGroupStats', request),
   getDatanodeReport: datanodeReport,
   getDatanodeStorageReport: storageReport,
   setSafeMode: safeMode,
-  saveNamespace: (parts, request) => doEverywhere(parts, 'saveNamespace', request),
-  metaSave: (parts, request) => doEverywhere(parts, 'metaSave', request),
+  saveNamespace: (scatter, request) => doEverywhere(scatter, 'saveNamespace', request),
+  metaSave: (scatter, request) => doEverywhere(scatter, 'metaSave', request),
   refreshNodes,
-  getCurrentEditLogTxid: (parts, request) => inotify(parts, 'getCurrentEditLogTxid', request),
-  getEditsFromTxid: (parts, request) => inotify(parts, 'getEditsFromTxid', request),
+  getCurrentEditLogTxid: (scatter, request) => inotify(scatter, 'getCurrentEditLogTxid', request),
+  getEditsFromTxid: (scatter, request) => inotify(scatter, 'getEditsFromTxid', request),
   rfsFindDeleted: findDeleted,
   rfsPurgeDeleted: purgeDeleted,
   renewLease,
-  reportBadBlocks: (parts, request) => tellAll(parts, 'reportBadBlocks', request),
+  reportBadBlocks: (scatter, request) => reportToAll(scatter, 'reportBadBlocks', request),
 };
 
-/** How a call about the whole filesystem is answered. */
+/** The scatter-gather handler of a call on the whole filesystem. */
 export function ofFilesystem(method: GatheredMethod, request: unknown): Gathering {
-  return (parts) => OF_FILESYSTEM[method](parts, request as never);
+  return (scatter) => OF_FILESYSTEM[method](scatter, request as never);
 }
 
-/** How a call about a divided directory is answered; undefined if one nameservice answers it. */
+/** The scatter-gather handler of a call on a divided directory; undefined if a single nameservice serves the call. */
 export function ofDirectory(method: ClientMethod, request: unknown, directory: SharedDirectory): Gathering | undefined {
   const gather = OF_DIRECTORIES[method];
-  return gather && ((parts) => gather(parts, request as never, directory));
+  return gather && ((scatter) => gather(scatter, request as never, directory));
 }
 
-/** The first renewal is the answer, so a nameservice that hangs delays no writer. When it is back, its leases count as renewed. */
-function* renewLease(parts: Scatter, request: RequestOf<'renewLease'>): Task<ResponseOf<'renewLease'>> {
-  const all = everyNameservice(parts);
+/**
+ * Renews the lease in all nameservices, and responds after the first success, so that a hung nameservice delays no
+ * writer. When that nameservice recovers, its leases count as renewed.
+ */
+function* renewLease(scatter: Scatter, request: RequestOf<'renewLease'>): Task<ResponseOf<'renewLease'>> {
+  const all = everyNameservice(scatter);
   const first = yield* wait<ResponseOf<'renewLease'> | Failure>((done) => {
     let left = all.length;
     for (const each of all) {
-      run(parts.ask(each, 'renewLease', request, ANY_EPOCH), (answer) => {
+      run(scatter.request(each, 'renewLease', request, ANY_EPOCH), (response) => {
         if (left === 0) return;
-        left = isFailure(answer) ? left - 1 : 0;
-        if (left === 0) done(answer);
+        left = isFailure(response) ? left - 1 : 0;
+        if (left === 0) done(response);
       });
     }
   });
   return orThrow(first);
 }
 
-/** One nameservice that is down does not stop the others. When it is back, readers report again. */
-function* tellAll<M extends ClientMethod>(parts: Scatter, method: M, request: RequestOf<M>): Task<ResponseOf<M>> {
-  const answers = yield* settleAll(everyNameservice(parts).map((each) => parts.ask(each, method, request, ANY_EPOCH)));
-  const denied = answers.find((answer) => isFailure(answer) && answer.code === 'AccessControlException');
-  return orThrow(denied ?? answers.find((answer) => !isFailure(answer)) ?? (answers[0] as ResponseOf<M>));
+/**
+ * Sends a report to all nameservices, tolerating those that are down. Readers report again after such a nameservice
+ * recovers.
+ */
+function* reportToAll<M extends ClientMethod>(scatter: Scatter, method: M, request: RequestOf<M>): Task<ResponseOf<M>> {
+  const responses = yield* settleAll(
+    everyNameservice(scatter).map((each) => scatter.request(each, method, request, ANY_EPOCH)),
+  );
+  const denied = responses.find((response) => isFailure(response) && response.code === 'AccessControlException');
+  return orThrow(denied ?? responses.find((response) => !isFailure(response)) ?? (responses[0] as ResponseOf<M>));
 }

@@ -26,9 +26,10 @@ export interface PathScope extends Scope {
 }
 
 /**
- * Scatter-gather for the reads that are no calls of ClientProtocol: fsck, exports, events and the console's pages. It finds
- * leaders with `Leaders` and waits in `HeldCalls`, as the calls do. The caller brings the transport, because these answers
- * are streams. They may take hours, so their parts must agree in the `Scope` of the path, and not in the epoch.
+ * Scatter-gather for reads outside ClientProtocol: fsck, namespace exports, events and the console's pages. Like client
+ * calls, these reads find leaders with `Leaders` and wait in `HeldCalls`. The caller provides the transport, because
+ * the responses are streams. A stream may take hours, so the partial results must agree on the `Scope` of the path, not
+ * on the epoch.
  */
 export class Gatherer {
   private readonly deps: GathererDeps;
@@ -37,12 +38,12 @@ export class Gatherer {
     this.deps = deps;
   }
 
-  /** The number of nameservices, with the removed ones; 1 without a federation. */
+  /** The number of nameservices, including removed ones; 1 without a federation. */
   get count(): number {
     return this.deps.machine.federation?.table.nameservices.length || 1;
   }
 
-  /** The numbers of those that can be asked. */
+  /** The numbers of the nameservices that are not removed. */
   get numbers(): number[] {
     return this.federation.numbers;
   }
@@ -51,7 +52,7 @@ export class Gatherer {
     return this.federation.nameOf(nameservice);
   }
 
-  /** Throws FailureError for a path whose place only its owner knows. */
+  /** The scope of a path. Throws FailureError for an inode path, which only the inode's owner can resolve. */
   scopeOf(path: string): PathScope {
     if (/^\/+\.reserved\/+\.inodes/.test(path)) {
       throw new FailureError(needsOneNameservice(`${path} names an inode by its id. Use its path`));
@@ -59,7 +60,7 @@ export class Gatherer {
     return { ...scopeOf(this.federation, path), path };
   }
 
-  /** Runs `work`, and again if it has failed because entries below the path have changed their owner. */
+  /** Runs `work`, and retries it if it fails because entries below the path have moved to another nameservice. */
   gather<T>(path: string, user: string, work: (scope: PathScope) => Task<T>): Task<T> {
     return this.deps.held.repeat(
       user,
@@ -69,29 +70,29 @@ export class Gatherer {
   }
 
   /**
-   * The answer of a nameservice's leader, which calls `beginPart`. Throws its refusal.
-   * @param scope undefined for an answer that does not depend on owners
+   * Requests a partial result from a nameservice's leader, which calls `beginPart`. Throws the leader's error.
+   * @param scope undefined if the result does not depend on ownership
    */
-  ask<T>(nameservice: number, scope: PathScope | undefined, user: string, send: Send<T>): Task<T> {
+  request<T>(nameservice: number, scope: PathScope | undefined, user: string, send: Send<T>): Task<T> {
     return this.deps.held.repeat(
       user,
-      () => this.askOnce(nameservice, scope, send),
-      // If only the leader has other owners, one of the two tables is about to catch up.
+      () => this.requestOnce(nameservice, scope, send),
+      // If only the leader sees different owners, one of the two mount tables is about to catch up.
       ({ code }) => (code === 'RetriableException' && this.checkOwners(scope) === undefined ? {} : undefined),
     );
   }
 
   /**
-   * Like `checkPart`, before the first read of the tree. It also refuses while a prepared move or rename concerns the path.
-   * One that is prepared later does no harm: the rows that it freezes were current after the scan had begun.
+   * Like `checkPart`, for use before the first read of the tree. Also fails while a prepared move or rename affects the
+   * path. One that is prepared later is harmless: the rows that it freezes were current after the scan began.
    */
   beginPart(scope: Pick<PathScope, 'path' | 'fingerprint'>): Failure | undefined {
     return this.checkPart(scope) ?? (isScopeFrozen(this.federation, scope.path) ? BUSY : undefined);
   }
 
   /**
-   * Refuses to answer a part, unless this namenode leads and knows the same owners as the sender. Call it with each read
-   * of the tree.
+   * Rejects a request for a partial result, unless this namenode is the leader and sees the same owners as the sender.
+   * Must be called for each read of the tree.
    */
   checkPart(scope: Pick<PathScope, 'path' | 'fingerprint'> | undefined): Failure | undefined {
     return this.deps.group.leading ? this.checkOwners(scope) : NOT_LEADING;
@@ -101,12 +102,12 @@ export class Gatherer {
     return this.deps.machine.federation as Federation;
   }
 
-  private *askOnce<T>(number: number, scope: PathScope | undefined, send: Send<T>): Task<T> {
+  private *requestOnce<T>(number: number, scope: PathScope | undefined, send: Send<T>): Task<T> {
     orThrow(this.checkOwners(scope));
     const nameservice = this.federation.table.nameservices[number] as Nameservice;
-    const answer = yield* this.deps.leaders.ask(nameservice, send);
-    if (!isFailure(answer)) return answer;
-    const refusal = isUnreachable(answer) ? unreachableNameservice(nameservice.name, answer) : answer;
+    const response = yield* this.deps.leaders.request(nameservice, send);
+    if (!isFailure(response)) return response;
+    const refusal = isUnreachable(response) ? unreachableNameservice(nameservice.name, response) : response;
     throw new FailureError(this.checkOwners(scope) ?? refusal);
   }
 

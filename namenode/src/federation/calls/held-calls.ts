@@ -2,24 +2,24 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError } from '@rfs/base/failure';
 import { Sleepers, type Task } from '../../runtime/index.js';
 
-/** The pause before the next attempt starts at the first of these and grows. Most freezes last a few ms. */
+/** The initial and the maximum backoff between attempts. Most freezes last a few milliseconds. */
 const FIRST_PAUSE_MS = 2;
 const LONGEST_PAUSE_MS = 50;
 
 export interface HeldLimits {
-  /** How long a call is repeated after its first refusal. */
+  /** How long a call is retried after its first failure. */
   readonly heldCallMs: number;
   readonly maxWaiting: number;
 }
 
-/** How a call goes on after a refusal. */
+/** How a failed call is retried. */
 export interface Retry {
   readonly longestPauseMs?: number | undefined;
-  /** The attempt has worked and not waited, so its time does not count. */
+  /** True if the attempt spent its time working, not waiting, so that the time does not count towards the deadline. */
   readonly hasWorked?: boolean;
 }
 
-/** The calls that pause before their next attempt. One user may have half of the places. */
+/** The calls that are backing off before their next attempt. One user may occupy at most half of the slots. */
 export class HeldCalls {
   private readonly sleepers: Sleepers;
   private readonly clock: Clock;
@@ -33,8 +33,8 @@ export class HeldCalls {
   }
 
   /**
-   * Makes attempts until one succeeds. Throws the last refusal if `retryAfter` returns undefined for it, or if there is no
-   * time or no place to wait. Throws StandbyException once this is closed.
+   * Retries until an attempt succeeds. Throws the last error if `retryAfter` returns undefined for it, if the deadline
+   * has passed, or if no slot is free. Throws StandbyException after `close`.
    */
   *repeat<T>(user: string, attempt: () => Task<T>, retryAfter: (refusal: Failure) => Retry | undefined): Task<T> {
     const { clock, limits } = this;

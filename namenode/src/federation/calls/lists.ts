@@ -3,21 +3,21 @@ import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { corruptFilesOfAll } from '../../admin/index.js';
 import { batchedPages } from '../../clients/index.js';
 import { settle, type Task } from '../../runtime/index.js';
-import { askEach, everyNameservice, joinSorted, type Scatter } from './parts.js';
+import { everyNameservice, joinSorted, requestEach, type Scatter } from './scatter.js';
 
 const byId = (a: { readonly id: number }, b: { readonly id: number }): number => a.id - b.id;
 
-/** Lists each path wherever it is. A refusal that may pass is that of the whole call. */
+/** Lists each path in the nameservice that owns it. A retriable error for any path fails the whole call. */
 export function* batchedListing(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'getBatchedListing'>,
 ): Task<ResponseOf<'getBatchedListing'>> {
-  const pages = batchedPages(request, parts.listings.batchedListingLimit, parts.listings.listingLimit);
+  const pages = batchedPages(request, scatter.listings.batchedListingLimit, scatter.listings.listingLimit);
   let step = pages.next();
   while (!step.done) {
     const [src, after] = step.value;
     const page = yield* settle(
-      parts.route('getListing', { src, startAfter: Buffer.from(after), needLocation: request.needLocation }),
+      scatter.route('getListing', { src, startAfter: Buffer.from(after), needLocation: request.needLocation }),
     );
     if (isFailure(page) && ['RetriableException', 'StandbyException'].includes(page.code)) throw new FailureError(page);
     step = pages.next(isFailure(page) ? page : page.dirList);
@@ -25,45 +25,45 @@ export function* batchedListing(
   return orThrow(step.value);
 }
 
-/** An inode keeps its id when it moves, so the pages by id miss nothing. */
-export function* openFiles(parts: Scatter, request: RequestOf<'listOpenFiles'>): Task<ResponseOf<'listOpenFiles'>> {
+/** Merges the open files by inode id. An inode keeps its id when it moves, so paging by id misses no file. */
+export function* openFiles(scatter: Scatter, request: RequestOf<'listOpenFiles'>): Task<ResponseOf<'listOpenFiles'>> {
   const { entries, hasMore } = joinSorted(
-    yield* askEach(parts, everyNameservice(parts), 'listOpenFiles', request),
+    yield* requestEach(scatter, everyNameservice(scatter), 'listOpenFiles', request),
     byId,
   );
   return { entries, hasMore, types: request.types };
 }
 
 export function* encryptionZones(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'listEncryptionZones'>,
 ): Task<ResponseOf<'listEncryptionZones'>> {
-  const answers = yield* askEach(parts, everyNameservice(parts), 'listEncryptionZones', request);
+  const responses = yield* requestEach(scatter, everyNameservice(scatter), 'listEncryptionZones', request);
   const page = joinSorted(
-    answers.map(({ zones, hasMore }) => ({ entries: zones, hasMore })),
+    responses.map(({ zones, hasMore }) => ({ entries: zones, hasMore })),
     byId,
   );
   return { zones: page.entries, hasMore: page.hasMore };
 }
 
 export function* reencryptions(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'listReencryptionStatus'>,
 ): Task<ResponseOf<'listReencryptionStatus'>> {
-  const answers = yield* askEach(parts, everyNameservice(parts), 'listReencryptionStatus', request);
+  const responses = yield* requestEach(scatter, everyNameservice(scatter), 'listReencryptionStatus', request);
   const page = joinSorted(
-    answers.map(({ statuses, hasMore }) => ({ entries: statuses, hasMore })),
+    responses.map(({ statuses, hasMore }) => ({ entries: statuses, hasMore })),
     byId,
   );
   return { statuses: page.entries, hasMore: page.hasMore };
 }
 
 export function* snapshottableDirectories(
-  parts: Scatter,
+  scatter: Scatter,
   request: RequestOf<'getSnapshottableDirListing'>,
 ): Task<ResponseOf<'getSnapshottableDirListing'>> {
-  const answers = yield* askEach(parts, everyNameservice(parts), 'getSnapshottableDirListing', request);
-  const found = answers
+  const responses = yield* requestEach(scatter, everyNameservice(scatter), 'getSnapshottableDirListing', request);
+  const found = responses
     .flatMap(({ snapshottableDirList }) => snapshottableDirList?.snapshottableDirListing ?? [])
     .sort(
       (a, b) =>
@@ -72,16 +72,16 @@ export function* snapshottableDirectories(
   return found.length === 0 ? {} : { snapshottableDirList: { snapshottableDirListing: found } };
 }
 
-/** The pages of one nameservice after those of the other. */
+/** Lists corrupt files, paging through one nameservice after another. */
 export function* corruptFiles(
-  parts: Scatter,
+  scatter: Scatter,
   { path, cookie }: RequestOf<'listCorruptFileBlocks'>,
 ): Task<ResponseOf<'listCorruptFileBlocks'>> {
-  const pages = corruptFilesOfAll(everyNameservice(parts), cookie);
+  const pages = corruptFilesOfAll(everyNameservice(scatter), cookie);
   let step = pages.next();
   while (!step.done) {
     const { nameservice, ...from } = step.value;
-    step = pages.next((yield* parts.ask(nameservice, 'listCorruptFileBlocks', { path, ...from })).corrupt);
+    step = pages.next((yield* scatter.request(nameservice, 'listCorruptFileBlocks', { path, ...from })).corrupt);
   }
   return { corrupt: step.value };
 }

@@ -3,7 +3,7 @@ import type { BlockManager } from '../../blocks/index.js';
 import { pathOf, type StateMachine } from '../../namespace/index.js';
 import type { PathFinder } from './plan.js';
 
-/** Finds the inodes and blocks that this nameservice owns, and shared directories. */
+/** Resolves the paths of the inodes and blocks that this nameservice owns, and of shared directories. */
 export function localPaths(machine: StateMachine, blocks: Pick<BlockManager, 'ownerOf'>): PathFinder {
   return ({ inodeId, blockId }) => {
     const id = inodeId ?? blocks.ownerOf(blockId as BlockId);

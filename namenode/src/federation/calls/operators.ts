@@ -5,48 +5,51 @@ import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service'
 import { needsOneNameservice } from '../../namespace/index.js';
 import { settleAll, type Task } from '../../runtime/index.js';
 import { refusalOfMembers } from '../links/index.js';
-import { askAvailable } from './datanodes.js';
-import { ANY_EPOCH, askEach, everyNameservice, type Scatter } from './parts.js';
+import { requestAvailable } from './datanodes.js';
+import { ANY_EPOCH, everyNameservice, requestEach, type Scatter } from './scatter.js';
 
-/** The filesystem is in safe mode while any nameservice is. To tell that, one that is down is left out. */
-export function* safeMode(parts: Scatter, request: RequestOf<'setSafeMode'>): Task<ResponseOf<'setSafeMode'>> {
-  const answers =
+/** The filesystem is in safe mode while any nameservice is. SAFEMODE_GET ignores nameservices that are down. */
+export function* safeMode(scatter: Scatter, request: RequestOf<'setSafeMode'>): Task<ResponseOf<'setSafeMode'>> {
+  const responses =
     request.action === SafeModeActionProto.SAFEMODE_GET
-      ? yield* askAvailable(parts, 'setSafeMode', request)
-      : yield* askEach(parts, everyNameservice(parts), 'setSafeMode', request, ANY_EPOCH);
-  const on = answers.filter(({ result }) => result).length;
-  return { result: request.action === SafeModeActionProto.SAFEMODE_ENTER ? on === answers.length : on > 0 };
+      ? yield* requestAvailable(scatter, 'setSafeMode', request)
+      : yield* requestEach(scatter, everyNameservice(scatter), 'setSafeMode', request, ANY_EPOCH);
+  const on = responses.filter(({ result }) => result).length;
+  return { result: request.action === SafeModeActionProto.SAFEMODE_ENTER ? on === responses.length : on > 0 };
 }
 
-/** An order that all nameservices must carry out, and that may be repeated. */
+/** Runs an idempotent command on all nameservices. */
 export function* doEverywhere<M extends ClientMethod>(
-  parts: Scatter,
+  scatter: Scatter,
   method: M,
   request: RequestOf<M>,
 ): Task<ResponseOf<M>> {
-  const [answer] = yield* askEach(parts, everyNameservice(parts), method, request, ANY_EPOCH);
-  return answer as ResponseOf<M>;
+  const [response] = yield* requestEach(scatter, everyNameservice(scatter), method, request, ANY_EPOCH);
+  return response as ResponseOf<M>;
 }
 
-/** Each namenode has its own lists of hosts, and tools ask only those that they know. One that is down reads them at its start. */
-export function* refreshNodes(parts: Scatter, request: RequestOf<'refreshNodes'>): Task<ResponseOf<'refreshNodes'>> {
-  const { federation } = parts;
-  const own = yield* parts.ask(federation.self, 'refreshNodes', request, ANY_EPOCH);
-  const others = everyNameservice(parts).filter((each) => each !== federation.self);
-  const groups = yield* settleAll(others.map((each) => parts.askMembers(each, 'refreshNodes', request)));
+/**
+ * Forwards refreshNodes to all namenodes, because each has its own host lists and tools call only the namenodes that
+ * they know. A namenode that is down reads its lists at startup.
+ */
+export function* refreshNodes(scatter: Scatter, request: RequestOf<'refreshNodes'>): Task<ResponseOf<'refreshNodes'>> {
+  const { federation } = scatter;
+  const own = yield* scatter.request(federation.self, 'refreshNodes', request, ANY_EPOCH);
+  const others = everyNameservice(scatter).filter((each) => each !== federation.self);
+  const groups = yield* settleAll(others.map((each) => scatter.requestMembers(each, 'refreshNodes', request)));
   for (const [at, group] of groups.entries()) {
     orThrow(refusalOfMembers(federation.nameOf(others[at] as number), orThrow(group)));
   }
   return own;
 }
 
-/** A transaction id is a position in one log. */
+/** Serves inotify only with a single nameservice, because a transaction id is a position in one log. */
 export function* inotify<M extends ClientMethod>(
-  parts: Scatter,
+  scatter: Scatter,
   method: M,
   request: RequestOf<M>,
 ): Task<ResponseOf<M>> {
-  if (everyNameservice(parts).length === 1) return yield* parts.ask(ROOT_GROUP, method, request);
+  if (everyNameservice(scatter).length === 1) return yield* scatter.request(ROOT_GROUP, method, request);
   const next = 'Use "rfs events", or /events at the HTTP port of any namenode';
   throw new FailureError(needsOneNameservice(`inotify would show the changes of only one of them. ${next}`));
 }

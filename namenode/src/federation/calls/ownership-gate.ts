@@ -8,28 +8,31 @@ import { type Federation, NOT_HERE, type StateMachine } from '../../namespace/in
 import { callOf, isChange } from '../../routing/index.js';
 import { retryIdOf } from '../../runtime/index.js';
 import { isUnreachable } from '../links/index.js';
-import { ANY_EPOCH } from './parts.js';
 import { type PathFinder, type Plan, type PlannedContext, planOf } from './plan.js';
+import { ANY_EPOCH } from './scatter.js';
 
 export interface OwnershipGateDeps {
   readonly machine: StateMachine;
   readonly find: PathFinder;
   readonly group: Pick<Group, 'readIndex'>;
-  /** Answers from this group's state. */
+  /** Serves calls from this nameservice's state. */
   readonly dispatcher: Pick<Dispatcher, 'serve' | 'serveIf'>;
-  /** The handler of a rename or a delete that changes several groups. */
+  /** The handler of a rename or a delete that changes several nameservices. */
   readonly coordinated: (method: ClientMethod) => Handler<ClientMethod, unknown>;
-  /** Says why this nameservice cannot take the newest mount table; undefined if it can. */
+  /** Returns the reason why this nameservice cannot install the newest mount table; undefined if it can. */
   readonly outdated: () => string | undefined;
-  /** Gets the path of each call that this nameservice answers. */
+  /** Records the path of each call that this nameservice serves. */
   readonly count: (path: readonly string[]) => void;
-  /** Calls `done` when all groups have the root group's shared attributes, or with the reason why one has not. */
+  /**
+   * Calls `done` once all nameservices have the root group's shared attributes, or with the reason why one does not.
+   */
   readonly whenPublished: (done: (refusal: Failure | undefined) => void) => void;
 }
 
 /**
- * Stands between the router and the dispatcher, once there is a mount table. It refuses with `NOT_HERE` what this nameservice must not answer by the state
- * from which it would answer. For a change `apply` checks that again.
+ * Checks ownership between the router and the dispatcher, once a mount table exists. Fails a call with `NOT_HERE` if,
+ * in the state that would serve the call, this nameservice does not own the target. For writes, `apply` repeats the
+ * check.
  */
 export class OwnershipGate {
   private readonly deps: OwnershipGateDeps;
@@ -47,7 +50,7 @@ export class OwnershipGate {
     else this.serveRemembered(method, request, context, sink);
   }
 
-  /** The search for the answer to a repeated call. It must not carry the call out, even if the path is back here. */
+  /** Serves a retry cache lookup. The call must not be executed, even if this nameservice owns the path again. */
   private serveRemembered(
     method: ClientMethod,
     request: unknown,
@@ -55,7 +58,7 @@ export class OwnershipGate {
     sink: ReplySink<unknown>,
   ): void {
     const { machine, group, dispatcher } = this.deps;
-    const admit = () => (machine.wasCarriedOut(retryIdOf(context), context.callId) ? { context, sink } : NOT_HERE);
+    const admit = () => (machine.wasExecuted(retryIdOf(context), context.callId) ? { context, sink } : NOT_HERE);
     group.readIndex({
       readable: () => dispatcher.serveIf(method, request, sink, admit),
       refused: (refusal) => sink.fail(refusal),
@@ -79,7 +82,7 @@ export class OwnershipGate {
     }
     if (plan.kind === 'COORDINATOR') return { context, sink, handler: coordinated(method) };
     if ('path' in plan && plan.path !== undefined) this.deps.count(plan.path);
-    // A handler may read later, when the entries are gone.
+    // A handler may read asynchronously, after the entries have moved to another nameservice.
     const isLostNow = (): boolean => {
       const now = machine.federation as Federation;
       return now.table !== federation.table && !admits(now, planOf(now, find, method, request), context);
@@ -117,7 +120,7 @@ function admits(federation: Federation, plan: Plan, { partEpoch, isPart }: CallC
     case 'COORDINATOR':
       return federation.self === ROOT_GROUP;
     case 'LOCATE':
-      // No group has it, and the handler says so in the words of HDFS.
+      // No nameservice has the inode or block, so let the handler return HDFS's error.
       return partEpoch !== undefined;
     case 'GATHER':
       return partEpoch !== undefined && !federation.isFrozen(plan.path, plan.reach);
@@ -126,13 +129,16 @@ function admits(federation: Federation, plan: Plan, { partEpoch, isPart }: CallC
   }
 }
 
-/** True for a repeated change from a namenode that has no mount table yet. It has not asked the former owners for their answer. */
+/**
+ * True for a retried write from a namenode that has no mount table yet, and so has not checked the retry caches of the
+ * former owners.
+ */
 function isUnsearched(plan: Plan, method: ClientMethod, context: CallContext): boolean {
   if (context.retryCount <= 0 || context.partEpoch !== undefined || plan.kind === 'ANY') return false;
   return isChange(callOf(method).route) && hasCallId(context);
 }
 
-/** True for a change that the other groups copy from the root group. */
+/** True for a write that the other nameservices copy from the root group. */
 function changesShared(federation: Federation, plan: Plan, method: ClientMethod): boolean {
   if (plan.kind !== 'OWNER') return false;
   if (plan.path === undefined) return callOf(method).target === 'SHARED';

@@ -5,21 +5,23 @@ import { type Federation, type Reach, renamedPath, splitPath } from '../../names
 import { callOf, type GatheredMethod } from '../../routing/index.js';
 import { type Gathering, ofDirectory, ofFilesystem } from './gathered.js';
 
-/** Who answers a call. */
+/** The routing decision for a call. */
 export type Plan =
-  /** Whichever nameservice has got it. */
+  /** Served by whichever nameservice received the call. */
   | { readonly kind: 'ANY' }
-  /** `path` is undefined for state that is not in the tree. */
+  /** Served by `owner`. `path` is undefined for state that is not in the tree. */
   | { readonly kind: 'OWNER'; readonly owner: number; readonly path?: readonly string[]; readonly reach: Reach }
   /** The call changes several nameservices. */
   | { readonly kind: 'COORDINATOR'; readonly path: readonly string[]; readonly destination?: readonly string[] }
   | { readonly kind: 'GATHER'; readonly gathering: Gathering; readonly path: readonly string[]; readonly reach: Reach }
-  /** The call names an inode or a block whose place is not known. That is probably at `hint`. */
+  /** The call references an inode or a block whose nameservice is unknown. `hint` is the most likely nameservice. */
   | { readonly kind: 'LOCATE'; readonly query: LocateRequestProto; readonly hint: number | undefined };
 
-/** The context of a call for which this namenode has found the owner. The plan is not forwarded to other namenodes. */
+/**
+ * The context of a call for which this namenode has determined the owner. The plan is not forwarded to other namenodes.
+ */
 export interface PlannedContext extends CallContext {
-  /** It holds for this request, as long as the namespace has this `Federation`. */
+  /** The plan, which is valid for this request while the namespace has this `Federation`. */
   readonly planned?: { readonly plan: Plan; readonly federation: Federation; readonly request: unknown };
 }
 
@@ -28,7 +30,7 @@ export type PathFinder = (query: LocateRequestProto) => string | undefined;
 
 const ANY: Plan = { kind: 'ANY' };
 
-/** Decides by the mount table where a call goes. */
+/** Routes a call according to the mount table. */
 export function planOf(federation: Federation, find: PathFinder, method: ClientMethod, request: unknown): Plan {
   const { target: targetOf } = callOf(method);
   if (targetOf === 'ANY') return ANY;
@@ -60,9 +62,12 @@ export function planOf(federation: Federation, find: PathFinder, method: ClientM
   return gathering === undefined ? { kind: 'OWNER', owner, path, reach } : { kind: 'GATHER', gathering, path, reach };
 }
 
-/** The components without `/.reserved/raw` and `/.reserved/.inodes`, or what to do if they are not known. */
+/**
+ * Resolves `/.reserved/raw` and `/.reserved/.inodes` to real path components. Returns a plan if that is not possible
+ * here.
+ */
 function realPath(text: string, find: PathFinder): readonly string[] | Plan {
-  // Every group refuses it.
+  // Any nameservice rejects a relative path.
   if (!text.startsWith('/')) return ANY;
   const components = splitPath(text);
   if (components[0] !== '.reserved') return components;

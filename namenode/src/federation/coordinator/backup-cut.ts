@@ -5,21 +5,22 @@ import type { PinnedStateProto } from '../../generated/backup.js';
 import { runAll, type Task } from '../../runtime/index.js';
 import type { Procedure, Procedures } from './procedures.js';
 
-/** Makes the leader of a nameservice pin its present state. Throws its refusal. */
+/** Makes the leader of a nameservice pin its current state. Throws the leader's error. */
 export type PinState = (nameservice: number) => Task<PinnedStateProto>;
 
-const DISTURBED = failure('RetriableException', 'The mount table has changed while the backup began');
+const TABLE_CHANGED = failure('RetriableException', 'The mount table changed while the backup was starting');
 
 /**
- * Pins one state of each nameservice, so that together they are a consistent cut: all have the same epoch, so every move and
- * every rename between them is in both sides or in neither. Other procedures wait while the states are pinned.
+ * PinnedStates one state of each nameservice, to form a consistent cut: all states have the same epoch, so every move and
+ * rename between nameservices is included on both sides or on neither. Other procedures wait while the states are being
+ * pinned.
  */
 export function* cutBackup(
   procedures: Procedures,
   numbers: readonly number[],
   pin: PinState,
 ): Task<PinnedStateProto[]> {
-  // The first time starts threads and flushes the stores. No rename has to wait for that.
+  // The first pin starts threads and flushes the stores. It runs outside the procedure, so that no rename waits for it.
   yield* runAll(numbers.map(pin));
   return yield* procedures.run((procedure) => pinAll(procedure, pin));
 }
@@ -28,11 +29,12 @@ function* pinAll(procedure: Procedure, pin: PinState): Task<PinnedStateProto[]> 
   const { numbers, epoch } = procedure.federation;
   yield* procedure.needs(numbers.filter((number) => number !== ROOT_GROUP));
   const parts = yield* runAll(numbers.map(pin));
-  // Shared attributes change without a procedure. A root group that lacks some of them counts as outdated.
+  // Shared attributes change without a procedure. Pin the root group again if it lacks some, or it would count as
+  // outdated.
   const { attributesVersion } = (parts[ROOT_GROUP] as PinnedStateProto).state;
   if (parts.some(({ state }) => state.attributesVersion > attributesVersion))
     parts[ROOT_GROUP] = yield* pin(ROOT_GROUP);
-  // Only a newer leader of the root group can have decided something.
-  if (parts.some(({ state }) => state.epoch !== epoch)) throw new FailureError(DISTURBED);
+  // The epochs differ only if a newer leader of the root group has made a decision.
+  if (parts.some(({ state }) => state.epoch !== epoch)) throw new FailureError(TABLE_CHANGED);
   return parts;
 }

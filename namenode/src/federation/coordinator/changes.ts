@@ -2,7 +2,7 @@ import { FailureError } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import { hasCallId } from '@rfs/protocol/service';
-import { type EntryRecord, Intent, type PrepareAnswer, type PrepareCommand } from '../../generated/mounts.js';
+import { type EntryRecord, Intent, type PrepareCommand, type PrepareResponse } from '../../generated/mounts.js';
 import {
   idOfRecord,
   NOT_HERE,
@@ -14,7 +14,7 @@ import {
 } from '../../namespace/index.js';
 import { retryIdOf, rowsOrRefusal, type Task } from '../../runtime/index.js';
 import { type PathFinder, planOf } from '../calls/index.js';
-import type { Copy, CopyOrder } from './copy.js';
+import type { Copy, CopyRequest } from './copy.js';
 import type { Groups } from './groups.js';
 import type { Client, Procedure } from './procedures.js';
 import { isBeingMerged, mergeIsRunning } from './retention.js';
@@ -26,15 +26,15 @@ export interface ChangeDeps {
   readonly find: PathFinder;
   readonly groups: Groups;
   readonly migrator: Pick<SubtreeMigrator, 'progress'>;
-  readonly startCopy: (order: CopyOrder) => Copy;
+  readonly startCopy: (request: CopyRequest) => Copy;
   /** rfs.federation.rename.max-entries */
   readonly maxRenamedEntries: number;
 }
 
-/** A client's call in the form in which participants get it. */
+/** A client's call, in the form that is sent to the participants. */
 type Change = Pick<PrepareCommand, 'rename' | 'rename2' | 'deletion'>;
 
-/** Carries out a rename or a delete that changes several groups. Returns the verdict of the call, or throws its refusal. */
+/** Executes a rename or a delete that changes several nameservices. Returns the call's result, or throws its error. */
 export function* changeGroups(
   deps: ChangeDeps,
   procedure: Procedure,
@@ -42,7 +42,7 @@ export function* changeGroups(
   method: ClientMethod,
   request: unknown,
 ): Task<boolean> {
-  const wasDone = (): boolean => deps.machine.wasCarriedOut(retryIdOf(context), context.callId, [kind]);
+  const wasDone = (): boolean => deps.machine.wasExecuted(retryIdOf(context), context.callId, [kind]);
   if (hasCallId(context) && rowsOrRefusal(deps.machine.misses, wasDone)) return true;
   const { federation } = procedure;
   const plan = rowsOrRefusal(deps.machine.misses, () => planOf(federation, deps.find, method, request));
@@ -81,7 +81,10 @@ function changeOf(method: ClientMethod, request: unknown): Change {
   };
 }
 
-/** The source freezes the entry, its rows are copied, and the destination checks them in the place of the entry. */
+/**
+ * Renames across nameservices: the source freezes the entry, its rows are copied, and the destination validates the
+ * rename against the copied rows.
+ */
 function* renameAcross(
   deps: ChangeDeps,
   procedure: Procedure,
@@ -99,14 +102,14 @@ function* renameAcross(
   const { path } = from;
   const entry = from.directories[0] as EntryRecord;
   const move = deps.migrator.progress?.copy;
-  if (move?.order.source === source && move.order.target === target) {
+  if (move?.request.source === source && move.request.target === target) {
     const withdrawal = { procedureId: procedure.id, entry };
     while (!(yield* move.step(true, withdrawal)));
   }
   const copy = deps.startCopy({ procedureId: procedure.id, source, target, entry });
   try {
     while (!(yield* copy.step(true)));
-    // The source has checked what a move to the trash needs.
+    // The source has already checked the permissions for a move to the trash.
     const rename2 = change.rename2 && { ...change.rename2, toTrash: false };
     const to = yield* procedure.prepare(target, { intent: Intent.IMPORT_ENTRY, ...change, rename2, path });
     if (to.verdict !== undefined) return to.verdict;
@@ -117,7 +120,7 @@ function* renameAcross(
   }
 }
 
-/** The directories above the destination become shared. No entry changes its owner. */
+/** Renames a shared directory. The ancestors of the destination become shared, and no entry changes its owner. */
 function* renameShared(
   deps: ChangeDeps,
   procedure: Procedure,
@@ -136,13 +139,13 @@ function* renameShared(
   } = yield* procedure.prepare(target, { intent: Intent.RENAME_SHARED_HERE, ...change });
   if (verdict !== undefined) return verdict;
   const others = numbers.filter((number) => number !== target);
-  const answers = yield* procedure.prepareEach(others, {
+  const responses = yield* procedure.prepareEach(others, {
     intent: Intent.RENAME_SHARED,
     ...change,
     path,
     directories: added,
   });
-  if (!areAllPrepared(answers)) return false;
+  if (!areAllPrepared(responses)) return false;
   const components = splitPath(path as string);
   const last = added.at(-1);
   const parent =
@@ -157,7 +160,7 @@ function* renameShared(
   return true;
 }
 
-/** Each group checks and removes its own part. */
+/** Deletes a shared directory. Each nameservice checks and removes the entries that it owns. */
 function* deleteShared(
   deps: ChangeDeps,
   procedure: Procedure,
@@ -165,7 +168,7 @@ function* deleteShared(
   directory: SharedDirectory,
 ): Task<boolean> {
   const { numbers } = deps.groups;
-  // What is in a trash has had its time, and may be unable to leave its nameservice (trash.ts).
+  // Entries in a trash have already had their grace period, and may be unable to leave their nameservice (trash.ts).
   const isRetained = deps.machine.limits.deleteRetentionMs > 0 && !directory.components.includes('.Trash');
   if (isRetained && isBeingMerged(procedure.federation, directory))
     throw new FailureError(mergeIsRunning(directory.path));
@@ -179,6 +182,6 @@ function* deleteShared(
   return true;
 }
 
-function areAllPrepared(answers: readonly PrepareAnswer[]): boolean {
-  return answers.every(({ verdict }) => verdict === undefined);
+function areAllPrepared(responses: readonly PrepareResponse[]): boolean {
+  return responses.every(({ verdict }) => verdict === undefined);
 }

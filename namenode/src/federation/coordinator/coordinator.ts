@@ -14,7 +14,7 @@ import { planOf } from '../calls/index.js';
 import { checkDatanodesFederate } from '../datanodes/index.js';
 import { cutBackup, type PinState } from './backup-cut.js';
 import { changeGroups } from './changes.js';
-import { Copy, type CopyOrder } from './copy.js';
+import { Copy, type CopyRequest } from './copy.js';
 import { Groups, type GroupsDeps } from './groups.js';
 import { type Client, Procedures } from './procedures.js';
 import { Recovery } from './recovery.js';
@@ -24,7 +24,7 @@ import { mergeForDeletion, mergeIsRunning } from './retention.js';
 import { SubtreeMigrator } from './subtree-migrator.js';
 import { mountTrash } from './trash.js';
 
-/** How long a change of shared attributes waits for a group that does not answer, and the pause between two looks. */
+/** How long a change of shared attributes waits for an unresponsive nameservice, and the interval between checks. */
 const PUBLISH_MS = 10_000;
 const RETRY_MS = 100;
 
@@ -33,21 +33,24 @@ export interface CoordinatorDeps extends GroupsDeps {
   readonly find: PathFinder;
   readonly random: Random;
   readonly blocks: Pick<BlockManager, 'datanodeReport' | 'safeMode'>;
-  /** The name that this group gets when the first other one is added. */
+  /** The name that this nameservice takes when a second one is added. */
   readonly rootName: string;
   readonly maxRenamedEntries: number;
 }
 
-/** What the leader of the root group does for the federation, during one term. All that it must remember is in the mount table. */
+/**
+ * The federation's coordinator, which runs on the root group's leader for one term. All its durable state is in the
+ * mount table.
+ */
 export class Coordinator {
   readonly groups: Groups;
   readonly migrator: SubtreeMigrator;
   private readonly deps: CoordinatorDeps;
   private readonly procedures: Procedures;
   private readonly pauses: Sleepers;
-  /** The ids of the copies under way. */
+  /** The procedure ids of the copies in progress. */
   private readonly copies = new Set<number>();
-  /** The groups for which a correcting decision waits. */
+  /** The nameservices for which a corrective decision is pending. */
   private readonly correcting = new Set<number>();
   private seen: Federation | undefined;
 
@@ -61,40 +64,50 @@ export class Coordinator {
     this.pauses = new Sleepers(deps.clock);
   }
 
-  /** Before the first nameservice is added, a table in which this group owns everything. */
+  /**
+   * The current federation. Until a nameservice is added, this is a mount table in which the root group owns
+   * everything.
+   */
   get federation(): Federation {
     const { machine, rootName: name, participant } = this.deps;
     if (machine.federation !== undefined) return machine.federation;
     const root = { id: ROOT_INODE_ID, parent: 0, name: '', ranges: [wholeRange(0)] };
     const table = { epoch: 0, nameservices: [{ name, members: participant.members }], directories: [root], moves: [] };
-    return new Federation(table, Federation.empty(name).part);
+    return new Federation(table, Federation.empty(name).participation);
   }
 
-  /** More of the log was applied. */
+  /** Called after log entries were applied. */
   applied(): void {
     const { seen } = this;
     const { federation } = this.deps.machine;
     if (federation === undefined) return;
     this.seen = federation;
-    if (federation.table === seen?.table && federation.part.attributesVersion === seen.part.attributesVersion) return;
+    if (
+      federation.table === seen?.table &&
+      federation.participation.attributesVersion === seen.participation.attributesVersion
+    )
+      return;
     this.groups.refresh();
     if (seen === undefined) this.migrator.start();
     else this.migrator.wake();
   }
 
-  /** `contact` is any namenode of the new group. Returns its name, also if it was added before. */
+  /** Adds the Raft group of the namenode `contact` as a nameservice. Returns its name, even if it was already added. */
   *add(contact: NameserviceMember, user: string): Task<string> {
     const { deps, groups } = this;
     orThrow(checkDatanodesFederate(deps.blocks));
     const members = yield* membersOfNewGroup(groups, contact);
-    // Before the first decision there is none that this group could have missed.
+    // Before the first decision, the root group cannot have missed one.
     if (deps.machine.federation === undefined) deps.blocks.safeMode.confirmEpoch();
     return yield* this.procedures.run((procedure) =>
       addNameservice({ machine: deps.machine, clock: deps.clock, groups }, procedure, members, user),
     );
   }
 
-  /** Returns the id of the move, which then runs in the background. RetriableException means that it is worth asking again. */
+  /**
+   * Accepts a move, which then runs in the background, and returns its id. The caller should retry after a
+   * RetriableException.
+   */
   move(request: MoveRequest): Task<number> {
     const { deps, groups } = this;
     return this.procedures.run((procedure) =>
@@ -102,13 +115,15 @@ export class Coordinator {
     );
   }
 
-  /** Takes the next step to remove a nameservice. RetriableException means that it is worth asking again. */
+  /** Performs the next step of removing a nameservice. The caller should retry after a RetriableException. */
   remove(request: RequestOf<'rfsRemoveNameservice'>, user: string): Task<ResponseOf<'rfsRemoveNameservice'>> {
     const { groups, migrator, procedures } = this;
     return removeNameservice({ groups, migrator, procedures, clock: this.deps.clock }, this.federation, request, user);
   }
 
-  /** Compares the groups with the newest mount table. If `isConfirmed`, the outdated ones take it. */
+  /**
+   * Compares the nameservices with the newest mount table. With `isConfirmed`, the outdated ones install that table.
+   */
   recover(isConfirmed: boolean, offset = 0): Task<ResponseOf<'rfsRecoverFederation'>> {
     const { groups, procedures } = this;
     const { machine, blocks, leaders } = this.deps;
@@ -119,10 +134,10 @@ export class Coordinator {
   *cancel(moveId: number): Task<void> {
     if (yield* this.migrator.end(moveId, MoveState.CANCELLED)) return;
     if (this.federation.table.moves.some(({ id, state }) => id === moveId && state === MoveState.CANCELLED)) return;
-    throw new FailureError(failure('HadoopIllegalArgumentException', `No move with the id ${moveId} waits or runs`));
+    throw new FailureError(failure('HadoopIllegalArgumentException', `No running or queued move has the id ${moveId}`));
   }
 
-  /** A rename or a delete that changes several groups. Returns its verdict. */
+  /** Executes a rename or a delete that changes several nameservices, and returns its result. */
   *change(client: Client, method: ClientMethod, request: unknown): Task<boolean> {
     const { groups, migrator, startCopy, procedures } = this;
     const { machine, clock, find, maxRenamedEntries } = this.deps;
@@ -142,12 +157,12 @@ export class Coordinator {
     throw new FailureError(BUSY);
   }
 
-  /** Returns the states of all nameservices for a backup. */
+  /** PinnedStates and returns a consistent cut of all nameservices for a backup. */
   cutBackup(pin: PinState): Task<PinnedStateProto[]> {
     return cutBackup(this.procedures, this.federation.numbers, pin);
   }
 
-  /** Waits until every group has the shared attributes as they are now. */
+  /** Waits until every nameservice has the current shared attributes. */
   *published(): Task<void> {
     const { groups } = this;
     const { clock } = this.deps;
@@ -156,7 +171,7 @@ export class Coordinator {
     for (const nameservice of groups.numbers) {
       for (let result = yield* settle(groups.current(nameservice)); isFailure(result); ) {
         if (clock.monotonicMs() >= deadlineMs) {
-          const text = `The change is stored, but does not hold in ${groups.federation.nameOf(nameservice)} yet. ${result.message}`;
+          const text = `The change is stored, but is not yet in effect in ${groups.federation.nameOf(nameservice)}. ${result.message}`;
           throw new FailureError(failure('RetriableException', text));
         }
         yield* this.pauses.sleep(RETRY_MS);
@@ -171,17 +186,21 @@ export class Coordinator {
     this.pauses.close();
   }
 
-  private readonly startCopy = (order: CopyOrder): Copy => new Copy(this.groups, this.copies, order);
+  private readonly startCopy = (request: CopyRequest): Copy => new Copy(this.groups, this.copies, request);
 
-  /** Ends what an earlier leader or a lost message has left in a group, and follows its members. What fails is seen again. */
+  /**
+   * Handles a nameservice's status: aborts the imports and prepared procedures left by an earlier leader or a lost
+   * message, and updates the member addresses. Failed steps are retried with the next status.
+   */
   private reported(nameservice: number, status: GroupStatusProto): void {
     const { epoch, preparedId, importIds, members } = status;
     const { groups, correcting } = this;
     for (const procedureId of importIds) {
-      if (!this.copies.has(procedureId)) run(groups.ask(nameservice, 'abortImport', { procedureId }), () => undefined);
+      if (!this.copies.has(procedureId))
+        run(groups.request(nameservice, 'abortImport', { procedureId }), () => undefined);
     }
     const known = groups.federation.table.nameservices[nameservice]?.members;
-    // A group that was restored alone gets the addresses of the others with the next table.
+    // A nameservice that was restored alone receives the addresses of the others with the next mount table.
     const needsTable = preparedId !== undefined || (status.lacksAddresses && !groups.federation.lacksAddresses);
     if ((!needsTable && addressesOf(members) === addressesOf(known)) || correcting.has(nameservice)) return;
     correcting.add(nameservice);

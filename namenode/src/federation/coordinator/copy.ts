@@ -3,40 +3,40 @@ import type { EntryPage } from '../../generated/mounts.js';
 import { run, type Task } from '../../runtime/index.js';
 import type { Groups } from './groups.js';
 
-/** The entries that one group exports and another imports. */
-export interface CopyOrder extends Pick<ExportRequestProto, 'procedureId' | 'range' | 'entry'> {
+/** The entries that one nameservice exports and another imports. */
+export interface CopyRequest extends Pick<ExportRequestProto, 'procedureId' | 'range' | 'entry'> {
   readonly source: number;
   readonly target: number;
 }
 
-/** Carries pages from the leader of one group to that of another. */
+/** Copies pages of entries from the source nameservice's leader to the destination's leader. */
 export class Copy {
-  /** The entries that were sent. One that changes is sent again. */
+  /** The number of entries sent. An entry that changes during the copy is sent, and counted, again. */
   entryCount = 0;
-  readonly order: CopyOrder;
+  readonly request: CopyRequest;
   private readonly groups: Groups;
   private readonly running: Set<number>;
   private nextPage = 0;
   private unsent: EntryPage | undefined;
 
   /** `running` has the ids of the imports that must not be aborted. */
-  constructor(groups: Groups, running: Set<number>, order: CopyOrder) {
+  constructor(groups: Groups, running: Set<number>, request: CopyRequest) {
     this.groups = groups;
     this.running = running;
-    this.order = order;
-    running.add(order.procedureId);
+    this.request = request;
+    running.add(request.procedureId);
   }
 
   /**
-   * Copies one page, and returns true if the target has caught up with a page that was read now. After a refusal it can be
-   * called again, except after `COPY_LOST`.
-   * @param isFrozen the source has prepared, so after it has caught up nothing changes any more
+   * Copies one page. Returns true if the destination has caught up, as of a page read in this call. May be retried
+   * after any error except `COPY_LOST`.
+   * @param isFrozen true if the source has prepared, so that nothing changes once the destination has caught up
    */
   *step(isFrozen: boolean, withdrawal?: WithdrawalProto): Task<boolean> {
     const { groups } = this;
-    const { procedureId, range, entry, source, target } = this.order;
+    const { procedureId, range, entry, source, target } = this.request;
     const isFresh = this.unsent === undefined;
-    this.unsent ??= yield* groups.ask(source, 'exportPage', {
+    this.unsent ??= yield* groups.request(source, 'exportPage', {
       procedureId,
       page: this.nextPage,
       range,
@@ -45,20 +45,23 @@ export class Copy {
       withdrawal,
     });
     const page = this.unsent;
-    yield* groups.ask(target, 'importPage', { procedureId, epoch: groups.federation.epoch, range, page });
+    yield* groups.request(target, 'importPage', { procedureId, epoch: groups.federation.epoch, range, page });
     this.unsent = undefined;
     this.nextPage++;
     this.entryCount += page.entries.length;
     return isFresh && page.isCaughtUp;
   }
 
-  /** If these calls are lost, the export ends after a time, and the import when its group next reports it. */
+  /**
+   * Ends the export, and aborts the import unless it was committed. If these requests are lost, the export times out,
+   * and the import is aborted when its nameservice next reports it.
+   */
   end(): void {
     const { groups } = this;
-    const { procedureId, source, target } = this.order;
+    const { procedureId, source, target } = this.request;
     const isCommitted = groups.federation.table.nameservices[target]?.decision?.procedureId === procedureId;
     this.running.delete(procedureId);
-    run(groups.ask(source, 'endExport', { procedureId }), () => undefined);
-    if (!isCommitted) run(groups.ask(target, 'abortImport', { procedureId }), () => undefined);
+    run(groups.request(source, 'endExport', { procedureId }), () => undefined);
+    if (!isCommitted) run(groups.request(target, 'abortImport', { procedureId }), () => undefined);
   }
 }

@@ -25,7 +25,7 @@ import {
 } from '../links/index.js';
 import type { Participant } from '../participant.js';
 
-/** How often each group is asked for its status; sooner after it has not answered. */
+/** The interval between status requests to each nameservice, and the shorter interval after a failure. */
 const POLL_MS = 1000;
 const RETRY_MS = 100;
 
@@ -34,32 +34,37 @@ export interface GroupsDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly leaders: Leaders;
-  /** The root group's own. */
+  /** The root group's own participant. */
   readonly participant: Pick<Participant, 'call' | 'members' | 'heardOf'>;
-  /** True while the root group's first access policies are still to come. The other groups keep theirs meanwhile. */
+  /**
+   * True until the root group has loaded its first access policies. The other nameservices keep theirs in the meantime.
+   */
   readonly awaitsPolicies: () => boolean;
 }
 
-/** What the coordinator knows of one group. */
+/** The coordinator's view of one nameservice. */
 export interface GroupState {
-  /** Its last answer. */
+  /** The last status that the nameservice returned. */
   status: GroupStatusProto | undefined;
-  /** Why the last call has failed; undefined if it was answered. */
+  /** The error of the last request; undefined if the request succeeded. */
   problem: Failure | undefined;
 }
 
-/** Keeps the mount table, the shared attributes and the access policies of every group up to date, and follows their status. */
+/**
+ * Distributes the mount table, the shared attributes and the access policies to every nameservice, and polls their
+ * status.
+ */
 export class Groups {
-  /** By nameservice. */
+  /** Indexed by nameservice number. */
   readonly states: GroupState[] = [];
   private readonly deps: GroupsDeps;
   private readonly reported: (nameservice: number, status: GroupStatusProto) => void;
   private readonly pollers: Sleepers;
-  /** Those who wait for the next answer of any group. */
+  /** The tasks that wait for the next status of any nameservice. */
   private readonly listeners: Sleepers;
   private closed = false;
 
-  /** `reported` gets every status of a group that has the newest table. */
+  /** `reported` is called with every status of a nameservice that has the newest mount table. */
   constructor(deps: GroupsDeps, reported: Groups['reported']) {
     this.deps = deps;
     this.reported = reported;
@@ -75,7 +80,7 @@ export class Groups {
     return this.federation.numbers;
   }
 
-  /** The table or the attributes have changed, or a group should be looked at now. */
+  /** Polls all nameservices now, for example because the mount table or the shared attributes have changed. */
   refresh(): void {
     while (this.states.length < this.federation.table.nameservices.length) {
       const nameservice = this.states.push({ status: undefined, problem: undefined }) - 1;
@@ -84,8 +89,11 @@ export class Groups {
     this.pollers.wakeAll();
   }
 
-  /** One call to the leader of a group. Throws its refusal, and RetriableException if it has no leader. */
-  *ask<M extends GroupMethod>(
+  /**
+   * Sends one request to a nameservice's leader. Throws the leader's error, or RetriableException if there is no
+   * leader.
+   */
+  *request<M extends GroupMethod>(
     group: number | Nameservice,
     method: M,
     request: GroupRequest<M>,
@@ -94,26 +102,29 @@ export class Groups {
     if (this.closed)
       throw new FailureError(failure('StandbyException', 'This namenode no longer leads the root group'));
     const nameservice = typeof group === 'number' ? this.deps.machine.federation?.table.nameservices[group] : group;
-    const answer =
+    const response =
       group === ROOT_GROUP
         ? yield* wait<GroupResponse<M> | Failure>((done) =>
             participant.call(method, request, { reply: done, fail: done }),
           )
         : yield* leaders.call(nameservice as Nameservice, method, request);
-    if (!isFailure(answer)) return answer;
+    if (!isFailure(response)) return response;
     throw new FailureError(
-      nameservice && isUnreachable(answer) ? unreachableNameservice(nameservice.name, answer) : answer,
+      nameservice && isUnreachable(response) ? unreachableNameservice(nameservice.name, response) : response,
     );
   }
 
-  /** Waits until a group has the present table, attributes and policies. Throws at once while it is known not to answer. */
+  /**
+   * Waits until a nameservice has the current mount table, attributes and policies. Throws immediately if the
+   * nameservice is known to be unresponsive.
+   */
   *current(nameservice: number): Task<void> {
-    const { epoch, part } = this.federation;
+    const { epoch, participation } = this.federation;
     while (nameservice !== ROOT_GROUP) {
       const { status, problem } = this.states[nameservice] ?? {};
       if (problem !== undefined) throw new FailureError(problem);
       const hasTable =
-        status !== undefined && status.epoch >= epoch && status.attributesVersion >= part.attributesVersion;
+        status !== undefined && status.epoch >= epoch && status.attributesVersion >= participation.attributesVersion;
       if (hasTable && this.hasPolicies(status)) return;
       yield* this.listeners.sleep(POLL_MS);
     }
@@ -128,14 +139,14 @@ export class Groups {
   private *poll(nameservice: number): Task<void> {
     const state = this.states[nameservice] as GroupState;
     while (this.numbers.includes(nameservice)) {
-      const answer = yield* settle(this.update(nameservice, state));
-      state.problem = isFailure(answer) ? answer : undefined;
-      state.status = isFailure(answer) ? state.status : answer;
-      const isCurrent = !isFailure(answer) && !this.isBehind(answer);
-      if (isCurrent) this.reported(nameservice, answer);
+      const response = yield* settle(this.update(nameservice, state));
+      state.problem = isFailure(response) ? response : undefined;
+      state.status = isFailure(response) ? state.status : response;
+      const isCurrent = !isFailure(response) && !this.isBehind(response);
+      if (isCurrent) this.reported(nameservice, response);
       this.listeners.wakeAll();
-      if (isFailure(answer)) yield* this.pollers.sleep(RETRY_MS);
-      else if (!this.isBehind(answer) || nameservice === ROOT_GROUP) yield* this.pollers.sleep(POLL_MS);
+      if (isFailure(response)) yield* this.pollers.sleep(RETRY_MS);
+      else if (!this.isBehind(response) || nameservice === ROOT_GROUP) yield* this.pollers.sleep(POLL_MS);
     }
     state.status = undefined;
     state.problem = removedNameservice(this.federation.nameOf(nameservice));
@@ -144,14 +155,17 @@ export class Groups {
   private *update(nameservice: number, state: GroupState): Task<GroupStatusProto> {
     const status = yield* this.updateTable(nameservice, state);
     const command = nameservice === ROOT_GROUP ? undefined : this.policiesFor(status);
-    return command ? this.verified(nameservice, yield* this.ask(nameservice, 'installPolicies', command)) : status;
+    return command ? this.verified(nameservice, yield* this.request(nameservice, 'installPolicies', command)) : status;
   }
 
   private hasPolicies({ policiesDigest }: GroupStatusProto): boolean {
     return policiesDigest === this.deps.machine.tree.authorizer?.digest || this.deps.awaitsPolicies();
   }
 
-  /** The command that gives a group the root group's policies and their age. Undefined if it has both. */
+  /**
+   * The command that sends the root group's policies and their confirmation time to a nameservice; undefined if both
+   * are current.
+   */
   private policiesFor(status: GroupStatusProto): SetPoliciesCommand | undefined {
     const own = policiesOf(this.deps.machine.tree);
     if (own === undefined) return this.hasPolicies(status) ? undefined : { digest: '' };
@@ -163,16 +177,16 @@ export class Groups {
 
   private *updateTable(nameservice: number, { status: last, problem }: GroupState): Task<GroupStatusProto> {
     const mayInstall = nameservice !== ROOT_GROUP && last !== undefined && problem === undefined && this.isBehind(last);
-    const known = mayInstall ? last : this.verified(nameservice, yield* this.ask(nameservice, 'status', {}));
+    const known = mayInstall ? last : this.verified(nameservice, yield* this.request(nameservice, 'status', {}));
     if (nameservice === ROOT_GROUP || !this.isBehind(known)) return known;
     const { federation } = this;
-    const lacksAttributes = known.attributesVersion < federation.part.attributesVersion;
+    const lacksAttributes = known.attributesVersion < federation.participation.attributesVersion;
     const attributes = lacksAttributes
       ? rowsOrRefusal(this.deps.machine.misses, () => sharedAttributes(this.deps.machine.tree, federation))
       : undefined;
     return this.verified(
       nameservice,
-      yield* this.ask(nameservice, 'installTable', { table: federation.table, attributes }),
+      yield* this.request(nameservice, 'installTable', { table: federation.table, attributes }),
     );
   }
 
@@ -181,7 +195,7 @@ export class Groups {
     const name = this.federation.nameOf(nameservice);
     if (status.name !== name || status.clusterId !== machine.identity?.clusterId) {
       throw new FailureError(
-        failure('IOException', `Another group answers at the addresses of the nameservice ${name}`),
+        failure('IOException', `A different Raft group responds at the addresses of the nameservice ${name}`),
       );
     }
     this.deps.participant.heardOf(status);
@@ -190,6 +204,6 @@ export class Groups {
   }
 
   private isBehind({ epoch, attributesVersion }: GroupStatusProto): boolean {
-    return epoch < this.federation.epoch || attributesVersion < this.federation.part.attributesVersion;
+    return epoch < this.federation.epoch || attributesVersion < this.federation.participation.attributesVersion;
   }
 }

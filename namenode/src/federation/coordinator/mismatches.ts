@@ -4,19 +4,19 @@ import { type Federation, overlap } from '../../namespace/index.js';
 import { runAll, type Task } from '../../runtime/index.js';
 import type { Groups } from './groups.js';
 
-/** A group that answers, as `Groups.ask` names it. */
-export type Contact = Parameters<Groups['ask']>[0];
+/** A responding nameservice, in the form that `Groups.ask` accepts. */
+export type Contact = Parameters<Groups['request']>[0];
 
 export interface OutdatedGroup {
   readonly contact: Contact;
-  /** By its own table, and by the newest one. */
+  /** The federation according to the nameservice's own mount table (`old`) and to the newest one (`wanted`). */
   readonly old: Federation;
   readonly wanted: Federation;
 }
 
-/** The directories that have got entries in an outdated group, which it does not have. */
+/** The directories in which an outdated nameservice lacks entries that the newest mount table assigns to it. */
 export function missingIn({ old, wanted }: OutdatedGroup): RfsMismatchProto[] {
-  const { self, part } = wanted;
+  const { self, participation } = wanted;
   const missing = [...wanted.shared.values()].filter(({ id, components, ranges, renamedEpoch }) => {
     const own = ranges.filter(({ owner }) => owner === self);
     const before = old.shared.get(id)?.ranges;
@@ -25,12 +25,12 @@ export function missingIn({ old, wanted }: OutdatedGroup): RfsMismatchProto[] {
       : old.ownerOf(components) !== self;
     return own.length > 0 && (isGained || renamedEpoch > old.epoch);
   });
-  return missing.map(({ path }) => ({ kind: Kind.MISSING, nameservice: part.name, path }));
+  return missing.map(({ path }) => ({ kind: Kind.MISSING, nameservice: participation.name, path }));
 }
 
 /**
- * Reads all entries of an outdated group, and asks `others` for each. Returns those that it must give up, by inode id, but none
- * that is in such a directory.
+ * Scans all entries of an outdated nameservice, and looks each one up in `others`. Returns, by inode id, the topmost
+ * entries that the nameservice must give up; their descendants are omitted.
  */
 export function* surplusIn(
   groups: Groups,
@@ -46,30 +46,31 @@ export function* surplusIn(
   };
   let from: Uint8Array | undefined;
   do {
-    const page = yield* groups.ask(contact, 'inodePage', { from });
+    const page = yield* groups.request(contact, 'inodePage', { from });
     from = page.next && Uint8Array.from(page.next);
     const inodes = page.inodes.filter(({ id }) => !wanted.shared.has(id));
-    const answers = yield* runAll(others.map((other) => groups.ask(other, 'findInodes', { inodes })));
-    const kept = new Map(answers.flatMap(({ found }) => found.map(({ id, path }) => [id, path])));
+    const responses = yield* runAll(others.map((other) => groups.request(other, 'findInodes', { inodes })));
+    const kept = new Map(responses.flatMap(({ found }) => found.map(({ id, path }) => [id, path])));
     const given = inodes.filter((inode) => kept.has(inode.id) || isForeign(inode) || directories.has(inode.parent));
     for (const { id, isDirectory } of given) if (isDirectory) directories.add(id);
     const topmost = given.filter(({ parent }) => !directories.has(parent));
     for (const { id, parent } of topmost) parents.set(id, parent);
-    const asked = topmost.map((inode) => ({ ...inode, blockId: undefined }));
-    for (const { id, path = `the deleted inode ${id}` } of (yield* groups.ask(contact, 'findInodes', { inodes: asked }))
-      .found) {
+    const requested = topmost.map((inode) => ({ ...inode, blockId: undefined }));
+    for (const { id, path = `the deleted inode ${id}` } of (yield* groups.request(contact, 'findInodes', {
+      inodes: requested,
+    })).found) {
       const kind = kept.has(id) ? Kind.DOUBLED : Kind.DROPPED;
-      surplus.set(id, { kind, nameservice: wanted.part.name, path, keptPath: kept.get(id) });
+      surplus.set(id, { kind, nameservice: wanted.participation.name, path, keptPath: kept.get(id) });
     }
   } while (from !== undefined);
-  // After a rename, the entries of a directory may come before its own.
+  // After a rename, a directory's children may be listed before the directory itself.
   for (const [id, parent] of parents) if (directories.has(parent)) surplus.delete(id);
   return surplus;
 }
 
 /**
- * The entries below those of `surplusIn` that none of `others` has. They are given up with their directory, so their only copy is
- * lost. This reads all entries again, because an entry may come before the directories above it.
+ * The descendants of the entries from `surplusIn` that none of `others` has. They are dropped with their directory, so
+ * their only copy is lost. Scans all entries again, because an entry may be listed before its ancestors.
  */
 export function* droppedBelow(
   groups: Groups,
@@ -87,19 +88,20 @@ export function* droppedBelow(
   };
   let from: Uint8Array | undefined;
   do {
-    const page = yield* groups.ask(contact, 'inodePage', { from });
+    const page = yield* groups.request(contact, 'inodePage', { from });
     from = page.next && Uint8Array.from(page.next);
     const listed = page.inodes.filter(({ id }) => !wanted.shared.has(id) && !surplus.has(id));
-    const own = yield* groups.ask(contact, 'findInodes', {
+    const own = yield* groups.request(contact, 'findInodes', {
       inodes: listed.map((each) => ({ ...each, blockId: undefined })),
     });
     const paths = new Map(
       own.found.flatMap(({ id, path }) => (path !== undefined && isBelowTop(path) ? [[id, path]] : [])),
     );
     const inodes = listed.filter(({ id }) => paths.has(id));
-    const answers = yield* runAll(others.map((other) => groups.ask(other, 'findInodes', { inodes })));
-    for (const { found } of answers) for (const { id } of found) paths.delete(id);
-    for (const path of paths.values()) dropped.push({ kind: Kind.DROPPED, nameservice: wanted.part.name, path });
+    const responses = yield* runAll(others.map((other) => groups.request(other, 'findInodes', { inodes })));
+    for (const { found } of responses) for (const { id } of found) paths.delete(id);
+    for (const path of paths.values())
+      dropped.push({ kind: Kind.DROPPED, nameservice: wanted.participation.name, path });
   } while (from !== undefined);
   return dropped;
 }

@@ -9,19 +9,19 @@ import type {
   EntryRecord,
   MountTable,
   Nameservice,
-  PrepareAnswer,
   PrepareCommand,
+  PrepareResponse,
 } from '../../generated/mounts.js';
 import { type Caller, CommandKind, type Federation } from '../../namespace/index.js';
 import { type Proposer, ReplyingSink, runAll, settle, settleAll, type Task, wait } from '../../runtime/index.js';
 import type { Groups } from './groups.js';
-import { Turns } from './turns.js';
+import { ProcedureScheduler } from './procedure-scheduler.js';
 
-/** The call of a client that a procedure carries out. */
+/** The client call that a procedure executes. */
 export interface Client {
   readonly caller: Caller;
   readonly context: CallContext;
-  /** The command that would do it in one group. */
+  /** The command that would execute the call within a single nameservice. */
   readonly kind: CommandKind;
 }
 
@@ -29,11 +29,11 @@ export interface Client {
 export interface Outcome extends Partial<Pick<MountTable, 'nameservices' | 'directories' | 'moves'>> {
   /** The directories that become shared. */
   readonly added?: EntryRecord[];
-  /** For a move, see Decision. */
+  /** The totals of a move; see Decision. */
   readonly totals?: Uint8Array | undefined;
-  /** The groups that may have the answers to repeated calls about entries which they do not own afterwards. */
+  /** The nameservices whose retry cache may have responses for entries that they no longer own after the decision. */
   readonly exporters?: readonly number[];
-  /** For a rename between groups, its source and its destination. */
+  /** The source and the destination of a rename between nameservices. */
   readonly renamed?: readonly (readonly string[])[];
 }
 
@@ -42,24 +42,24 @@ export interface ProcedureDeps {
   readonly blocks: Pick<BlockManager, 'safeMode'>;
   readonly proposer: Proposer;
   readonly random: Random;
-  /** The table of a filesystem that has none yet. */
+  /** The current federation, with an implicit mount table if the filesystem has none yet. */
   readonly federation: () => Federation;
 }
 
 /**
- * One two-phase commit. Groups prepare under the present epoch, and one entry of the root group begins the next epoch. A
- * group commits if that table names the procedure as its last decision, and aborts otherwise. So a new leader needs to know
- * nothing about its predecessor's procedures: any decision ends them.
+ * One two-phase commit. Nameservices prepare in the current epoch, and one log entry of the root group starts the next
+ * epoch. A nameservice commits if the new mount table lists the procedure as its last decision, and aborts otherwise. A
+ * new leader therefore needs no knowledge of its predecessor's procedures: any decision ends them.
  */
 export class Procedure {
   readonly id: number;
-  /** It stays the same until the decision. */
+  /** The federation at the start of the procedure, which does not change until the decision. */
   readonly federation: Federation;
   private readonly deps: ProcedureDeps;
   private readonly client: Client | undefined;
-  /** By name, the groups that have prepared, or may have. */
+  /** The names of the nameservices that have prepared, or may have. */
   private readonly participants = new Set<string>();
-  /** A group has refused to prepare, or has not answered. */
+  /** True if a nameservice has refused to prepare or has not responded. */
   private isVetoed = false;
   private isDecided = false;
 
@@ -70,21 +70,23 @@ export class Procedure {
     this.federation = deps.federation();
   }
 
-  /** Throws unless these groups answer and have the table. Called first, so that nothing is frozen in vain. */
+  /**
+   * Throws unless these nameservices respond and have the current mount table. Called first, to avoid needless freezes.
+   */
   *needs(nameservices: readonly number[]): Task<void> {
     for (const nameservice of nameservices) yield* this.deps.groups.current(nameservice);
   }
 
-  /** Throws the group's refusal. */
+  /** Prepares one nameservice. Throws the nameservice's error. */
   *prepare(
     group: number | Nameservice,
-    part: Pick<PrepareCommand, 'intent'> & Partial<PrepareCommand>,
-  ): Task<PrepareAnswer> {
+    fields: Pick<PrepareCommand, 'intent'> & Partial<PrepareCommand>,
+  ): Task<PrepareResponse> {
     const { groups } = this.deps;
     assert(!this.isDecided, `procedure ${this.id} prepares after its decision`);
     const name = typeof group === 'number' ? this.federation.nameOf(group) : group.name;
     if (typeof group === 'number') yield* groups.current(group);
-    const command = { procedureId: this.id, epoch: this.federation.epoch, directories: [], ...part };
+    const command = { procedureId: this.id, epoch: this.federation.epoch, directories: [], ...fields };
     const { client } = this;
     const caller = client && {
       user: client.caller.user,
@@ -92,19 +94,19 @@ export class Procedure {
       clientMachine: client.context.clientAddress,
     };
     const callerContext = client?.context.callerContext;
-    const answer = yield* settle(groups.ask(group, 'prepare', { command, caller, callerContext }));
-    if (isFailure(answer) ? hasSubcode(answer, 'UNREACHABLE_NAMESERVICE') : answer.verdict === undefined)
+    const response = yield* settle(groups.request(group, 'prepare', { command, caller, callerContext }));
+    if (isFailure(response) ? hasSubcode(response, 'UNREACHABLE_NAMESERVICE') : response.verdict === undefined)
       this.participants.add(name);
-    this.isVetoed ||= isFailure(answer);
-    return orThrow(answer);
+    this.isVetoed ||= isFailure(response);
+    return orThrow(response);
   }
 
-  /** The same for several groups side by side. */
-  *prepareEach(nameservices: readonly number[], part: Parameters<Procedure['prepare']>[1]): Task<PrepareAnswer[]> {
-    return yield* runAll(nameservices.map((nameservice) => this.prepare(nameservice, part)));
+  /** Prepares several nameservices in parallel. */
+  *prepareEach(nameservices: readonly number[], fields: Parameters<Procedure['prepare']>[1]): Task<PrepareResponse[]> {
+    return yield* runAll(nameservices.map((nameservice) => this.prepare(nameservice, fields)));
   }
 
-  /** Commits. If it throws, the decision may still be made. */
+  /** Commits the procedure. If this method throws, the decision may still take effect. */
   *decide({ added = [], totals, exporters, renamed = [], ...changes }: Outcome): Task<void> {
     assert(!this.isDecided, `procedure ${this.id} is decided twice`);
     assert(!this.isVetoed, `procedure ${this.id} is committed, although a nameservice has not prepared`);
@@ -126,7 +128,9 @@ export class Procedure {
     this.isDecided = true;
   }
 
-  /** Aborts unless it was decided, and waits until the participants that answer have thawed. */
+  /**
+   * Aborts the procedure unless it was decided, and waits until the responding participants have unfrozen their paths.
+   */
   *end(): Task<void> {
     const { groups } = this.deps;
     const { table } = this.federation;
@@ -157,41 +161,44 @@ export class Procedure {
 /** Runs procedures one after another. */
 export class Procedures {
   private readonly deps: ProcedureDeps;
-  private readonly turns = new Turns();
+  private readonly scheduler = new ProcedureScheduler();
 
   constructor(deps: ProcedureDeps) {
     this.deps = deps;
   }
 
-  /** An id that no other procedure has had, except by a chance of 1 in 2^52. */
+  /** Returns a random procedure id. The chance of a collision with a given id is 1 in 2^52. */
   newId(): number {
     const { random } = this.deps;
     return 1 + random.below(2 ** 20) * 2 ** 32 + random.uint32();
   }
 
-  /** Runs `work` between two procedures, also while the mount table may be outdated. */
+  /** Runs `work` while no procedure runs, even if the mount table may be outdated. */
   *exclusively<T>(work: Task<T>): Task<T> {
-    yield* this.turns.take(undefined);
+    yield* this.scheduler.take(undefined);
     const result = yield* settle(work);
-    this.turns.pass();
+    this.scheduler.pass();
     return orThrow(result);
   }
 
-  /** Waits for its turn. What `body` has prepared and not decided is aborted. */
+  /** Runs `body` as a procedure once it is scheduled. Anything that `body` prepares but does not decide is aborted. */
   *run<T>(body: (procedure: Procedure) => Task<T>, client?: Client, id = this.newId()): Task<T> {
-    const { turns } = this;
+    const { scheduler } = this;
     refuseUnconfirmedTable(this.deps);
-    yield* turns.take(client?.caller.user);
+    yield* scheduler.take(client?.caller.user);
     const procedure = new Procedure(this.deps, id, client);
     const result = yield* settle(body(procedure));
-    // If the abort fails, the participants report that they are prepared, and it is done again.
+    // If the abort fails, the participants report that they are still prepared, and the abort is retried.
     yield* settle(procedure.end());
-    turns.pass();
+    scheduler.pass();
     return orThrow(result);
   }
 }
 
-/** The decisions of a root group that was restored would give old epochs a second meaning, and then look current to the others. */
+/**
+ * Fails while the mount table may be outdated. A restored root group would otherwise reuse old epochs for new
+ * decisions, and then appear current to the other nameservices.
+ */
 function refuseUnconfirmedTable({ blocks: { safeMode } }: ProcedureDeps): void {
   const { mountTableReason, outdated } = safeMode;
   if (mountTableReason !== undefined)

@@ -14,9 +14,11 @@ import type { Groups } from './groups.js';
 import { type Contact, droppedBelow, missingIn, type OutdatedGroup, surplusIn } from './mismatches.js';
 import { illegal } from './requests.js';
 
-/** The paths of one response have about this many characters at most. Each further response compares the groups again. */
+/** The approximate limit on the total path length in one response. Each additional response repeats the comparison. */
 const RESPONSE_CHARACTERS = 8 << 20;
-/** A group that does not answer may have seen later epochs, attributes and inode ids, but not so many. */
+/**
+ * An upper bound on how many later epochs, attribute versions and inode ids an unresponsive nameservice may have seen.
+ */
 const MARGIN = 2 ** 24;
 
 interface RecoveryDeps {
@@ -24,11 +26,11 @@ interface RecoveryDeps {
   readonly blocks: Pick<BlockManager, 'safeMode'>;
   readonly leaders: Pick<Leaders, 'announcedNames'>;
   readonly groups: Groups;
-  /** An id that no group has prepared. */
+  /** A procedure id that no nameservice has prepared. */
   readonly procedureId: number;
 }
 
-interface Answering {
+interface Responder {
   readonly contact: Contact;
   readonly status: GroupStatusProto;
 }
@@ -36,25 +38,26 @@ interface Answering {
 type Newest = Pick<RecoverCommand, 'table' | 'attributes'>;
 
 /**
- * One run of `rfs federation recover`. The newest mount table among the groups that answer counts. Each group that has missed a
- * decision gives up what the others have, and takes that table in one log entry. So a run that was interrupted can be repeated.
+ * One run of `rfs federation recover`. The newest mount table among the responding nameservices is authoritative. Each
+ * nameservice that has missed a decision gives up the entries that the others have, and installs that table, in one log
+ * entry. An interrupted run can therefore be repeated.
  */
 export class Recovery {
   private readonly deps: RecoveryDeps;
   private readonly isConfirmed: boolean;
-  /** By name. The root group comes first. */
-  private readonly answering = new Map<string, Answering>();
+  /** The responding nameservices by name, starting with the root group. */
+  private readonly answering = new Map<string, Responder>();
   private readonly mismatches: RfsMismatchProto[] = [];
 
-  /** Unless `isConfirmed`, it only reports. */
+  /** Without `isConfirmed`, the run only reports mismatches. */
   constructor(deps: RecoveryDeps, isConfirmed: boolean) {
     this.deps = deps;
     this.isConfirmed = isConfirmed;
   }
 
   /**
-   * Throws the refusal of a group.
-   * @param offset the response begins with this mismatch
+   * Runs the recovery. Throws the error of any nameservice.
+   * @param offset the index of the first mismatch in the response
    */
   *run(offset: number): Task<ResponseOf<'rfsRecoverFederation'>> {
     const { machine, blocks, groups, procedureId } = this.deps;
@@ -75,16 +78,16 @@ export class Recovery {
       if (contact === ROOT_GROUP ? !isRootOutdated : yield* this.takes(contact, newest)) current.push(contact);
       else outdated.push(yield* this.describe(contact, status.name, next.table));
     }
-    // Otherwise the absent ones are fenced, and are compared when they return.
+    // If the root group is outdated, absent nameservices are fenced instead, and are compared when they return.
     if (this.isConfirmed && !isRootOutdated) refuseUncompared(newest.table, absent, outdated);
     const lastInodeId = MARGIN + maxOf(present.map(({ status }) => status.lastInodeId ?? 0));
     for (const group of outdated.sort((one, other) => other.old.epoch - one.old.epoch)) {
       const doubledIds = yield* this.compare(group, current);
-      if (this.isConfirmed) yield* groups.ask(group.contact, 'recover', { ...next, doubledIds, lastInodeId });
+      if (this.isConfirmed) yield* groups.request(group.contact, 'recover', { ...next, doubledIds, lastInodeId });
       current.push(group.contact);
     }
     if (this.isConfirmed && isRootOutdated) blocks.safeMode.confirmEpoch();
-    const outdatedNames = outdated.map(({ wanted }) => wanted.part.name);
+    const outdatedNames = outdated.map(({ wanted }) => wanted.participation.name);
     const points = outdatedNames.map((name) => this.answering.get(name)?.status.recoveryPointMs ?? 0);
     return {
       outdated: outdatedNames,
@@ -95,11 +98,14 @@ export class Recovery {
     };
   }
 
-  /** Asks the groups in the table of the root group, those that have announced themselves, and those in any newer table. */
+  /**
+   * Finds the newest mount table. Queries the nameservices in the root group's table, those that have announced
+   * themselves, and those in any newer table.
+   */
   private *newestTable(): Task<Newest> {
     const { machine, groups, leaders } = this.deps;
-    const own = yield* groups.ask(ROOT_GROUP, 'status', {});
-    let newest: Answering = { contact: ROOT_GROUP, status: own };
+    const own = yield* groups.request(ROOT_GROUP, 'status', {});
+    let newest: Responder = { contact: ROOT_GROUP, status: own };
     yield* this.find(machine.federation?.table.nameservices.slice(1) ?? []);
     yield* this.find(leaders.announcedNames.map((name) => ({ name, members: [] })));
     for (const each of this.answering.values()) if (isNewer(each.status, newest.status)) newest = each;
@@ -107,9 +113,9 @@ export class Recovery {
       throw illegal(
         'No other nameservice is known. Start them, with the addresses of this group in rfs.federation.root',
       );
-    const { table, attributes } = yield* groups.ask(newest.contact, 'mountTable', {});
+    const { table, attributes } = yield* groups.request(newest.contact, 'mountTable', {});
     yield* this.find(table.nameservices.slice(1));
-    // A root group from before the federation has no name yet.
+    // A root group that was restored from before the federation has no name yet.
     const name = table.nameservices[ROOT_GROUP]?.name ?? '';
     this.answering.set(name, { contact: ROOT_GROUP, status: { ...own, name } });
     return { table, attributes: attributes as SharedAttributes };
@@ -117,21 +123,23 @@ export class Recovery {
 
   private *find(nameservices: MountTable['nameservices']): Task<void> {
     const { machine, groups } = this.deps;
-    const asked = nameservices.filter(({ name, isRemoved }) => !isRemoved && !this.answering.has(name));
-    const answers = yield* settleAll(asked.map((contact) => groups.ask(contact, 'status', {})));
-    for (const [at, contact] of asked.entries()) {
-      const status = answers[at] as GroupStatusProto;
+    const requested = nameservices.filter(({ name, isRemoved }) => !isRemoved && !this.answering.has(name));
+    const responses = yield* settleAll(requested.map((contact) => groups.request(contact, 'status', {})));
+    for (const [at, contact] of requested.entries()) {
+      const status = responses[at] as GroupStatusProto;
       if (!isFailure(status) && status.name === contact.name && status.clusterId === machine.identity?.clusterId)
         this.answering.set(contact.name, { contact, status });
     }
   }
 
-  /** Offers a group the table in the ordinary way. Returns false if it has missed a decision. */
+  /**
+   * Tries to install the mount table in a nameservice normally. Returns false if the nameservice has missed a decision.
+   */
   private *takes(contact: Contact, newest: Newest): Task<boolean> {
-    const answer = yield* settle(this.deps.groups.ask(contact, 'installTable', newest));
-    if (!isFailure(answer)) return true;
-    if (hasSubcode(answer, 'OUTDATED_NAMESERVICE')) return false;
-    throw new FailureError(answer);
+    const response = yield* settle(this.deps.groups.request(contact, 'installTable', newest));
+    if (!isFailure(response)) return true;
+    if (hasSubcode(response, 'OUTDATED_NAMESERVICE')) return false;
+    throw new FailureError(response);
   }
 
   private *describe(contact: Contact, name: string, table: MountTable): Task<OutdatedGroup> {
@@ -140,11 +148,11 @@ export class Recovery {
     const old =
       contact === ROOT_GROUP
         ? (machine.federation ?? empty)
-        : new Federation((yield* groups.ask(contact, 'mountTable', {})).table, empty.part);
-    return { contact, old, wanted: new Federation(table, empty.part) };
+        : new Federation((yield* groups.request(contact, 'mountTable', {})).table, empty.participation);
+    return { contact, old, wanted: new Federation(table, empty.participation) };
   }
 
-  /** Adds a group to the report. Returns the ids of its doubled inodes. */
+  /** Adds a nameservice's mismatches to the report. Returns the ids of its inodes that another nameservice also has. */
   private *compare(group: OutdatedGroup, current: readonly Contact[]): Task<number[]> {
     if (!group.old.hasMissed(group.wanted.table)) return [];
     const { groups } = this.deps;
@@ -155,14 +163,17 @@ export class Recovery {
   }
 }
 
-/** An absent group that has taken part in a later decision may have files of an outdated one. Both would keep them, with the same replicas. */
+/**
+ * Fails if an absent nameservice took part in a later decision, and so may have files of an outdated nameservice. Both
+ * would keep those files, with the same replicas.
+ */
 function refuseUncompared(table: MountTable, absent: readonly string[], outdated: readonly OutdatedGroup[]): void {
   for (const { name, decision } of table.nameservices) {
     const group = outdated.find(({ old }) => absent.includes(name) && (decision?.epoch ?? 0) > old.epoch);
     if (group === undefined) continue;
     throw illegal(
-      `${name} does not answer, and may have files that ${group.wanted.part.name} has too. Start it, restore it, or give it up ` +
-        `with "rfs federation remove ${name} --lost". Then run this again`,
+      `${name} does not respond, and may have files that ${group.wanted.participation.name} also has. Start it, restore it, ` +
+        `or remove it with "rfs federation remove ${name} --lost". Then run this command again`,
     );
   }
 }
@@ -183,8 +194,8 @@ function isNewer(one: GroupStatusProto, other: GroupStatusProto): boolean {
 }
 
 /**
- * The table with which a root group goes on that may have forgotten decisions. An absent group may have taken part in these.
- * So the table names a decision that it has not prepared, and it is outdated when it returns.
+ * The mount table for a root group that may have lost decisions. An absent nameservice may have taken part in those
+ * decisions, so the table lists a decision that it never prepared, which marks it as outdated when it returns.
  */
 function fenced({ table, attributes }: Newest, absent: readonly string[], procedureId: number): Newest {
   const step = absent.length > 0 ? MARGIN : 1;

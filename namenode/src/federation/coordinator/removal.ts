@@ -23,8 +23,8 @@ interface RemovalDeps {
 }
 
 /**
- * Removes a nameservice that owns nothing. For any other one it begins a move of all its entries to the root group, or, if the
- * request says that it is lost, gives the root group its ranges without the entries.
+ * Removes a nameservice that owns no entries. Otherwise starts a move of all its entries to the root group or, if the
+ * request declares the nameservice lost, assigns its ranges to the root group without their entries.
  */
 export function* removeNameservice(
   deps: RemovalDeps,
@@ -44,17 +44,15 @@ export function* removeNameservice(
     throw illegal(
       `${name} is the root group, and cannot be removed. If it is lost, restore it with "rfs restore FILE"`,
     );
-  const status = yield* settle(groups.ask(number, 'status', {}));
-  const answers = !isFailure(status) && status.name === name;
-  if (isLost && answers)
-    throw illegal(
-      `${name} is not lost: its leader ${status.leader} answers. Leave --lost out, or stop all its namenodes`,
-    );
+  const status = yield* settle(groups.request(number, 'status', {}));
+  const isResponsive = !isFailure(status) && status.name === name;
+  if (isLost && isResponsive)
+    throw illegal(`${name} is not lost: its leader ${status.leader} responds. Omit --lost, or stop all its namenodes`);
   if (isLost && !isConfirmed) return { lost: sharesOf(federation, number) };
-  if (!isLost && !answers && partsOf(federation, number).length > 0) {
+  if (!isLost && !isResponsive && rangesOf(federation, number).length > 0) {
     throw illegal(
-      `${name} does not answer, so its entries cannot be moved. Start it, restore it with "rfs restore FILE", or give its ` +
-        `files up with "rfs federation remove ${name} --lost"`,
+      `${name} does not respond, so its entries cannot be moved. Start it, restore it with "rfs restore FILE", or ` +
+        `discard its files with "rfs federation remove ${name} --lost"`,
     );
   }
 
@@ -66,9 +64,9 @@ export function* removeNameservice(
   return yield* procedures.run<Response>(function* (procedure) {
     const now = procedure.federation;
     const { moves } = now.table;
-    const parts = partsOf(now, number);
+    const parts = rangesOf(now, number);
     if (moves.some((move) => isPending(move) && move.targets.includes(number))) throw new FailureError(BUSY);
-    if (parts.length === 0 && answers) yield* refuseRetained(groups, number);
+    if (parts.length === 0 && isResponsive) yield* refuseRetained(groups, number);
     if (parts.length === 0 || isLost) {
       if (parts.length > 0) yield* procedure.prepare(ROOT_GROUP, { intent: Intent.INHERIT });
       yield* decideRemoval(procedure, number, isLost === true && !deletesBlocks);
@@ -81,9 +79,9 @@ export function* removeNameservice(
   });
 }
 
-/** Retained entries do not move, and would be lost. */
+/** Fails if the nameservice still has retained entries, which do not move and would be lost. */
 function* refuseRetained(groups: Groups, number: number): Task<void> {
-  const { count } = yield* groups.ask(number, 'countRetained', {});
+  const { count } = yield* groups.request(number, 'countRetained', {});
   if (count === 0) return;
   throw illegal(
     `${groups.federation.nameOf(number)} owns nothing any more, but retains ${count} deleted entries. Run this again after ` +
@@ -93,7 +91,7 @@ function* refuseRetained(groups: Groups, number: number): Task<void> {
 
 function decideRemoval(procedure: Procedure, number: number, keepsBlocks: boolean): Task<void> {
   const { federation } = procedure;
-  const parts = partsOf(federation, number);
+  const parts = rangesOf(federation, number);
   const directories = federation.table.directories.map((each) => {
     const given = parts.filter(({ directory }) => directory === each.id);
     return { ...each, ranges: given.reduce((ranges, { range }) => withRange(ranges, range), each.ranges) };
@@ -103,7 +101,7 @@ function decideRemoval(procedure: Procedure, number: number, keepsBlocks: boolea
 }
 
 /** The ranges of a nameservice, with the root group as their next owner. */
-function partsOf({ table }: Federation, number: number): DirectoryRange[] {
+function rangesOf({ table }: Federation, number: number): DirectoryRange[] {
   return table.directories.flatMap(({ id, ranges }) =>
     ranges
       .filter(({ owner }) => owner === number)

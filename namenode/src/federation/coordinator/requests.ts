@@ -30,13 +30,16 @@ import type { Procedure } from './procedures.js';
 import { isPending } from './subtree-migrator.js';
 import { splits, withShared } from './tables.js';
 
-/** The most moves that wait. They are part of the table, which every decision sends to every group. */
+/**
+ * The maximum number of pending moves. They are stored in the mount table, which every decision sends to every
+ * nameservice.
+ */
 const MAX_PENDING_MOVES = 64;
 
-/** The user of the controller's moves. */
+/** The user name recorded for the controller's moves. */
 export const CONTROLLER = 'the controller';
 
-/** What an operator or the controller asks for. */
+/** A move requested by an operator or by the controller. */
 export type MoveRequest = { readonly path: string; readonly user: string } & (
   | { readonly kind: typeof MoveKind.MOVE; readonly nameservice: string }
   | { readonly kind: typeof MoveKind.MERGE | typeof MoveKind.SPREAD }
@@ -48,25 +51,31 @@ export interface RequestDeps {
   readonly clock: Clock;
 }
 
-/** The refusal of a request that cannot be right. */
+/** The error for an invalid request. */
 export function illegal(text: string): FailureError {
   return new FailureError(failure('HadoopIllegalArgumentException', text));
 }
 
-/** Whether a user's call may cause a move. Half of the places are left to operators, and a user has one. */
+/**
+ * Whether a user's call may trigger a move. Half of the slots are reserved for operators, and each user gets one slot.
+ */
 export function hasRoomForMoveOf({ table }: Federation, user: string): boolean {
   const pending = table.moves.filter(isPending);
   return pending.length < MAX_PENDING_MOVES / 2 && !pending.some((move) => move.user === user);
 }
 
-/** Asks one namenode of a group for all of them. */
+/** Requests the member list of a new Raft group from one of its namenodes. */
 export function* membersOfNewGroup(groups: Groups, contact: NameserviceMember): Task<NameserviceMember[]> {
-  const answer = yield* settle(groups.ask({ name: `at ${contact.rpc}`, members: [contact] }, 'introduce', {}));
-  if (!isFailure(answer)) return answer.members;
-  throw illegal(`${answer.message}. Its namenodes must run, and have the cluster secret of the root group`);
+  const response = yield* settle(groups.request({ name: `at ${contact.rpc}`, members: [contact] }, 'introduce', {}));
+  if (!isFailure(response)) return response.members;
+  throw illegal(
+    `${response.message}. Its namenodes must be running, and must have the cluster secret of the root group`,
+  );
 }
 
-/** Makes an empty group a nameservice, and gives it half of a range of each spread directory. Returns its name. */
+/**
+ * Adds an empty Raft group as a nameservice, and assigns it half of a range of each spread directory. Returns its name.
+ */
 export function* addNameservice(
   { machine, groups, clock }: RequestDeps,
   procedure: Procedure,
@@ -75,24 +84,24 @@ export function* addNameservice(
 ): Task<string> {
   const { federation } = procedure;
   const { nameservices, moves } = federation.table;
-  const { name, clusterId, members, epoch, preparedId } = yield* groups.ask(
+  const { name, clusterId, members, epoch, preparedId } = yield* groups.request(
     { name: `at ${contact.map(({ rpc }) => rpc)}`, members: contact },
     'status',
     {},
   );
   if (name === '' || clusterId !== machine.identity?.clusterId) {
     throw illegal(
-      `The namenode at ${contact[0]?.rpc} has a filesystem of its own. Start a new one with rfs.federation.root`,
+      `The namenode at ${contact[0]?.rpc} already has its own file system. Start a new namenode with rfs.federation.root`,
     );
   }
   const known = nameservices.find((each) => each.name === name);
   if (known?.isRemoved) throw new FailureError(removedNameservice(name));
   if (known !== undefined) {
     if (epoch > 0 || preparedId !== undefined) return name;
-    throw illegal(`There is a nameservice ${name} already. Give the new one another dfs.nameservice.id`);
+    throw illegal(`A nameservice ${name} already exists. Give the new one another dfs.nameservice.id`);
   }
   if (nameservices.length >= MAX_NAMESERVICES)
-    throw illegal(`A federation has at most ${MAX_NAMESERVICES} nameservices, with the removed ones`);
+    throw illegal(`A federation can have at most ${MAX_NAMESERVICES} nameservices, including removed ones`);
   checkMayFederate(machine);
   const added = { name, members };
   yield* procedure.prepare(added, { intent: Intent.JOIN });
@@ -104,7 +113,7 @@ export function* addNameservice(
   return name;
 }
 
-/** Only this nameservice has the keys of Apache's tokens, so the others could not verify them. */
+/** Fails during a trial, or while Apache's tokens are valid: only this nameservice has the keys to verify them. */
 function checkMayFederate({ tree: { store }, state }: StateMachine): void {
   orThrow(checkNoTrial(store, 'several nameservices with one block pool'));
   const { length } = apacheSecrets(store).tokens.filter(({ expiryMs }) => expiryMs >= state.timeMs);
@@ -115,7 +124,7 @@ function checkMayFederate({ tree: { store }, state }: StateMachine): void {
   );
 }
 
-/** Puts a move into the table, and shares its directory if necessary. Returns the id of the move. */
+/** Adds a move to the mount table, and shares the move's directory if necessary. Returns the id of the move. */
 export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure, request: MoveRequest): Task<number> {
   const { federation } = procedure;
   const { moves } = federation.table;
@@ -124,10 +133,11 @@ export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure
     throw illegal('The filesystem has only one nameservice. Add one with "rfs federation add"');
   if (!isValidName(request.path) || components[0] === '.reserved')
     throw illegal(`${request.path} is not a plain absolute path`);
-  if (moves.filter(isPending).length >= MAX_PENDING_MOVES) throw illegal(`${MAX_PENDING_MOVES} moves wait already`);
+  if (moves.filter(isPending).length >= MAX_PENDING_MOVES)
+    throw illegal(`${MAX_PENDING_MOVES} moves are already queued`);
   const target = request.kind === MoveKind.MOVE ? numberOf(federation, request.nameservice) : undefined;
   const last = moves.at(-1);
-  // The answer to an earlier attempt may have been lost.
+  // Detect a retry: the response to an earlier attempt may have been lost.
   if (
     last &&
     isPending(last) &&
@@ -138,7 +148,7 @@ export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure
     return last.id;
   const shared = federation.sharedAt(components);
   if (shared === undefined && request.kind === MoveKind.MERGE)
-    throw illegal(`${request.path} is no mount point, and has none below it`);
+    throw illegal(`${request.path} is not a mount point, and has none below it`);
   const owner = federation.ownerOf(components);
   const added =
     shared === undefined ? yield* share(groups, procedure, owner, { intent: Intent.SHARE, path: request.path }) : [];
@@ -153,7 +163,7 @@ export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure
   const move = newMove(federation, request, parts, clock);
   const isAutomatic = request.user === CONTROLLER;
   const marked = directories.map((each) => (each.id === top.id ? { ...each, isAutomatic } : each));
-  // From now on the root group changes the attributes of the added directories.
+  // From now on, the root group handles attribute changes of the added directories.
   const exporters = added.length > 0 && owner !== ROOT_GROUP ? [owner] : [];
   yield* procedure.decide({ directories: marked, added, moves: [...moves, move], exporters });
   return move.id;
@@ -167,21 +177,24 @@ export function numberOf(federation: Federation, name: string): number {
   throw illegal(`There is no nameservice ${name}. There are ${names.join(', ')}`);
 }
 
-/** Prepares all groups to share a directory of `owner`. Returns the directories that become shared. */
+/** Prepares all nameservices to share a directory of `owner`. Returns the directories that become shared. */
 export function* share(
   groups: Groups,
   procedure: Procedure,
   owner: number,
-  part: Parameters<Procedure['prepare']>[1],
+  fields: Parameters<Procedure['prepare']>[1],
 ): Task<EntryRecord[]> {
   yield* procedure.needs(groups.numbers);
-  const { directories } = yield* procedure.prepare(owner, part);
+  const { directories } = yield* procedure.prepare(owner, fields);
   const others = groups.numbers.filter((number) => number !== owner);
   yield* procedure.prepareEach(others, { intent: Intent.COPY_SHARED, directories });
   return directories;
 }
 
-/** A move to `target` leaves the mount points below where they are. A merge gives everything to the owner of the directory's entry. */
+/**
+ * The ranges that a move or a merge reassigns. A move to `target` leaves nested mount points in place. A merge assigns
+ * everything to the owner of the directory's own entry.
+ */
 function wholeDirectories(top: SharedDirectory, target: number | undefined): DirectoryRange[] {
   const range = wholeRange(target ?? (top.parent === undefined ? ROOT_GROUP : ownerIn(top.parent.ranges, top.name)));
   const found = [top];
@@ -191,7 +204,7 @@ function wholeDirectories(top: SharedDirectory, target: number | undefined): Dir
   return found.map(({ id }) => ({ directory: id, range }));
 }
 
-/** A move that the next decision accepts. */
+/** Creates a pending move, to be added by the next decision. */
 export function newMove(
   { epoch }: Federation,
   { kind, path, user }: Pick<Move, 'kind' | 'path' | 'user'>,

@@ -1,5 +1,6 @@
-// Each nameservice has a part of a shared directory, and the parts could not be undeleted as one. So with rfs.delete.retention,
-// such a directory is merged before it is deleted. Its client's call is repeated until it is an ordinary delete.
+// The entries of a shared directory are divided among nameservices, and could not be undeleted atomically. With
+// rfs.delete.retention, such a directory is therefore merged into one nameservice before it is deleted. The client's
+// call is retried until it can run as an ordinary delete.
 
 import { type Failure, FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
@@ -10,10 +11,10 @@ import type { Procedure } from './procedures.js';
 import { acceptMove, hasRoomForMoveOf, type RequestDeps } from './requests.js';
 import { isPending } from './subtree-migrator.js';
 
-/** For so long, a merge that has failed is the answer to a delete. Then it is tried again. */
+/** For this long after a merge has failed, deletes return its error. After that, the merge is tried again. */
 const FAILURE_MS = 60_000;
 
-/** True until the directory is no longer shared. */
+/** True from the start of a merge until the directory is no longer shared. */
 export function isBeingMerged({ table }: Federation, directory: SharedDirectory): boolean {
   const isMerge = table.moves.some(
     (move) => isPending(move) && move.kind === MoveKind.MERGE && move.path === directory.path,
@@ -26,7 +27,7 @@ export function mergeIsRunning(path: string): Failure {
   return failure('RetriableException', `${text}. Try again when "rfs federation status" shows no move`);
 }
 
-/** Asks for the merge, after every nameservice has found that the user may delete its part. */
+/** Requests the merge, after every nameservice has verified that the user may delete its entries. */
 export function* mergeForDeletion(deps: RequestDeps, procedure: Procedure, path: string, user: string): Task<void> {
   const { federation } = procedure;
   const last = federation.table.moves.findLast((move) => move.kind === MoveKind.MERGE && move.path === path);

@@ -7,18 +7,20 @@ import type { BlockManager } from '../../blocks/index.js';
 import { type DirectoryRange, Intent, type Move, MoveKind, MoveState } from '../../generated/mounts.js';
 import { BUSY, type Federation, overlap, type SharedDirectory } from '../../namespace/index.js';
 import { runLoop, Sleepers, settle, type Task } from '../../runtime/index.js';
-import type { Copy, CopyOrder } from './copy.js';
+import type { Copy, CopyRequest } from './copy.js';
 import type { Groups } from './groups.js';
 import type { Procedure, Procedures } from './procedures.js';
 import { withOwner, without } from './tables.js';
 
-/** The moves that have ended and are still listed. */
+/** The number of finished moves that stay listed. */
 const KEPT_MOVES = 20;
-/** If the copy has not caught up after so many pages, the source thaws, and it is tried again. */
+/**
+ * If the copy has not caught up within this many pages after the freeze, the source unfreezes and the step is retried.
+ */
 const MAX_FROZEN_PAGES = 4;
 const RETRY_MS = 200;
 const IDLE_MS = 10_000;
-/** A copy that makes no progress for so long begins again. */
+/** A copy that makes no progress for this long is restarted. */
 const STALL_TIMEOUT_MS = 10_000;
 const IN_SAFE_MODE = failure('RetriableException', 'Moves wait until safe mode is off');
 
@@ -26,27 +28,27 @@ export interface SubtreeMigratorDeps {
   readonly groups: Groups;
   readonly blocks: Pick<BlockManager, 'safeMode'>;
   readonly procedures: Procedures;
-  readonly startCopy: (order: CopyOrder) => Copy;
+  readonly startCopy: (request: CopyRequest) => Copy;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** The move that is being worked on. */
+/** The progress of the running move. */
 export interface MoveProgress {
   readonly moveId: number;
-  /** Undefined between two parts. */
+  /** The running copy; undefined between two ranges. */
   copy: Copy | undefined;
-  /** What it waits for. */
+  /** The error that currently blocks the move. */
   problem: Failure | undefined;
 }
 
-/** Entries that must change their owner. */
+/** A range of entries that must move from `source` to a new owner. */
 interface Step {
   readonly range: DirectoryRange;
   readonly source: number;
 }
 
-/** Works through the moves in the mount table, and ends the sharing of directories that no longer need it. */
+/** Executes the moves in the mount table, and unshares directories that no longer need to be shared. */
 export class SubtreeMigrator {
   progress: MoveProgress | undefined;
   private readonly deps: SubtreeMigratorDeps;
@@ -63,7 +65,7 @@ export class SubtreeMigrator {
     runLoop('subtree migrator', this.work(), this.deps.logger);
   }
 
-  /** The table has changed. */
+  /** Called when the mount table has changed. */
   wake(): void {
     this.idle.wakeAll();
   }
@@ -98,12 +100,15 @@ export class SubtreeMigrator {
     const { federation } = this.deps.groups;
     const step = nextStep(federation, move.id);
     if (step !== undefined) yield* this.transfer(move.id, step);
-    // Whoever merges wants to set a quota or to make snapshots next.
+    // Unshare before the merge is reported as done, because the user probably wants to set a quota or take snapshots
+    // next.
     else if (move.kind === MoveKind.MERGE && unneeded(federation, move.id)) yield* this.unshareOne(move.id);
     else yield* this.end(move.id, MoveState.DONE);
   }
 
-  /** Copies while the entries are used, until the copy has caught up. Returns early if the move was cancelled. */
+  /**
+   * Copies a range while its entries stay in use, until the copy has caught up. Returns early if the move is cancelled.
+   */
   private *transfer(moveId: number, { range, source }: Step): Task<void> {
     const { groups, procedures, startCopy, clock } = this.deps;
     const progress = this.progress as MoveProgress;
@@ -132,11 +137,14 @@ export class SubtreeMigrator {
     }
   }
 
-  /** Each page takes a turn among the procedures, so no rename takes its entries elsewhere on its way. The last one changes the owner. */
+  /**
+   * Copies one page. Each page runs as a procedure, so that no concurrent rename moves its entries in transit. The last
+   * page transfers ownership.
+   */
   private *copyPage(procedure: Procedure, moveId: number, copy: Copy, isWanted: () => boolean): Task<void> {
     const { clock } = this.deps;
-    const { source, target } = copy.order;
-    const range = copy.order.range as DirectoryRange;
+    const { source, target } = copy.request;
+    const range = copy.request.range as DirectoryRange;
     if (!isWanted()) return;
     yield* procedure.needs([source, target]);
     if (!(yield* copy.step(false))) return;
@@ -166,18 +174,22 @@ export class SubtreeMigrator {
       const directory = unneeded(federation, exceptMove);
       if (directory === undefined) return;
       yield* procedure.needs(groups.numbers);
-      // Otherwise it is frozen in vain until the former owner has evicted its rows.
+      // Wait for evictions. Otherwise the directory would stay frozen until the former owner has evicted its rows.
       if (groups.states.some(({ status }) => status?.isEvicting)) throw new FailureError(BUSY);
-      const part = { intent: Intent.UNSHARE, path: directory.path };
-      // From here on its attributes do not change, so the others get the last ones.
-      yield* procedure.prepare(ROOT_GROUP, part);
-      yield* procedure.prepareEach(groups.numbers.slice(1), part);
-      // From now on the directory's owner changes its attributes.
+      const fields = { intent: Intent.UNSHARE, path: directory.path };
+      // Prepare the root group first. That freezes the directory's attributes, so the other nameservices get the final
+      // ones.
+      yield* procedure.prepare(ROOT_GROUP, fields);
+      yield* procedure.prepareEach(groups.numbers.slice(1), fields);
+      // From now on, the directory's owner handles its attribute changes.
       yield* procedure.decide({ directories: without(federation, directory), exporters: [ROOT_GROUP] });
     });
   }
 
-  /** Returns false if the move has ended before, or does not exist. What it has moved so far stays where it is. */
+  /**
+   * Ends a move with `state`. Returns false if the move has already ended or does not exist. Moved entries are not
+   * moved back.
+   */
   end(moveId: number, state: MoveState, reason?: string): Task<boolean> {
     const { procedures, clock, logger } = this.deps;
     return procedures.run(function* (procedure) {
@@ -189,13 +201,13 @@ export class SubtreeMigrator {
       yield* procedure.decide({ moves: [...kept, ended, ...moves.filter((each) => each !== move && isPending(each))] });
       const { path, entries, frozenMs } = move;
       if (reason === undefined)
-        logger.info('the move of a subtree has ended', {
+        logger.info('a subtree move finished', {
           path,
           entries,
           frozenMs,
           isCancelled: state === MoveState.CANCELLED,
         });
-      else logger.warn('the move of a subtree has failed', { path, reason });
+      else logger.warn('a subtree move failed', { path, reason });
       return true;
     });
   }
@@ -226,7 +238,7 @@ function nextStep(federation: Federation, moveId: number): Step | undefined {
   return undefined;
 }
 
-/** A shared directory that is no mount point, has none below it, and is not about to move. */
+/** Finds a shared directory that is not a mount point, has no mount point below it, and is not about to move. */
 function unneeded({ shared, table }: Federation, exceptMove?: number): SharedDirectory | undefined {
   const moving = new Set(
     table.moves.flatMap(({ id, parts }) => (id === exceptMove ? [] : parts.map(({ directory }) => directory))),

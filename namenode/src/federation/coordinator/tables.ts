@@ -8,7 +8,10 @@ import {
   withRange,
 } from '../../namespace/index.js';
 
-/** The directories of a table, and new shared ones whose entries all belong to `owner`. They count for the limit of `sharedBy`. */
+/**
+ * The mount table's directories plus newly shared ones whose entries all belong to `owner`. The new directories count
+ * towards the limit of the user `sharedBy`.
+ */
 export function withShared(
   { table }: Federation,
   added: readonly EntryRecord[],
@@ -25,18 +28,21 @@ export function withShared(
   return [...table.directories, ...mounted];
 }
 
-/** The name of a caller who is no superuser. */
+/** The caller's user name; undefined for a superuser. */
 export function plainUser({ user, superuserByRight }: Caller): string | undefined {
   return superuserByRight ? undefined : user;
 }
 
-/** The directories of a table without one, and without those below it. */
+/** The mount table's directories, excluding `directory` and its descendants. */
 export function without({ table }: Federation, directory: SharedDirectory): MountedDirectory[] {
   const gone = idsBelow(directory);
   return table.directories.filter(({ id }) => !gone.has(id));
 }
 
-/** The directories after one of them was renamed. It goes to the end with those below it, so that parents stay first. */
+/**
+ * The directories after a rename. The renamed directory and its descendants move to the end, so that parents precede
+ * children.
+ */
 export function withRenamed(
   directories: readonly MountedDirectory[],
   renamed: SharedDirectory,
@@ -50,14 +56,17 @@ export function withRenamed(
   return [...placed.filter(({ id }) => !moved.has(id)), ...placed.filter(({ id }) => moved.has(id))];
 }
 
-/** The directories of a table after a range has gone to its new owner. */
+/** The mount table's directories after a range has been assigned to its new owner. */
 export function withOwner({ table }: Federation, { directory, range }: DirectoryRange): MountedDirectory[] {
   return table.directories.map((each) =>
     each.id === directory ? { ...each, ranges: withRange(each.ranges, range) } : each,
   );
 }
 
-/** What gives each of the nameservices a range that has none: the upper half of the largest one so far. */
+/**
+ * The ranges to assign to those `nameservices` that have none yet. Each gets the upper half of the currently largest
+ * range.
+ */
 export function splits(
   { id, ranges: given }: Pick<MountedDirectory, 'id'> & { readonly ranges: readonly OwnedRange[] },
   nameservices: readonly number[],
@@ -68,11 +77,12 @@ export function splits(
     const { first, end } = ranges.reduce((a, b) => (b.end - b.first > a.end - a.first ? b : a));
     ranges = withRange(ranges, { first: (first + end) >>> 1, end, owner });
   }
-  // A later split may halve an earlier one. Parts that overlap would take the entries from each other for ever.
+  // A later split may halve an earlier one. Return the final ranges: overlapping ones would move entries back and forth
+  // forever.
   return ranges.filter(({ owner }) => added.includes(owner)).map((range) => ({ directory: id, range }));
 }
 
-/** The share of a nameservice in the entries of a directory, rounded. */
+/** The rounded percentage of a directory's hash space that a nameservice owns. */
 export function percentOf(ranges: readonly OwnedRange[], nameservice: number): number {
   const hashes = ranges.reduce((sum, { first, end, owner }) => (owner === nameservice ? sum + end - first : sum), 0);
   return Math.round((100 * hashes) / wholeRange(nameservice).end);

@@ -16,17 +16,18 @@ import type { Procedure } from './procedures.js';
 import { hasRoomForMoveOf, newMove, type RequestDeps, share } from './requests.js';
 import { plainUser, withShared } from './tables.js';
 
-/** The place in a trash for what is deleted in one subtree, and the nameservice of that subtree. */
+/** The trash directory for the deletions in one subtree, and the nameservice that owns the subtree. */
 interface TrashMount {
   readonly path: readonly string[];
   readonly target: number;
 }
 
 /**
- * Asks for a move that gives a directory of the caller's trash to the nameservice of an entry which cannot leave it, for example
- * because a snapshot has it. Hadoop's client chooses the path in the trash itself (TrashPolicyDefault.moveToTrash), so that path
- * must come to the entry. After the move, the rename is an ordinary one. Throws `refusal` if this does not help, and a
- * RetriableException while it has to wait.
+ * Requests a move that assigns a directory of the caller's trash to the nameservice of an entry that cannot leave that
+ * nameservice, for example because it is in a snapshot. Hadoop's client chooses the trash path itself
+ * (TrashPolicyDefault.moveToTrash), so the trash path must move instead of the entry. After the move, the rename is
+ * local to one nameservice. Throws `refusal` if a move does not help, and a RetriableException while the call must
+ * wait.
  */
 export function* mountTrash(
   { groups, clock, maxRenamedEntries: maxEntries }: RequestDeps & { readonly maxRenamedEntries: number },
@@ -66,8 +67,8 @@ export function* mountTrash(
 }
 
 /**
- * A trash repeats the paths of what is in it. This finds its directory for the largest subtree around the source that has one
- * owner, so that one mount point serves all later deletions there.
+ * Finds the trash directory that corresponds to the largest single-owner subtree around the source, so that one mount
+ * point serves all later deletions in that subtree. A trash reproduces the original paths of its entries.
  */
 function trashMountOf(
   federation: Federation,

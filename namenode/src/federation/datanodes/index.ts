@@ -1,3 +1,3 @@
-export { blocksHere, checkDatanodesFederate, checkDatanodesKnown, datanodesNeeded } from './answers.js';
 export { FederatedListings } from './listings.js';
 export { OwnerLookup } from './owner-lookup.js';
+export { blocksHere, checkDatanodesFederate, checkDatanodesKnown, datanodesNeeded } from './responses.js';

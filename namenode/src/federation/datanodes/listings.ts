@@ -11,7 +11,7 @@ import type { Leaders } from '../links/index.js';
 
 type Listed = GetBlocksResponseProto | Failure;
 
-/** Gives a balancer the blocks of all nameservices, whichever namenode it asks. */
+/** Lists the blocks of all nameservices for a balancer, whichever namenode the balancer calls. */
 export class FederatedListings {
   private readonly machine: StateMachine;
   private readonly own: Pick<BalancerBlocks, 'getBlocks'>;
@@ -31,7 +31,7 @@ export class FederatedListings {
       run(this.gather(federation, request), (listed) => (isFailure(listed) ? sink.fail(listed) : sink.reply(listed)));
   }
 
-  /** The part of this nameservice, for a namenode of another one. */
+  /** Lists this nameservice's blocks for a namenode of another nameservice. */
   listBlocks(request: BlockListingProto, sink: ReplySink<BlockListingProto>): void {
     this.own.getBlocks(contentOf(GetBlocksRequestProto, request), {
       reply: (listed) => sink.reply({ message: encoded(GetBlocksResponseProto, listed) }),
@@ -39,22 +39,27 @@ export class FederatedListings {
     });
   }
 
-  /** A nameservice that is down is left out, unless the balancer would conclude that none of its replicas is misplaced. */
+  /**
+   * Merges the listings. A nameservice that is down is skipped, unless the balancer would then conclude that none of
+   * its replicas is misplaced.
+   */
   private *gather({ table, self }: Federation, request: GetBlocksRequestProto): Task<GetBlocksResponseProto> {
     const others = table.nameservices.filter(({ isRemoved }, number) => number !== self && !isRemoved);
     const share = { ...request, size: Math.ceil(request.size / (others.length + 1)) };
     const local = wait<Listed>((done) => this.own.getBlocks(share, { reply: done, fail: done }));
-    const answers = yield* settleAll([local, ...others.map((other) => this.ask(other, share))]);
-    const counted = answers.filter((answer, at) => at === 0 || request.rfsMisplaced === true || !isFailure(answer));
-    const listings = counted.map((answer) => orThrow(answer));
+    const responses = yield* settleAll([local, ...others.map((other) => this.request(other, share))]);
+    const counted = responses.filter(
+      (response, at) => at === 0 || request.rfsMisplaced === true || !isFailure(response),
+    );
+    const listings = counted.map((response) => orThrow(response));
     return { ...listings[0], blocks: { blocks: listings.flatMap(({ blocks }) => blocks.blocks) } };
   }
 
-  private *ask(nameservice: Nameservice, request: GetBlocksRequestProto): Task<Listed> {
-    const answer = yield* this.leaders.call(nameservice, 'listBlocks', {
+  private *request(nameservice: Nameservice, request: GetBlocksRequestProto): Task<Listed> {
+    const response = yield* this.leaders.call(nameservice, 'listBlocks', {
       message: encoded(GetBlocksRequestProto, request),
     });
-    return isFailure(answer) ? answer : contentOf(GetBlocksResponseProto, answer);
+    return isFailure(response) ? response : contentOf(GetBlocksResponseProto, response);
   }
 }
 

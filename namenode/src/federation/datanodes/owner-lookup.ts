@@ -11,13 +11,16 @@ import type { Federation, StateMachine } from '../../namespace/index.js';
 import { runLoop, Sleepers, settleAll, type Task, wait } from '../../runtime/index.js';
 import type { GroupRequest, Leaders } from '../links/index.js';
 
-/** The replicas in one question. Answering it takes about a millisecond. */
+/** The number of replicas in one query. Serving a query takes about a millisecond. */
 const BATCH_REPLICAS = 4096;
 const PAUSE_MS = 1000;
-/** So often a question is repeated at once when a procedure has come between the answers. */
+/**
+ * The number of immediate attempts of a query whose responses have different epochs, because a procedure ran in
+ * between.
+ */
 const ATTEMPTS = 5;
 
-type Question = 'findBlocks' | 'checkLeaving';
+type Query = 'findBlocks' | 'checkLeaving';
 
 export interface OwnerLookupDeps {
   readonly machine: StateMachine;
@@ -25,26 +28,27 @@ export interface OwnerLookupDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly leaders: Leaders;
-  /** The root group according to the settings. */
+  /** The root group's namenodes according to the configuration. */
   readonly rootContacts: readonly NameserviceMember[];
   readonly participant: {
     status(): GroupStatusProto;
     markOutdated(refusal: Failure): void;
-    call<M extends Question>(method: M, request: GroupRequest<M>, sink: ReplySink<VetoesProto>): void;
+    call<M extends Query>(method: M, request: GroupRequest<M>, sink: ReplySink<VetoesProto>): void;
   };
 }
 
 /**
- * A leader's work that needs the consent of all nameservices: deleting a replica of an unknown block, and taking a
- * datanode out of service. The answers must be from one epoch. Otherwise a block that moves could be missed by both sides.
+ * Performs a leader's operations that need the consent of all nameservices: deleting a replica of an unknown block, and
+ * taking a datanode out of service. All responses must be from the same epoch. Otherwise a block that moves could be
+ * missed by both sides.
  */
 export class OwnerLookup {
   private readonly deps: OwnerLookupDeps;
   private readonly pauses: Sleepers;
-  /** They stay here while a nameservice does not answer. */
+  /** The batch being looked up, which is retained while any nameservice does not respond. */
   private candidates: OrphanCandidate[] = [];
 
-  /** Works until it is closed. */
+  /** Starts the lookup loop, which runs until `close`. */
   constructor(deps: OwnerLookupDeps) {
     this.deps = deps;
     this.pauses = new Sleepers(deps.clock);
@@ -65,20 +69,25 @@ export class OwnerLookup {
   }
 
   /**
-   * A root group from before the federation would take the replicas of this one for its own, or for orphans. And after a restore
-   * or a change of addresses, this is how the root group finds this one.
+   * Announces this nameservice to the root group. A root group restored from before the federation would otherwise
+   * treat this nameservice's replicas as its own or as orphans. The announcement also lets the root group find this
+   * nameservice after a restore or a change of addresses.
    */
   private *announce(): Task<void> {
     const { machine, leaders, participant, rootContacts } = this.deps;
     const { self, table } = machine.federation as Federation;
     if (self === ROOT_GROUP) return;
-    const answer = yield* leaders.call(table.nameservices[ROOT_GROUP] as Nameservice, 'announce', participant.status());
-    if (!isFailure(answer)) return;
-    if (hasSubcode(answer, 'OUTDATED_NAMESERVICE')) participant.markOutdated(answer);
+    const response = yield* leaders.call(
+      table.nameservices[ROOT_GROUP] as Nameservice,
+      'announce',
+      participant.status(),
+    );
+    if (!isFailure(response)) return;
+    if (hasSubcode(response, 'OUTDATED_NAMESERVICE')) participant.markOutdated(response);
     else yield* leaders.callAll(rootContacts, 'announce', participant.status());
   }
 
-  /** Returns true if more may be waiting. */
+  /** Deletes one batch of orphaned replicas. Returns true if more candidates may be queued. */
   private *deleteOrphans(): Task<boolean> {
     const { pool } = this.deps.blocks;
     if (this.candidates.length === 0) this.candidates = pool.orphans.take(BATCH_REPLICAS);
@@ -104,31 +113,34 @@ export class OwnerLookup {
     for (const [at, datanode] of released.entries()) if (needed?.has(at) === false) pool.finishLeaving(datanode);
   }
 
-  /** The positions that any nameservice names, this one included; undefined unless all have answered under one epoch. One that was given up may have any block. */
-  private *vetoes<M extends Question>(question: M, request: GroupRequest<M>): Task<Set<number> | undefined> {
+  /**
+   * The positions that any nameservice, including this one, vetoes. Undefined unless all nameservices respond in the
+   * same epoch. A nameservice that was declared lost may have any block.
+   */
+  private *vetoes<M extends Query>(query: M, request: GroupRequest<M>): Task<Set<number> | undefined> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const federation = this.deps.machine.federation as Federation;
-      if (question === 'findBlocks' && federation.givenUp.length > 0) break;
+      if (query === 'findBlocks' && federation.abandoned.length > 0) break;
       const numbers = federation.numbers;
-      const answers = yield* settleAll(numbers.map((number) => this.ask(federation, number, question, request)));
-      const given = answers.filter((answer): answer is VetoesProto => !isFailure(answer));
+      const responses = yield* settleAll(numbers.map((number) => this.request(federation, number, query, request)));
+      const given = responses.filter((response): response is VetoesProto => !isFailure(response));
       if (given.length < numbers.length) break;
       // A nameservice may have been added meanwhile.
       const isWhole = this.deps.machine.federation?.table.nameservices.length === federation.table.nameservices.length;
-      if (isWhole && given.every((answer) => answer.epoch === given[0]?.epoch))
+      if (isWhole && given.every((response) => response.epoch === given[0]?.epoch))
         return new Set(given.flatMap(({ positions }) => positions));
     }
     return undefined;
   }
 
-  private ask(
+  private request(
     { table, self }: Federation,
     number: number,
-    question: Question,
-    request: GroupRequest<Question>,
+    query: Query,
+    request: GroupRequest<Query>,
   ): Task<VetoesProto | Failure> {
     const { leaders, participant } = this.deps;
-    if (number !== self) return leaders.call(table.nameservices[number] as Nameservice, question, request);
-    return wait((done) => participant.call(question, request, { reply: done, fail: done }));
+    if (number !== self) return leaders.call(table.nameservices[number] as Nameservice, query, request);
+    return wait((done) => participant.call(query, request, { reply: done, fail: done }));
   }
 }

@@ -15,50 +15,53 @@ import {
 
 export const NOT_LEADING = failure('StandbyException', 'This namenode does not lead its nameservice');
 
-/** Sends a request to one namenode. It fails with the codes of `FederationLinks.call`, or with the namenode's refusal. */
-export type Send<Answer> = (member: NameserviceMember, done: (answer: Answer | Failure) => void) => void;
+/** Sends a request to one namenode. Fails with the codes of `FederationLinks.call`, or with the namenode's error. */
+export type Send<Reply> = (member: NameserviceMember, done: (response: Reply | Failure) => void) => void;
 
-/** Finds and remembers the leader of each nameservice. */
+/** Finds and caches the leader of each nameservice. */
 export class Leaders {
   private readonly links: FederationLinks;
-  /** By nameservice, the position of the member that is asked first. */
+  /** For each nameservice, the index of the member that is tried first. */
   private readonly guesses = new Map<string, number>();
-  /** By nameservice, the members that its leader has last named by itself. */
+  /** For each nameservice, the members that its leader last announced. */
   private readonly announced = new Map<string, readonly NameserviceMember[]>();
 
   constructor(links: FederationLinks) {
     this.links = links;
   }
 
-  /** Calls the leader at its member port. See `ask`. */
+  /** Calls the leader at its member port. See `request`. */
   call<M extends GroupMethod>(
     nameservice: Nameservice,
     method: M,
     request: GroupRequest<M>,
     span?: Span,
   ): Task<GroupResponse<M> | Failure> {
-    return this.ask<GroupResponse<M>>(nameservice, (member, done) =>
+    return this.request<GroupResponse<M>>(nameservice, (member, done) =>
       this.links.call(member, method, request, done, span),
     );
   }
 
-  /** Sends a request to the leader. Each member is tried at most once, and none after one that may have done it. */
-  *ask<Answer>({ name, members: listed }: Nameservice, send: Send<Answer>): Task<Answer | Failure> {
-    let answer: Answer | Failure = failure('ConnectException', 'it has no namenode');
+  /**
+   * Sends a request to the leader. Each member is tried at most once, and the search stops once a member may have
+   * executed the request.
+   */
+  *request<Reply>({ name, members: listed }: Nameservice, send: Send<Reply>): Task<Reply | Failure> {
+    let response: Reply | Failure = failure('ConnectException', 'it has no namenode');
     let members = listed.length > 0 ? listed : (this.announced.get(name) ?? []);
     let follower: NameserviceMember | undefined;
     const first = this.guesses.get(name) ?? 0;
     for (let tried = 0; tried < members.length; tried++) {
       const at = tried < listed.length ? (first + tried) % listed.length : tried;
       const member = members[at] as NameserviceMember;
-      answer = yield* wait<Answer | Failure>((done) => send(member, done));
-      const isLeader = !isFailure(answer) || !isUnreachable(answer);
+      response = yield* wait<Reply | Failure>((done) => send(member, done));
+      const isLeader = !isFailure(response) || !isUnreachable(response);
       this.guesses.set(name, isLeader ? at : at + 1);
-      if (isLeader || isUnanswered(answer as Failure)) break;
-      if ((answer as Failure).code === 'StandbyException') follower = member;
+      if (isLeader || isUnanswered(response as Failure)) break;
+      if ((response as Failure).code === 'StandbyException') follower = member;
       if (tried === listed.length - 1) members = [...listed, ...(yield* this.unlisted(name, listed, follower))];
     }
-    return answer;
+    return response;
   }
 
   announce({ name, members }: Pick<Nameservice, 'name' | 'members'>): void {
@@ -70,21 +73,24 @@ export class Leaders {
     return [...this.announced.keys()];
   }
 
-  /** A namenode may lead before the mount table has its address. And the table gets that only from an answer of the leader. */
+  /**
+   * Finds members that the mount table does not list. A namenode may become the leader before the table has its
+   * address, and the table learns addresses only from the leader's responses.
+   */
   private *unlisted(
     name: string,
     listed: readonly NameserviceMember[],
     follower: NameserviceMember | undefined,
   ): Task<NameserviceMember[]> {
-    const answer =
+    const response =
       follower &&
       (yield* wait<GroupStatusProto | Failure>((done) => this.links.call(follower, 'memberStatus', {}, done)));
-    const isTold = answer !== undefined && !isFailure(answer) && answer.name === name;
-    const members = isTold ? answer.members : (this.announced.get(name) ?? []);
+    const isIdentified = response !== undefined && !isFailure(response) && response.name === name;
+    const members = isIdentified ? response.members : (this.announced.get(name) ?? []);
     return members.filter(({ peer }) => !listed.some((member) => member.peer === peer));
   }
 
-  /** Calls each of the namenodes, whether it leads or not. */
+  /** Calls every given namenode, whether or not it is the leader. */
   callAll<M extends GroupMethod>(
     members: readonly NameserviceMember[],
     method: M,
@@ -98,19 +104,22 @@ export class Leaders {
   }
 }
 
-/** What a client is told when a nameservice has not answered. */
+/** The error that a client gets when a nameservice does not respond. */
 export function unreachableNameservice(name: string, { message }: Failure): HdfsFailure {
   return failure(
     'RetriableException',
-    `No leader answers in the nameservice ${name}: ${message}. Start it. If it is lost, see "rfs federation --help"`,
+    `No leader responds in the nameservice ${name}: ${message}. Start it. If it is lost, see "rfs federation --help"`,
     'UNREACHABLE_NAMESERVICE',
   );
 }
 
-/** For an order to all members of a nameservice. Those that are down do not count, unless all are. */
-export function refusalOfMembers(name: string, answers: readonly unknown[]): Failure | undefined {
-  const refusals = answers.filter((answer): answer is Failure => isFailure(answer));
-  const isDown = refusals.length === answers.length;
+/**
+ * The error, if any, of a command sent to all members of a nameservice. Members that are down are ignored, unless all
+ * are.
+ */
+export function refusalOfMembers(name: string, responses: readonly unknown[]): Failure | undefined {
+  const refusals = responses.filter((response): response is Failure => isFailure(response));
+  const isDown = refusals.length === responses.length;
   return (
     refusals.find((each) => !isUnreachable(each)) ??
     (isDown ? refusals[0] && unreachableNameservice(name, refusals[0]) : undefined)

@@ -6,7 +6,7 @@ import { peerAddress } from '../../consensus/replicator/index.js';
 import { FederationProtocolMethods } from '../../generated/federation.js';
 import type { NameserviceMember } from '../../generated/mounts.js';
 
-/** The messages between the groups of a federation (proto/federation.proto). Only a leader answers them. */
+/** The RPCs between the nameservices of a federation (proto/federation.proto). Most are served only by a leader. */
 export const federationProtocol: Protocol<typeof FederationProtocolMethods> = {
   name: 'rfs.namenode.FederationProtocol',
   version: 1,
@@ -17,7 +17,7 @@ export type GroupMethod = keyof typeof FederationProtocolMethods;
 export type GroupRequest<M extends GroupMethod> = MessageOf<(typeof FederationProtocolMethods)[M]['request']>;
 export type GroupResponse<M extends GroupMethod> = MessageOf<(typeof FederationProtocolMethods)[M]['response']>;
 
-/** What answers each method. */
+/** The handler of each method. */
 export type GroupHandlers = {
   readonly [M in GroupMethod]: (request: GroupRequest<M>, sink: ReplySink<GroupResponse<M>>, span?: Span) => void;
 };
@@ -26,29 +26,30 @@ export type GroupHandlers = {
 export interface FederationLinks {
   /**
    * Calls one namenode at its member port. ConnectException means that nothing was sent. After EOFException or
-   * SocketTimeoutException it is unknown whether the call was done. The bytes of a forwarded answer are valid only in `done`.
+   * SocketTimeoutException it is unknown whether the call was executed. The bytes of a forwarded response are valid
+   * only in `done`.
    */
   call<M extends GroupMethod>(
     member: NameserviceMember,
     method: M,
     request: GroupRequest<M>,
-    done: (answer: GroupResponse<M> | Failure) => void,
+    done: (response: GroupResponse<M> | Failure) => void,
     span?: Span,
   ): void;
   close(): void;
 }
 
-/** A namenode of which only the RPC address is known. Its member port is taken to be the next one. */
+/** Describes a namenode by its RPC address alone. The member port is assumed to be the RPC port plus one. */
 export function memberAt(rpc: string): NameserviceMember {
   return { name: rpc, rpc, http: '', peer: peerAddress({ rpc }) };
 }
 
-/** True when the call may or may not have been done. */
+/** True if the call may or may not have been executed. */
 export function isUnanswered({ code }: Failure): boolean {
   return code === 'EOFException' || code === 'SocketTimeoutException';
 }
 
-/** True when no leader has answered. */
+/** True if no leader has responded. */
 export function isUnreachable(refusal: Failure): boolean {
   return isUnanswered(refusal) || refusal.code === 'ConnectException' || refusal.code === 'StandbyException';
 }

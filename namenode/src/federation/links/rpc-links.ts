@@ -17,13 +17,13 @@ import {
 const CONNECT_TIMEOUT_MS = 2000;
 /** A call may wait for replicas or scan a large tree. */
 const CALL_TIMEOUT_MS = 60_000;
-/** A leader is searched all the time while calls wait, so the pause between two attempts is short. */
+/** The reconnect backoff, which is short because calls wait while the leader is being located. */
 const BACKOFF = { firstMs: 20, maxMs: 200 };
-/** Nobody tells this group that another one has left a leader that hangs. */
+/** Detects a hung leader. This nameservice is not notified when another one fails over. */
 const LIVENESS: LivenessProbe = {
   silenceMs: 1000,
-  answerMs: 2000,
-  ask: (client, done, timeoutMs) => client.call(federationProtocol, 'status', {}, done, { timeoutMs, isProbe: true }),
+  responseMs: 2000,
+  probe: (client, done, timeoutMs) => client.call(federationProtocol, 'status', {}, done, { timeoutMs, isProbe: true }),
 };
 
 /** One connection to each namenode that was called. */
@@ -40,10 +40,10 @@ export class RpcLinks implements FederationLinks {
     { peer }: NameserviceMember,
     method: M,
     request: GroupRequest<M>,
-    done: (answer: GroupResponse<M> | Failure) => void,
+    done: (response: GroupResponse<M> | Failure) => void,
     span?: Span,
   ): void {
-    if (this.closed) done(failure('ConnectException', 'This namenode stops'));
+    if (this.closed) done(failure('ConnectException', 'This namenode is stopping'));
     else this.clientOf(peer).call(federationProtocol, method, request, done, span && { span });
   }
 

@@ -10,7 +10,7 @@ export interface ControlDeps {
 
 const NO_CONTROLLER = failure('StandbyException', 'The controller does not run on this namenode');
 
-/** A namenode's answers to the controller, and the controller's to spares. */
+/** The handlers of the controller's requests to a namenode, and of the spares' requests to the controller. */
 export function controlHandlers(
   reporter: LoadReporter | undefined,
   host: NamenodeHost | undefined,
@@ -23,9 +23,9 @@ export function controlHandlers(
         ? host.release(name, (refusal) => (refusal ? sink.fail(refusal) : sink.reply({})))
         : sink.fail(NO_CONTROLLER),
     announceSpare: ({ name }, sink) => {
-      const answer = controller()?.announced(name);
-      if (answer === undefined) sink.fail(NO_CONTROLLER);
-      else sink.reply(answer);
+      const response = controller()?.announced(name);
+      if (response === undefined) sink.fail(NO_CONTROLLER);
+      else sink.reply(response);
     },
   };
 }

@@ -10,17 +10,17 @@ import { Survey } from './survey.js';
 const ROUND_MS = 1000;
 const DEFAULT_HALF_LIFE_MS = 10_000;
 
-/** Gives advice about subtrees and members. It is an optional feature. */
+/** The optional controller, which recommends subtree moves and membership changes. */
 export interface FederationController {
   /** The half-life of the rates that the namenodes measure. */
   readonly halfLifeMs: number;
   /** Called once in each round, with the loads in the order of the mount table. */
   review(loads: readonly RfsNameserviceLoadProto[]): void;
-  /** @param hasPaths false leaves out everything that names a path */
+  /** @param hasPaths if false, everything that contains a path is omitted */
   status(hasPaths?: boolean): RfsControllerStatusProto;
-  /** Answers a spare namenode that waits for a nameservice. */
+  /** Responds to a spare namenode that waits to be assigned to a nameservice. */
   announced(spare: string): AnnounceSpareResponseProto;
-  /** Carries out a piece of the current advice. Throws FailureError. */
+  /** Executes one of the current recommendations. Throws FailureError. */
   follow(adviceId: string, user: string): Task<void>;
 }
 
@@ -34,7 +34,10 @@ interface MonitorDeps {
   readonly createController: CreateController | undefined;
 }
 
-/** Collects the load and the health of all nameservices, and distributes them. It runs at the root group's leader, for one term. */
+/**
+ * Collects the load and the health of all nameservices, and distributes the results. Runs on the root group's leader,
+ * for one term.
+ */
 export class LoadMonitor {
   readonly controller: FederationController | undefined;
   private readonly rounds: Sleepers;
@@ -55,7 +58,7 @@ export class LoadMonitor {
       const { nameservices } = coordinator.federation.table;
       const loads = survey.loads(nameservices);
       this.controller?.review(loads);
-      survey.ask(nameservices, loads, this.controller?.halfLifeMs ?? DEFAULT_HALF_LIFE_MS);
+      survey.request(nameservices, loads, this.controller?.halfLifeMs ?? DEFAULT_HALF_LIFE_MS);
       yield* this.rounds.sleep(ROUND_MS);
     }
   }

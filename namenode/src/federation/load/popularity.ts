@@ -11,30 +11,30 @@ export function decayOver(elapsedMs: number, halfLifeMs: number): Decay {
   return { kept, gain: (1000 * (1 - kept)) / elapsedMs };
 }
 
-/** The calls a second at and below a path. */
+/** The rate of calls, in ops/s, at and below a path. */
 export interface Heat {
   readonly calls: number;
-  /** Those that go to many small children. */
+  /** The rate of the calls that go to many small children, and that spreading would distribute. */
   readonly spreadableCalls: number;
 }
 
-/** With more paths than this, the colder half is forgotten. */
+/** When the number of paths exceeds this limit, the colder half is evicted. */
 const MAX_PATHS = 2048;
 const MAX_DEPTH = 16;
-/** A child with more than this share of its directory is not small. */
+/** A child with more than this fraction of its directory's load is not small. */
 export const SMALL_CHILD = 0.1;
 
 class Node {
   calls = 0;
-  /** Counted since the last decay. */
+  /** The calls counted since the last decay. */
   fresh = 0;
-  /** Under the empty name are the calls about the directory itself. */
+  /** The child with the empty name counts the calls on the directory itself. */
   children: Map<string, Node> | undefined;
 }
 
 /**
- * Counts calls by path, in a tree of bounded size. A call adds at most one path, so millions of files in one directory do
- * not push out the directories above them.
+ * Counts calls by path, in a tree of bounded size. A call adds at most one path, so millions of files in one directory
+ * do not evict their ancestors.
  */
 export class Popularity {
   /** The number of paths in memory. */
@@ -60,7 +60,7 @@ export class Popularity {
     }
   }
 
-  /** Ends a period. */
+  /** Ends a measurement period, and applies the decay. */
   decay({ kept, gain }: Decay): void {
     for (const node of this.nodes()) {
       node.calls = node.calls * kept + node.fresh * gain;
@@ -69,7 +69,9 @@ export class Popularity {
     this.gain = gain || this.gain;
   }
 
-  /** The paths with at least `share` of all calls and one a second, parents first, without the root. */
+  /**
+   * The paths with more than the fraction `share` of all calls and more than 1 op/s, parents first, excluding the root.
+   */
   hottest(share: number): (readonly string[])[] {
     const found = [{ node: this.root, components: [] as string[] }];
     for (const { node, components } of found) {
@@ -91,7 +93,7 @@ export class Popularity {
     return { calls, spreadableCalls: Math.max(0, spreadableCalls) };
   }
 
-  /** No child is hotter than its parent, so what stays is a tree. */
+  /** Evicts the colder half of the paths. No child is hotter than its parent, so the remainder is still a tree. */
   private forgetColderHalf(): void {
     const heatOf = ({ calls, fresh }: Node): number => calls + fresh * this.gain;
     const nodes = this.nodes();

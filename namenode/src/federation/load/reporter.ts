@@ -15,23 +15,23 @@ import { type Federation, retainedSpace, type StateMachine, splitPath } from '..
 import { type Decay, decayOver, Popularity } from './popularity.js';
 import { largestDirectories, NOTABLE, subtreeLoad } from './subtrees.js';
 
-/** PERF: one call in 2 to the power of this is counted by its path. */
+/** PERF: only one call in 2^SAMPLE_BITS is counted by path. */
 const SAMPLE_BITS = 3;
-/** Multiples of the golden ratio do not fall in step with a client that repeats a few calls. */
+/** Sampling by multiples of the golden ratio does not alias with a client that repeats a few calls. */
 const GOLDEN_RATIO = 0x9e3779b1;
 const MAX_HOT_PATHS = 64;
 const SEARCH_EVERY_MS = 10_000;
-/** After a longer pause between two reports, a dead member may have been alive meanwhile. */
+/** After a longer gap between two reports, a member that appears dead may have been alive in between. */
 const MAX_PAUSE_MS = 10_000;
 
-/** What the controller needs of a namenode's process and of its Raft group. */
+/** The controller's interface to a namenode's process and Raft group. */
 export interface NamenodeHost {
-  /** How long the main thread has worked since the start. */
+  /** The main thread's busy time since startup. */
   busyMs(): number;
   term(): number;
-  /** On the leader. */
-  standingOf(memberId: number): { readonly votes: boolean; readonly answers: boolean };
-  /** On the leader: removes a member that has no vote. */
+  /** On the leader: whether a member is a voter, and whether it responds. */
+  standingOf(memberId: number): { readonly votes: boolean; readonly isResponsive: boolean };
+  /** On the leader: removes a non-voting member. */
   release(name: string, done: (refusal: Failure | undefined) => void): void;
 }
 
@@ -41,12 +41,12 @@ export interface ReporterDeps {
   readonly group: Group;
   readonly clock: Clock;
   readonly clusterId: () => string;
-  /** The calls that this namenode has answered from its own state since the start. */
+  /** The number of calls that this namenode has served from its own state since startup. */
   readonly callCount: () => number;
   readonly host: NamenodeHost;
 }
 
-/** The growth of a counter per second. */
+/** A counter's rate of increase per second. */
 class Rate {
   perSecond = 0;
   private total: number | undefined;
@@ -58,23 +58,23 @@ class Rate {
   }
 }
 
-/** Measures the load of one namenode. It has no timer: a period ends when the controller asks. */
+/** Measures the load of one namenode. There is no timer: a period ends when the controller requests a report. */
 export class LoadReporter {
-  /** What the controller has last told, and when, on the monotonic clock. */
+  /** The loads that the controller last sent, and their arrival time on the monotonic clock. */
   heard: { readonly atMs: number; readonly nameservices: readonly RfsNameserviceLoadProto[] } | undefined;
   private readonly deps: ReporterDeps;
   private readonly popularity = new Popularity();
   private readonly rates = { calls: new Rate(), changes: new Rate(), busyMs: new Rate() };
   private sample = 0;
   private largest: { readonly atMs: number; readonly found: ReadonlyMap<string, number> } | undefined;
-  /** By `term/id`, since when members do not answer this leader. */
+  /** For each unresponsive member, keyed by `term/id`, the time since which it has not responded to this leader. */
   private deadSince = new Map<string, number>();
 
   constructor(deps: ReporterDeps) {
     this.deps = deps;
   }
 
-  /** This namenode answers a call about the path. */
+  /** Records that this namenode serves a call on the path. */
   count(components: readonly string[]): void {
     this.sample = (this.sample + GOLDEN_RATIO) >>> 0;
     if (this.sample >>> (32 - SAMPLE_BITS) === 0) this.popularity.record(components, 1 << SAMPLE_BITS);
@@ -94,10 +94,10 @@ export class LoadReporter {
     const facts = group.leading ? machine.misses.orMiss(() => this.facts(changes, nowMs)) : undefined;
     return {
       groupId: clusterId(),
-      nameservice: federation?.part.name ?? '',
+      nameservice: federation?.participation.name ?? '',
       calls: this.rates.calls.update(callCount(), decay),
       cpu: Math.min(1, this.rates.busyMs.update(host.busyMs(), decay) / 1000),
-      // A remote store has the rows ready for the next report.
+      // After a cache miss, the rows from the remote store will be loaded in time for the next report.
       subtrees: subtrees instanceof RowMiss ? [] : subtrees,
       facts: facts instanceof RowMiss ? undefined : facts,
     };
@@ -150,11 +150,11 @@ export class LoadReporter {
     const before = this.deadSince;
     this.deadSince = new Map();
     return group.members.map(({ id, name, role, isReader = false, replaces }) => {
-      const { votes, answers } = host.standingOf(id);
+      const { votes, isResponsive } = host.standingOf(id);
       const key = `${host.term()}/${id}`;
       const sinceMs = before.get(key) ?? nowMs;
-      if (!answers) this.deadSince.set(key, sinceMs);
-      const deadMs = answers ? undefined : Math.round(nowMs - sinceMs);
+      if (!isResponsive) this.deadSince.set(key, sinceMs);
+      const deadMs = isResponsive ? undefined : Math.round(nowMs - sinceMs);
       return { name, isJournal: role === 'journal', isLeader: id === group.self, votes, isReader, replaces, deadMs };
     });
   }

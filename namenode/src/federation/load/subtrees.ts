@@ -15,16 +15,16 @@ import {
 } from '../../namespace/index.js';
 import { type Heat, SMALL_CHILD } from './popularity.js';
 
-/** A subtree is reported if it has this share of a namenode's calls or entries. */
+/** A subtree is reported if it has this fraction of a namenode's calls or entries. */
 export const NOTABLE = 0.05;
 /** A directory with fewer children is not worth spreading. */
 const MIN_SPREAD_CHILDREN = 32;
-/** A directory with more children is not read. They count as equally large. */
+/** The children of a larger directory are not read, and are assumed to be equally large. */
 const MAX_READ_CHILDREN = 1000;
-/** The most entries that one search reads. That takes a few ms. */
+/** The maximum number of entries that one search reads, which takes a few milliseconds. */
 const MAX_READ_ENTRIES = 4000;
 
-/** The notable directories by their size, each with the entries below its small children. */
+/** The directories that are large enough to report, each with the number of entries below its small children. */
 export function largestDirectories(tree: Tree): Map<string, number> {
   const root = tree.root() as Directory;
   const found = new Map<string, number>();
@@ -48,7 +48,7 @@ export function largestDirectories(tree: Tree): Map<string, number> {
   return found;
 }
 
-/** What this group has of a path; undefined if it has nothing. */
+/** This nameservice's load and entries below a path; undefined if it owns none. */
 export function subtreeLoad(
   tree: Tree,
   federation: Federation,
@@ -57,7 +57,7 @@ export function subtreeLoad(
   spreadableEntries: number,
 ): RfsSubtreeLoadProto | undefined {
   let inode = tree.root() as Inode | undefined;
-  // The directories above a mount point become shared.
+  // The ancestors of a mount point would become shared, so they must be divisible.
   let mayShare = true;
   for (const name of splitPath(path)) {
     if (inode?.kind !== InodeKind.DIRECTORY) return undefined;

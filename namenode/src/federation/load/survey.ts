@@ -5,20 +5,20 @@ import type { NamenodeLoadProto } from '../../generated/load.js';
 import type { Nameservice } from '../../generated/mounts.js';
 import type { FederationLinks } from '../links/index.js';
 
-/** An older report says nothing about the present. */
+/** A report older than this is stale. */
 export const REPORT_LIFETIME_MS = 5000;
 
 interface Report extends NamenodeLoadProto {
-  /** On the monotonic clock. */
+  /** The arrival time, on the monotonic clock. */
   readonly atMs: number;
 }
 
-/** What is known of one nameservice. */
+/** The load reports of one nameservice. */
 class Reports {
-  /** By member. */
+  /** The newest report of each member, by name. */
   readonly newest = new Map<string, Report>();
-  /** The members whose answers are still missing. */
-  readonly asked = new Set<string>();
+  /** The members with an outstanding request. */
+  readonly requested = new Set<string>();
   /** The newest report of the leader with the highest term. */
   leader: Report | undefined;
   readonly sinceMs: number;
@@ -28,11 +28,11 @@ class Reports {
   }
 }
 
-/** Asks every namenode for its load, because followers answer reads too. One that hangs delays no other. */
+/** Polls the load of every namenode, because followers also serve reads. A hung namenode does not delay the others. */
 export class Survey {
   private readonly links: FederationLinks;
   private readonly clock: Clock;
-  /** By nameservice. */
+  /** Indexed by nameservice number. */
   private readonly groups: Reports[] = [];
 
   constructor(links: FederationLinks, clock: Clock) {
@@ -40,18 +40,18 @@ export class Survey {
     this.clock = clock;
   }
 
-  /** Tells each namenode what is `known`. */
-  ask(nameservices: readonly Nameservice[], known: readonly RfsNameserviceLoadProto[], halfLifeMs: number): void {
+  /** Requests each namenode's load, and sends it the `known` loads of all nameservices. */
+  request(nameservices: readonly Nameservice[], known: readonly RfsNameserviceLoadProto[], halfLifeMs: number): void {
     const request = { halfLifeMs, nameservices: known.map((load) => ({ ...load, subtrees: [] })) };
     for (const [number, { name, members }] of nameservices.entries()) {
       const reports = this.reportsOf(number);
-      for (const member of members.filter((each) => !reports.asked.has(each.name))) {
-        reports.asked.add(member.name);
-        this.links.call(member, 'load', request, (answer) => {
-          reports.asked.delete(member.name);
-          // A spare may have gone to another group.
-          if (isFailure(answer) || (answer.nameservice !== name && nameservices.length > 1)) return;
-          const report = { ...answer, atMs: this.clock.monotonicMs() };
+      for (const member of members.filter((each) => !reports.requested.has(each.name))) {
+        reports.requested.add(member.name);
+        this.links.call(member, 'load', request, (response) => {
+          reports.requested.delete(member.name);
+          // A spare may have been reassigned to another nameservice.
+          if (isFailure(response) || (response.nameservice !== name && nameservices.length > 1)) return;
+          const report = { ...response, atMs: this.clock.monotonicMs() };
           const { leader } = reports;
           reports.newest.set(member.name, report);
           const isDeposed = leader !== undefined && this.isFresh(leader) && termOf(report) < termOf(leader);
@@ -81,7 +81,7 @@ export class Survey {
     });
   }
 
-  /** The id by which the members of a group know each other; undefined before its first report. */
+  /** The id that the members of a Raft group share; undefined before the group's first report. */
   groupIdOf(nameservice: number): string | undefined {
     return this.groups[nameservice]?.leader?.groupId;
   }
@@ -100,7 +100,7 @@ function termOf({ facts }: Report): number {
   return facts?.term ?? 0;
 }
 
-/** The namenodes of a group have the same entries, and different calls. */
+/** Merges the subtree loads of a group's namenodes, which have the same entries but serve different calls. */
 function together(subtrees: readonly RfsSubtreeLoadProto[]): RfsSubtreeLoadProto[] {
   const byPath = new Map<string, RfsSubtreeLoadProto>();
   for (const subtree of subtrees) {

@@ -1,7 +1,7 @@
-// What a change of the tree records in the directories above it, besides their totals of bytes.
+// The bookkeeping that a change of the tree does in its ancestor directories, apart from their byte totals.
 import type { Directory } from '../inodes/inode.js';
 
-/** What these functions need of the batch that is being applied. */
+/** The subset of the running batch that these functions need. */
 interface AncestorHost {
   readonly state: { readonly appliedIndex: number };
   touch(directory: Directory): void;
@@ -9,7 +9,8 @@ interface AncestorHost {
 }
 
 /**
- * Adds `count` new directories to the totals above them. Each is in the one before, and the last is `name` in `parent`.
+ * Adds a chain of `count` new, nested directories to the totals of their ancestors. The innermost is `name` in
+ * `parent`.
  * PERF: counting them one by one would take quadratic time.
  */
 export function countDirectories(view: AncestorHost, parent: Directory, name: string, count: number): void {
@@ -24,19 +25,24 @@ export function countDirectories(view: AncestorHost, parent: Directory, name: st
 }
 
 /**
- * Records a change that can take away somebody's right to delete `from` or a directory above it. That right depends on
- * the permissions of all directories that have entries, and on the owners of the entries in sticky directories.
+ * Records a change that may revoke a user's permission to delete `from` or one of its ancestors. That permission
+ * depends on the permissions of all non-empty directories below, and on the owners of the entries in sticky
+ * directories.
  */
 export function accessChanged(view: AncestorHost, from: Directory): void {
   for (let at: Directory | null = from; at !== null; at = at.parent) {
     at.accessChangedIndex = view.state.appliedIndex;
     view.touch(at);
-    // PERF: this entry has been there before, and has marked all above. Otherwise a deep mkdirs takes quadratic time.
+    // PERF: this log entry has already marked all further ancestors. Without this check, a deep mkdirs takes quadratic
+    // time.
     if (at.parent?.accessChangedIndex === view.state.appliedIndex) return;
   }
 }
 
-/** `from` now has a directory below it whose relative path has so many levels and characters. */
+/**
+ * Records that `from` has a descendant directory whose relative path has `levelsBelow` levels and `charsBelow`
+ * characters.
+ */
 export function raiseHeight(view: AncestorHost, from: Directory, levelsBelow: number, charsBelow: number): void {
   let levels = levelsBelow;
   let chars = charsBelow;

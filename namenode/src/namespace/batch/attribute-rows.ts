@@ -12,7 +12,7 @@ import type { BatchView } from './batch-view.js';
 
 /**
  * An inode may have other rows in addition to its entry: one in each of these tables, with the inode as the key. Only
- * this file writes and deletes them. It also updates the inode's flags, and the caller must save the inode.
+ * this file writes and deletes them. These functions also update the inode's flags, and the caller must save the inode.
  */
 const FLAGS: readonly (readonly [table: number, flag: number])[] = [
   [Table.ACLS, InodeFlag.HAS_ACL],
@@ -33,7 +33,7 @@ export function putAcl(view: BatchView, inode: Inode, entries: readonly AclEntry
 
 const TIERING_XATTRS = [RULE_XATTR, LIFECYCLE_XATTR, SATISFY_XATTR, STORAGE_XATTR];
 
-/** Replaces all extended attributes of an inode. The leader finds those about tiering by an index. */
+/** Replaces all extended attributes of an inode, and updates the index by which the leader finds tiering attributes. */
 export function putXAttrs(view: BatchView, inode: Inode, xattrs: readonly XAttr[]): void {
   const isTiered = xattrs.some((xattr) => TIERING_XATTRS.some((name) => isSameXAttr(xattr, name)));
   setTiered(view, inode, isTiered);
@@ -42,14 +42,14 @@ export function putXAttrs(view: BatchView, inode: Inode, xattrs: readonly XAttr[
   putRow(view, inode, Table.XATTRS, InodeFlag.HAS_XATTRS);
 }
 
-/** Makes a directory the root of an encryption zone, or changes what is stored about the zone. */
+/** Makes a directory the root of an encryption zone, or updates the zone's record. */
 export function putZone(view: BatchView, root: Directory, info: ZoneEncryptionInfoProto): void {
   row.reset();
   encodeZoneEncryptionInfoProto(row, info);
   putRow(view, root, Table.ENCRYPTION_ZONES, InodeFlag.ENCRYPTION_ZONE);
 }
 
-/** Sets the rows of the access control list and the extended attributes to those that another group has sent. */
+/** Sets the ACL and extended attribute rows to those that another nameservice has sent. */
 export function putAttributeRows(view: BatchView, inode: Inode, { acl, xattrs, isTiered = false }: InodeRecord): void {
   if (inode.kind === InodeKind.DIRECTORY) inode.acl = null;
   setTiered(view, inode, isTiered);
@@ -57,13 +57,14 @@ export function putAttributeRows(view: BatchView, inode: Inode, { acl, xattrs, i
   putRow(view, inode, Table.XATTRS, InodeFlag.HAS_XATTRS, xattrs ?? NO_ROW);
 }
 
-/** The same for the row of an encryption zone. */
+/** Sets the encryption zone row to the one that another nameservice has sent. */
 export function putZoneRow(view: BatchView, root: Inode, zone: Uint8Array | undefined): void {
   putRow(view, root, Table.ENCRYPTION_ZONES, InodeFlag.ENCRYPTION_ZONE, zone ?? NO_ROW);
 }
 
 /**
- * Deletes all these rows of an inode that is removed from the namespace. `seen` are the snapshots that still need them.
+ * Deletes the attribute rows of an inode that is removed from the namespace. `seen` are the snapshots that still need
+ * the rows.
  */
 export function deleteAttributes(view: BatchView, inode: Inode, seen: readonly Span[]): void {
   if ((inode.flags & (InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS | InodeFlag.ENCRYPTION_ZONE)) === 0) return;
@@ -73,7 +74,7 @@ export function deleteAttributes(view: BatchView, inode: Inode, seen: readonly S
   }
 }
 
-/** The bytes of an inode's access control list and extended attributes. */
+/** The total size of an inode's ACL and extended attribute rows. */
 export function attributeBytes({ writer, tree }: BatchView, inode: Inode): number {
   let bytes = 0;
   for (const [table, flag] of FLAGS) {

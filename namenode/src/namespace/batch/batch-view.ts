@@ -38,10 +38,10 @@ import { countEntry, moveSnapshotBlocks, quotaOwnerOf } from './snapshot-usage.j
 
 /**
  * The namespace while a batch is applied; operations change it through this class. Rows that a batch usually changes
- * only once are written to the open transaction at once. Directories (with the counts and times of all ancestors) and
- * the numbers of the state are changed in memory, and written once at the end of the batch. An operation checks
- * everything before it changes anything, so a refused operation has no effect. Therefore the methods that make changes
- * may assert, but never refuse.
+ * only once are written to the open transaction immediately. Directories (with the counts and times of all ancestors)
+ * and the counters of the state row are changed in memory, and written once at the end of the batch. An operation
+ * checks everything before it changes anything, so a refused operation has no effect. Therefore the methods that make
+ * changes may assert, but never refuse.
  */
 export class BatchView {
   readonly tree: Tree;
@@ -50,13 +50,13 @@ export class BatchView {
   readonly events: EventBuffer;
   limits: Limits;
   identity: IdentityRow | undefined;
-  /** The number of changes since the view was created. It limits the work of a batch. */
+  /** The number of changes since the view was created. The count limits the work of a batch. */
   changes = 0;
-  /** The time of the log before the command that is being applied. */
+  /** The log time before the command that is being applied. */
   previousTimeMs = 0;
   /** Keeps old rows that snapshots still need. */
   readonly copyOnWrite: CopyOnWrite;
-  /** Records the changes for those who follow them. */
+  /** Records the changes for consumers of the change feed. */
   readonly feed = new ChangeFeed(this);
   private readonly row = new ByteWriter(1024);
   private readonly reader = new ByteReader(new Uint8Array(0));
@@ -119,8 +119,8 @@ export class BatchView {
   }
 
   /**
-   * Writes or deletes a row of a table that nothing else in this class handles. `seen` are the snapshots that still see
-   * the old row.
+   * Writes or deletes a row of a table that has no dedicated method in this class. `seen` are the snapshots that still
+   * see the old row.
    */
   setRow(key: Uint8Array, value: Uint8Array | undefined, seen: readonly Span[]): void {
     this.changes++;
@@ -138,7 +138,7 @@ export class BatchView {
     return decodeBlock(this.reader);
   }
 
-  /** `seen`: the snapshots that must go on seeing the old row, or that there was none. */
+  /** Writes a block row. `seen` are the snapshots that must still see the old row, or its absence. */
   putBlock(file: File, index: number, block: BlockRow, seen: readonly Span[]): void {
     this.changes++;
     this.row.reset();
@@ -155,8 +155,8 @@ export class BatchView {
   }
 
   /**
-   * Removes a block from a file. It is also removed from the namespace, unless one of the snapshots in `seen` has it.
-   * Returns true in that case. `quotaOwner` says which quotas count it then.
+   * Removes a block from a file, and from the namespace unless a snapshot in `seen` still has it. Returns true if a
+   * snapshot keeps the block; `quotaOwner` then determines which quotas count it.
    */
   removeBlock(
     inode: number,
@@ -175,7 +175,7 @@ export class BatchView {
     return isKept;
   }
 
-  /** Neither a file nor a snapshot has the block any more, so its replicas will be deleted. */
+  /** Frees a block that no file or snapshot references any more, so that its replicas are deleted. */
   freeBlock(block: BlockId): void {
     const { snapshots, keys } = this.tree;
     assert(this.state.blockCount > 0, 'more blocks are freed than the namespace has');
@@ -188,7 +188,7 @@ export class BatchView {
     this.events.blockRemoved(block);
   }
 
-  /** The id and stamp of a new block or block group. Both are numbered by the same counter. */
+  /** The id and stamp of a new block or block group. Blocks and block groups share one id counter. */
   newBlock(redundancy: Redundancy): BlockRow {
     this.state.blockCount++;
     const block = this.reserveBlock();
@@ -241,10 +241,10 @@ export class BatchView {
   }
 
   /**
-   * The newest snapshot from which a change of this file's blocks must be hidden. The namenode does not know how long an
-   * open file is. So, as in HDFS, a snapshot that was made while it was open follows the writer, until the file is
-   * closed, moved, deleted or gets other attributes (INodeFile.recordModification). One that captures open files does
-   * not (HDFS-11402).
+   * The newest snapshot from which a change of this file's blocks must be hidden. The namenode does not know the length
+   * of an open file. As in HDFS, a snapshot taken while the file was open therefore sees later writes, until the file
+   * is closed, moved, deleted or has its attributes changed (INodeFile.recordModification). A snapshot that captures
+   * open files does not (HDFS-11402).
    */
   frozenUpTo(file: File): number {
     const { snapshots } = this.tree;
@@ -253,7 +253,7 @@ export class BatchView {
     return Math.max(open.frozenUpTo, snapshots.newestCapturing(this.copyOnWrite.visibilityOf(file).anywhere));
   }
 
-  /** The snapshots up to this number do not follow the writer of the file any more. */
+  /** Hides later writes to an open file from the snapshots up to the number `upTo`. */
   private freeze(file: File, upTo: number): void {
     const open = this.tree.snapshots.idle || !file.underConstruction ? undefined : this.openFile(file.id);
     if (open !== undefined && open.frozenUpTo < upTo) this.writeOpenFile(file.id, { ...open, frozenUpTo: upTo });
@@ -293,7 +293,7 @@ export class BatchView {
 
   // Directories and entries
 
-  /** Marks a directory that an operation is changing. */
+  /** Marks a directory as dirty, to be written at the end of the batch. */
   touch(directory: Directory): void {
     this.changes++;
     if (directory.dirty) return;
@@ -362,13 +362,16 @@ export class BatchView {
     this.putInode(inode);
   }
 
-  /** Moves an inode to another entry, and updates the totals. `replaced`: another inode was removed from that entry. */
+  /**
+   * Moves an inode to another entry, and updates the totals. `replaced` is true if another inode was removed from that
+   * entry.
+   */
   move(inode: Inode, parent: Directory, name: string, replaced = false): void {
     this.feed.renamed(inode, parent, name, replaced);
     this.relocate(inode, parent, name);
   }
 
-  /** The same without an event. */
+  /** Like `move`, but records no event. */
   relocate(inode: Inode, parent: Directory, name: string): void {
     for (let at: Directory | null = parent; at !== null; at = at.parent) {
       assert(at.id !== inode.id, 'a directory is moved into its own subtree');
@@ -387,7 +390,10 @@ export class BatchView {
     this.addEntry(inode, counted);
   }
 
-  /** Adds an inode to the tree that was not in it. It must not be in the cache. No existing snapshot shows it, whatever its id. */
+  /**
+   * Links an inode that is not yet in the tree or in the cache. No existing snapshot shows the inode, regardless of its
+   * id.
+   */
   link(inode: Inode, parent: Directory, name: string): void {
     assert(this.writer.get(this.tree.keys.entry(parent.id, name)) === undefined, 'a link overwrites an entry');
     inode.parent = parent;
@@ -398,10 +404,13 @@ export class BatchView {
     this.addEntry(inode, true);
   }
 
-  /** Entries whose rows are there become part of a directory (1), or cease to be (-1). `sums` has their totals, and is used up. */
+  /**
+   * Adds (1) or removes (-1) a set of already stored entries in the totals of a directory. `sums` has the totals of the
+   * entries, and must not be used afterwards.
+   */
   addEntries(directory: Directory, sums: Directory, sign: 1 | -1): void {
     sums.parent = directory;
-    // The totals of `sums` count that directory itself, which is no entry.
+    // The totals would include the `sums` directory itself, which is not an entry.
     sums.directoryCount--;
     this.addTotals(sums, sign);
     directory.childCount += sign * sums.childCount;
@@ -430,14 +439,15 @@ export class BatchView {
 
   /**
    * Removes the inode's entry from its parent, and subtracts its totals if `counted`. The inode's other rows stay.
-   * `moved`: it gets another entry. If a snapshot still has this one, quotas count it.
+   * `moved` is true if the inode gets a new entry. If a snapshot still has the old entry, quotas count that entry too.
    */
   unlink(inode: Inode, counted = true, moved = false): void {
     const parent = inode.parent;
     assert(parent !== null, 'the root has no entry to remove');
     assert(parent.childCount > 0, 'an entry is removed from an empty directory');
     const { snapshots, keys } = this.tree;
-    // Changes below it that are not written yet must be kept for the snapshots that see them at this location.
+    // Flush first: unwritten changes below the directory must be preserved for the snapshots that see them at this
+    // location.
     if (!snapshots.idle && inode.kind === InodeKind.DIRECTORY) this.flushDirectories();
     this.changes++;
     if (counted) this.addTotals(inode, -1);
@@ -460,8 +470,8 @@ export class BatchView {
   }
 
   /**
-   * Leaves a directory with everything below it to the purge. It is unlinked, recorded as detached, and removed from
-   * memory. Its unwritten changes are written now, because a purge may follow in the same batch.
+   * Hands a directory and its subtree over to the purge: unlinks the directory, records it as detached, and evicts it
+   * from the cache. Pending changes are written now, because a purge may follow in the same batch.
    */
   detach(directory: Directory): void {
     const seen = this.copyOnWrite.visibilityOf(directory).anywhere;
@@ -478,8 +488,8 @@ export class BatchView {
   }
 
   /**
-   * `seen` are the snapshots for which its blocks or entries must be kept. In that case `redundancy` is stored for its
-   * blocks too.
+   * Records a detached inode. `seen` are the snapshots for which its blocks or entries must be kept; in that case
+   * `redundancy` is also stored for its blocks.
    */
   putDetached(id: InodeId, kind: number, seen: readonly Span[], redundancy: Redundancy = 0): void {
     this.changes++;
@@ -497,8 +507,8 @@ export class BatchView {
   }
 
   /**
-   * Deletes the row that finds the inode by its id. From now on its id is only valid in the snapshots in `seen`. `flags` are those of the
-   * inode, if they are known.
+   * Deletes the index row that maps an inode id to its entry. The id then stays valid only in the snapshots in `seen`.
+   * `flags` are the inode's flags, if known.
    */
   deleteInodeIndex(id: number, seen: readonly Span[] = NO_SPANS, flags: number = InodeFlag.MOVED): void {
     this.changes++;
@@ -520,7 +530,7 @@ export class BatchView {
   }
 
   /**
-   * Saves a file after a change. `before` is its old share in the totals above it. Snapshots
+   * Saves a file after a change. `before` is the file's previous contribution to the totals of its ancestors. Snapshots
    * after `frozenUpTo` see the change.
    */
   saveFileUsage(file: File, before: FileUsage, frozenUpTo?: number): void {
@@ -532,7 +542,7 @@ export class BatchView {
     this.putInode(file, frozenUpTo);
   }
 
-  /** Changes the storage policy of a directory. From now on, the content without its own policy follows it. */
+  /** Changes the storage policy of a directory, which descendants without their own policy inherit. */
   setDirectoryPolicy(directory: Directory, policy: number): void {
     countRest(directory, -1);
     directory.storagePolicy = policy;

@@ -4,21 +4,21 @@ import { safeModeRefusal } from '../refusal.js';
 import type { Release } from '../rows/versions.js';
 import type { BatchView } from './batch-view.js';
 
-/** What an operation needs to decide about a command and to carry it out. */
+/** The context in which an operation validates and executes a command. */
 export interface OpContext {
   readonly view: BatchView;
   readonly release: Release;
   readonly caller: Caller;
-  /** The time of the leader's clock when the command was made. */
+  /** The leader's clock at the time when the command was proposed. */
   readonly timeMs: number;
-  /** The machine that the call came from; empty for operations that the filesystem does by itself. */
+  /** The client's machine; empty for operations that the filesystem initiates itself. */
   readonly clientMachine: string;
 }
 
-/** The end of HDFS's message about safe mode that was turned on by command (FSNamesystem.getTurnOffTip). */
+/** The end of HDFS's message about manual safe mode (FSNamesystem.getTurnOffTip). */
 const MANUAL_SAFE_MODE_TIP = 'It was turned on manually. Use "hdfs dfsadmin -safemode leave" to turn safe mode off.';
 
-/** Refuses changes while safe mode is on by command. The message says that `what` cannot be done for `path`. */
+/** Rejects changes during manual safe mode. The message says that `what` cannot be done for `path`. */
 export function checkSafeMode(context: OpContext, what: string, path = ''): Refusal | undefined {
   if (!context.view.state.safeMode) return undefined;
   return safeModeRefusal(what + path, MANUAL_SAFE_MODE_TIP);

@@ -27,21 +27,21 @@ import type { Tree } from '../tree/tree.js';
 
 /** The snapshots that see an inode. */
 export interface Visibility {
-  /** The snapshots that see it at its present location. */
+  /** The snapshots that see the inode at its current location. */
   readonly here: readonly Span[];
-  /** The snapshots that see it at any location. Its blocks and entries are kept for all of these. */
+  /** The snapshots that see the inode at any location. Its blocks and entries are kept for all of these. */
   readonly anywhere: readonly Span[];
 }
 
-/** With more deleted snapshots than this, a range costs less than a look-up for each. */
+/** With more deleted snapshots than this, one range scan is cheaper than a lookup per snapshot. */
 const FEW_DELETED = 4;
 
 const UNSEEN: Visibility = { here: NO_SPANS, anywhere: NO_SPANS };
 
 /**
- * Copy-on-write for snapshots. Before a row is changed for the first time since the newest snapshot that sees it, the old
- * row is copied to a separate table. The tables of the present state are not affected. Without snapshots, this class
- * does nothing.
+ * Copy-on-write for snapshots. Before a row is changed for the first time since the newest snapshot that sees it, the
+ * old row is copied to a separate table. The tables of the current state are not affected. Without snapshots, this
+ * class does nothing.
  */
 export class CopyOnWrite {
   private readonly tree: Tree;
@@ -66,17 +66,19 @@ export class CopyOnWrite {
     return inode.kind === InodeKind.DIRECTORY ? this.entriesOf(inode) : this.visibilityOf(inode).anywhere;
   }
 
-  /** The same for an entry in a directory. `above` are the snapshots that see the entries of that directory. */
+  /**
+   * The snapshots that see a directory entry. `above` are the snapshots that see the entries of its parent directory.
+   */
   visibilityBelow(inode: Inode, above: readonly Span[]): Visibility {
     const moved = (inode.flags & InodeFlag.MOVED) !== 0 ? this.movedRow(inode.id) : undefined;
     if (above.length === 0 && moved === undefined) return UNSEEN;
-    const born = this.tree.snapshots.beforeInode(inode.id);
-    const here = spansAfter(above, Math.max(born, moved?.after ?? 0));
+    const createdAfter = this.tree.snapshots.beforeInode(inode.id);
+    const here = spansAfter(above, Math.max(createdAfter, moved?.after ?? 0));
     return { here, anywhere: moved === undefined ? here : joinSpans(moved.seen, here) };
   }
 
   /**
-   * Keeps the entry of an inode that will be changed or removed. With a `mark`, quotas count the entry from now on.
+   * Preserves the entry of an inode that will be changed or removed. With a `mark`, quotas count the entry from now on.
    * Returns the marked row; undefined when no snapshot sees the entry. Snapshots after `upTo` see the change.
    */
   preserveEntry(
@@ -96,8 +98,9 @@ export class CopyOnWrite {
   }
 
   /**
-   * Keeps the present row for the snapshots that see it, unless it is already kept. With `absent`, the key gets an
-   * inode or a block that none of these snapshots saw there. Returns the row if it gets a `mark`.
+   * Preserves the current row for the snapshots that see it, unless it is already preserved. `absent` means that the
+   * key is about to get an inode or a block, and had no row in these snapshots. Returns the preserved row if `mark` is
+   * set.
    */
   preserve(
     writer: StoreWriter,
@@ -110,7 +113,7 @@ export class CopyOnWrite {
     return mark === QuotaMark.NONE ? undefined : newest;
   }
 
-  /** The same, but returns the newest version that is kept now; undefined when none of these snapshots exists. */
+  /** Like `preserve`, but always returns the newest preserved version; undefined if none of the snapshots exists. */
   private preserveVersion(
     writer: StoreWriter,
     key: Uint8Array,
@@ -123,7 +126,7 @@ export class CopyOnWrite {
     if (number === 0) return undefined;
     const before = this.versionSince(writer, key, number);
     if (before !== undefined) {
-      // The row version also shows older snapshots that the key had no row. So it must be kept as long as they exist.
+      // The row version also tells older snapshots that the key had no row, so it must be kept as long as they exist.
       if (absent) putVersion(writer, key, { ...before, seen: joinSpans(before.seen, seen) });
       return mark === QuotaMark.NONE ? before : putMarked(writer, key, { ...before, mark });
     }
@@ -134,9 +137,9 @@ export class CopyOnWrite {
   }
 
   /**
-   * The newest row version of a row, if it is kept for a snapshot from `number` on. `number` is the newest existing
-   * snapshot that sees the row, so only deleted ones can be newer. PERF: a look-up costs much less than a range, which
-   * looks at the row versions of the whole directory.
+   * The newest version of a row, if it is preserved for snapshot `number` or a later one. `number` is the newest
+   * existing snapshot that sees the row, so only deleted snapshots can be newer. PERF: a point lookup is much cheaper
+   * than a range scan, which visits the row versions of the whole directory.
    */
   private versionSince(writer: StoreWriter, key: Uint8Array, number: number): RowVersion | undefined {
     const { deleted: leaving } = this.tree.snapshots;
@@ -152,7 +155,7 @@ export class CopyOnWrite {
   }
 
   /**
-   * Keeps the row of a block that is removed from its file. Returns true when a snapshot has the block, so that its
+   * Preserves the row of a block that is removed from its file. Returns true when a snapshot has the block, so that its
    * replicas must stay.
    */
   preserveRemovedBlock(
@@ -170,20 +173,20 @@ export class CopyOnWrite {
     const isWritten = block.lengthBytes > 0 || block.state === BlockState.COMPLETE;
     const isKept = newest === undefined ? this.isLeftBehind(writer, key, block) : blockIdIn(newest.value) === block.id;
     if (!isWritten || !isKept) return false;
-    // All data of a committed block was sent. No client completes it any more.
+    // A committed block has all its data, and no client will complete it now, so store it as complete.
     const state = block.state === BlockState.COMMITTED ? BlockState.COMPLETE : block.state;
     putSnapshotBlock(writer, this.tree.keys, { ...block, state, inode, redundancy, quotaOwner });
     return true;
   }
 
-  /** True when only deleted snapshots have the block, and the purge has not come to it yet. */
+  /** True when only deleted snapshots have the block, and the purge has not reached it yet. */
   private isLeftBehind(writer: StoreWriter, key: Uint8Array, { id }: BlockRow): boolean {
     return this.tree.snapshots.deleted.size > 0 && isBlockInVersion(writer, key, id);
   }
 
   /**
-   * Remembers which quotas count what the snapshots in `seen` still have of a deleted inode. They count it for those in
-   * `counted`.
+   * Records which quotas count the data of a deleted inode that the snapshots in `seen` still have. The data is counted
+   * for the snapshots in `counted`.
    */
   recordQuotaOwner(
     writer: StoreWriter,
@@ -197,8 +200,8 @@ export class CopyOnWrite {
   }
 
   /**
-   * The inode was moved to its present location, which is not written yet. `seen` are the snapshots that saw it anywhere
-   * before.
+   * Records that the inode was moved to its current location, whose entry is not written yet. `seen` are the snapshots
+   * that saw the inode at any earlier location.
    */
   moved(writer: StoreWriter, inode: Inode, seen: readonly Span[]): void {
     const { snapshots, keys } = this.tree;
@@ -206,10 +209,10 @@ export class CopyOnWrite {
     this.preserve(writer, keys.ofInode(Table.INODES, inode.id), seen);
     const parent = inode.parent as Directory;
     const above = this.entriesOf(parent);
-    const living = seen.filter((span) => snapshots.newestIn([span]) > 0);
+    const liveSpans = seen.filter((span) => snapshots.newestIn([span]) > 0);
     if (inode.kind === InodeKind.DIRECTORY) snapshots.epoch++;
     // PERF: files are often written under another name first. Snapshots that are older than an inode never show it.
-    if (living.length === 0 && snapshots.newestIn(above) <= snapshots.beforeInode(inode.id)) {
+    if (liveSpans.length === 0 && snapshots.newestIn(above) <= snapshots.beforeInode(inode.id)) {
       if ((inode.flags & InodeFlag.MOVED) !== 0) writer.delete(keys.ofInode(Table.MOVED, inode.id));
       inode.flags &= ~InodeFlag.MOVED;
       return;
@@ -217,7 +220,7 @@ export class CopyOnWrite {
     inode.flags |= InodeFlag.MOVED;
     this.row.reset();
     this.row.varint32(snapshots.last);
-    encodeSpans(this.row, living);
+    encodeSpans(this.row, liveSpans);
     writer.put(keys.ofInode(Table.MOVED, inode.id), this.row.written());
     this.preserve(writer, keys.entry(parent.id, inode.name), above, true);
   }

@@ -12,7 +12,7 @@ import { blockIdIn, decodeRowVersion, type RowVersion, versionKey } from '../sna
 import { deleteSnapshotBlock, putSnapshotBlock } from '../snapshots/snapshot-blocks.js';
 import type { Tree } from '../tree/tree.js';
 
-/** What the accounting needs of the batch that is being applied. */
+/** The subset of the running batch that the accounting needs. */
 interface UsageHost {
   readonly tree: Tree;
   readonly writer: StoreWriter;
@@ -20,14 +20,16 @@ interface UsageHost {
   touch(directory: Directory): void;
 }
 
-/** The quota owner of a deleted or changed inode with an entry. `seen` are the snapshots that see it at this location. */
+/**
+ * The quota owner of a deleted or changed inode with an entry. `seen` are the snapshots that see it at this location.
+ */
 export function quotaOwnerOf(view: UsageHost, inode: Directory | File, seen: readonly Span[]): QuotaOwner {
   if (view.tree.snapshots.newestIn(seen) === 0) return NO_QUOTA_OWNER;
   const blockBytes = inode.kind === InodeKind.FILE ? inode.blockCapacityBytes : 0;
   return { directory: (inode.parent as Directory).id, policy: storagePolicyOf(inode), blockBytes };
 }
 
-/** Adds (1) or subtracts (-1) an entry of a directory that only snapshots have, as its mark says. */
+/** Adds (1) or subtracts (-1) an entry of a directory that only snapshots have, according to its quota mark. */
 export function countEntry(view: UsageHost, directory: number, { value, mark }: RowVersion, sign: 1 | -1): void {
   if (mark === QuotaMark.NONE || value === undefined) return;
   if (mark === QuotaMark.INODE) countInode(view, { directory, policy: 0, blockBytes: 0 }, sign);
@@ -60,8 +62,8 @@ export function countBlock(
 }
 
 /**
- * Adds (1) or subtracts (-1) an inode with everything below it, as it was in the snapshot that `row` was kept for. It was
- * moved, so it also counts at its new location (INodeReference.WithName.computeQuotaUsage).
+ * Adds (1) or subtracts (-1) an inode with everything below it, as it was in the snapshot for which `row` was
+ * preserved. The inode was moved, so it also counts at its new location (INodeReference.WithName.computeQuotaUsage).
  */
 function countTree(view: UsageHost, quotaOwner: QuotaOwner, row: Uint8Array, sign: 1 | -1): void {
   const inode = view.tree.decodeDetached('', row);
@@ -82,12 +84,12 @@ function countTree(view: UsageHost, quotaOwner: QuotaOwner, row: Uint8Array, sig
   }
 }
 
-/** True when snapshots may have something of what is, or was, in the directory. */
+/** True if snapshots may hold data of the directory's current or former entries. */
 export function mayBeCounted({ childCount, byPolicy }: Directory): boolean {
   return childCount > 0 || byPolicy.some(({ policy }) => policy >= SNAPSHOT_ONLY);
 }
 
-/** Adds (1) or subtracts (-1) what only snapshots have of a directory that was deleted. */
+/** Adds (1) or subtracts (-1) the snapshot-only usage of a deleted directory. */
 export function countSnapshotUsage(view: UsageHost, quotaOwner: QuotaOwner, directory: Directory, sign: 1 | -1): void {
   const kept = directory.byPolicy.filter(({ policy }) => policy >= SNAPSHOT_ONLY);
   if (kept.length === 0) return;
@@ -97,7 +99,10 @@ export function countSnapshotUsage(view: UsageHost, quotaOwner: QuotaOwner, dire
   }
 }
 
-/** No snapshot has the block any more. Returns false when it still belongs to a file, or was removed before. */
+/**
+ * Drops a block that no snapshot references any more. Returns false if the block still belongs to a file, or was
+ * already removed.
+ */
 export function dropSnapshotBlock(view: UsageHost, block: number): boolean {
   const kept = deleteSnapshotBlock(view.writer, view.tree.keys, block);
   if (kept === undefined) return false;
@@ -105,7 +110,7 @@ export function dropSnapshotBlock(view: UsageHost, block: number): boolean {
   return true;
 }
 
-/** The blocks that only snapshots have of an existing file are counted at another location, because the file was moved. */
+/** Charges the snapshot-only blocks of an existing file to a new quota owner, because the file was moved. */
 export function moveSnapshotBlocks(view: UsageHost, file: number, quotaOwner: QuotaOwner): void {
   const { writer: rows, tree } = view;
   const blocks = new Set<number>();
@@ -126,7 +131,8 @@ export function moveSnapshotBlocks(view: UsageHost, file: number, quotaOwner: Qu
 
 /**
  * True when a snapshot with a number below `below` has the removed entry in `row`, and quotas still count it for that
- * snapshot. If the entry's directory was deleted too, only the snapshots that had the directory at its last location count.
+ * snapshot. If the entry's directory was deleted too, only the snapshots that had the directory at its last location
+ * count.
  */
 export function isCounted(
   { writer, tree }: UsageHost,
@@ -141,7 +147,7 @@ export function isCounted(
   return tree.snapshots.newestIn(counted, below) > 0;
 }
 
-/** The nearest directory that still exists; null when no quota counts it any more. */
+/** The nearest directory of a quota owner that still exists; null if no quota applies any more. */
 function existing(view: UsageHost, { directory }: QuotaOwner): Directory | null {
   for (let id = directory; id !== 0; id = findQuotaOwner(view.writer, view.tree.keys, id).quotaOwner.directory) {
     const found = view.tree.byIdOrRetained(id);

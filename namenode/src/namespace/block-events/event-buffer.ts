@@ -21,7 +21,7 @@ interface KeptEvent {
 
 const NO_INODE = 0 as InodeId;
 const NO_STAMP = 0 as GenerationStamp;
-const NO_ORDER = { recoveryStamp: NO_STAMP, truncateBytes: 0, copy: 0 as BlockId };
+const NO_RECOVERY = { recoveryStamp: NO_STAMP, truncateBytes: 0, copy: 0 as BlockId };
 const NO_STORAGES: readonly StorageRef[] = [];
 
 /** Collects the events of a batch for the block manager until the batch's transaction is committed. */
@@ -33,14 +33,14 @@ export class EventBuffer implements NamespaceEvents {
     return this.events.length;
   }
 
-  /** Sends all events in order, and removes them. */
+  /** Sends all buffered events in order, and clears the buffer. */
   publish(target: NamespaceEvents): void {
     const { events } = this;
     if (events.length === 0) return;
     this.events = [];
     for (const event of events) {
       if (typeof event === 'function') event(target);
-      else tellOne(target, event);
+      else deliverOne(target, event);
     }
   }
 
@@ -67,8 +67,8 @@ export class EventBuffer implements NamespaceEvents {
     expected: readonly StorageRef[],
     copy: BlockId,
   ): void {
-    const order = { recoveryStamp, truncateBytes, copy };
-    this.keep('blockRecoveryStarted', block, stamp, lengthBytes, expected, NO_INODE, 0, order);
+    const recovery = { recoveryStamp, truncateBytes, copy };
+    this.keep('blockRecoveryStarted', block, stamp, lengthBytes, expected, NO_INODE, 0, recovery);
   }
 
   blockCommitted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
@@ -111,15 +111,15 @@ export class EventBuffer implements NamespaceEvents {
     expected = NO_STORAGES,
     inode = NO_INODE,
     redundancy: Redundancy = 0,
-    order = NO_ORDER,
+    recovery = NO_RECOVERY,
   ): void {
-    const { recoveryStamp, truncateBytes, copy } = order;
+    const { recoveryStamp, truncateBytes, copy } = recovery;
     const where = { inode, redundancy, recoveryStamp, truncateBytes, copy, expected };
     this.events.push({ kind, block, stamp, lengthBytes, ...where });
   }
 }
 
-function tellOne(target: NamespaceEvents, event: KeptEvent): void {
+function deliverOne(target: NamespaceEvents, event: KeptEvent): void {
   const { kind, block, stamp, lengthBytes, inode, redundancy, expected } = event;
   switch (kind) {
     case 'blockAllocated':

@@ -13,15 +13,15 @@ export interface StorageRef {
 /** A replica, or an internal block of a block group. */
 export interface ReplicaRef {
   readonly storage: StorageRef;
-  readonly unit: number;
-  /** Only for a block that is not complete. */
+  readonly blockIndex: number;
+  /** Set only for a block that is not complete. */
   readonly progress?: ReplicaProgress | undefined;
   readonly content?: ReplicaContent | undefined;
 }
 
 /** A block that another nameservice has sent. */
 export interface ImportedBlock {
-  /** The procedure that copies it. */
+  /** The id of the procedure that imports the block. */
   readonly importId: number;
   readonly id: BlockId;
   readonly stamp: GenerationStamp;
@@ -32,7 +32,7 @@ export interface ImportedBlock {
   readonly redundancy: Redundancy;
   /** The storages in the log for an incomplete block; null for other blocks. */
   readonly expected: readonly StorageRef[] | null;
-  /** The good replicas that the sender knew a moment ago. */
+  /** The good replicas that the source nameservice knew at the time of the copy. */
   readonly replicas: readonly ReplicaRef[];
   /** Only for a block under recovery. See `blockRecoveryStarted`. */
   readonly recovery?: { readonly recoveryStamp: number; readonly truncateBytes: number; readonly copyId: number };
@@ -58,10 +58,10 @@ export interface NamespaceEvents {
   /** The stamp or the expected storages of a block under construction changed (pipeline update, append). */
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void;
   /**
-   * The block must be recovered, and gets `recoveryStamp`. A datanode with one of the `expected` storages does that.
-   * `truncateBytes` is the new length of the replicas, or -1 if they are not truncated. Until the recovery has ended,
-   * the block keeps its stamp and length. If `copy` is not 0, the block keeps them forever: its first `truncateBytes` are
-   * copied to the block `copy`, which was allocated before.
+   * A recovery of the block was started, which gives it `recoveryStamp`. A datanode with one of the `expected` storages
+   * runs the recovery. `truncateBytes` is the new length of the replicas, or -1 if they are not truncated. The block
+   * keeps its stamp and length until the recovery completes. If `copy` is not 0, the block keeps them permanently, and
+   * its first `truncateBytes` are copied to the previously allocated block `copy`.
    */
   blockRecoveryStarted(
     block: BlockId,
@@ -72,9 +72,11 @@ export interface NamespaceEvents {
     expected: readonly StorageRef[],
     copy: BlockId,
   ): void;
-  /** The client has committed the block. It gets no more data, and replicas with this stamp and length are good. */
+  /**
+   * The client has committed the block. The block gets no more data, and replicas with this stamp and length are good.
+   */
   blockCommitted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void;
-  /** The block is complete: it has its minimum of replicas. From now on its redundancy is maintained. */
+  /** The block is complete: it has reached its minimum replication. From now on its redundancy is maintained. */
   blockCompleted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void;
   /** The block was removed from the namespace, so its replicas must be deleted. */
   blockRemoved(block: BlockId): void;
@@ -82,17 +84,23 @@ export interface NamespaceEvents {
   replicationChanged(block: BlockId, replication: number): void;
   /** The block now belongs to another file (concat). */
   blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void;
-  /** A block of another nameservice was copied here. Until this one owns its file, it must neither repair nor delete it. */
+  /**
+   * A block was copied from another nameservice. This nameservice must not reconstruct or delete the block until it
+   * owns the file.
+   */
   blockImported(block: ImportedBlock): void;
-  /** The file `inode`, which this nameservice does not own, no longer has the block here. Its replicas must stay. */
+  /**
+   * The file `inode`, which this nameservice does not own, no longer has the block here. The block's replicas must not
+   * be deleted.
+   */
   blockReleased(block: BlockId, inode: InodeId): void;
-  /** This nameservice now owns the files of an import, or it has given the import up. */
+  /** An import has ended: this nameservice now owns its files, or has aborted it. */
   importEnded(importId: number, isCommitted: boolean): void;
 }
 
 const ignore = (): void => undefined;
 
-/** For a namespace without a block map. */
+/** An event sink for a namespace without a block map. */
 export const IGNORED_EVENTS: NamespaceEvents = {
   blockAllocated: ignore,
   blockReopened: ignore,

@@ -13,21 +13,23 @@ import { FileRedundancies } from './file-redundancies.js';
 export interface ScannedBlock {
   readonly row: BlockRow;
   readonly inode: InodeId;
-  /** 0 when the block is not complete, or the scan has not found its file in the tree. Then the file must be read again. */
+  /**
+   * 0 when the block is not complete, or the scan has not found its file in the tree. Then the file must be read again.
+   */
   readonly redundancy: Redundancy;
 }
 
 /**
- * Reads all blocks of all files with a cursor, ordered by inode and index, a batch at a time. At a start, the block map is
- * rebuilt from this. The store may change between two batches.
+ * Reads all blocks of all files with a cursor, ordered by inode and index, a batch at a time. At startup, the block map
+ * is rebuilt from this scan. The store may change between two batches.
  *
  * The redundancy of a file is in its directory entry. The entries are in another order than the blocks, and looking up
- * each of them would take most of the time. So the scan first reads all entries in their own order and remembers it
- * for each file.
+ * each of them would take most of the time. So the scan first reads all entries in their own order and records the
+ * redundancy of each file.
  */
 export class BlockScan {
   private readonly store: StoreReader;
-  /** Undefined when all entries are in the tree: no deleted directory has any, and no other nameservice owns any. */
+  /** Undefined if all stored entries are reachable: none is in a deleted directory or owned by another nameservice. */
   private readonly tree: Tree | undefined;
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly redundancies = new FileRedundancies();
@@ -40,7 +42,7 @@ export class BlockScan {
   constructor(store: StoreReader) {
     const stored = openStored(store);
     this.store = store;
-    const { imports = [], evictions = [] } = stored?.tree.federation?.part ?? {};
+    const { imports = [], evictions = [] } = stored?.tree.federation?.participation ?? {};
     this.tree = stored?.state.detachedCount === 0 && imports.length + evictions.length === 0 ? undefined : stored?.tree;
     this.from = Uint8Array.of(stored?.state.blockCount === 0 ? Table.BLOCKS : Table.ENTRIES);
   }
@@ -50,7 +52,10 @@ export class BlockScan {
     return this.from === undefined;
   }
 
-  /** Reads at most `maxRows` rows. The batch is empty while the directory entries are read. After a miss, the same batch is read again. */
+  /**
+   * Reads at most `maxRows` rows. The batch is empty while the directory entries are read. After a cache miss in a
+   * remote store, the same batch is read again.
+   */
   next(maxRows: number): ScannedBlock[] {
     const { from } = this;
     const blocks: ScannedBlock[] = [];

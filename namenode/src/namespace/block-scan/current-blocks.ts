@@ -14,7 +14,7 @@ import { SnapshotBlockScan } from '../snapshots/snapshot-blocks.js';
 import type { Tree } from '../tree/tree.js';
 import { withRecovery } from './imported-recovery.js';
 
-/** Reads the blocks that a BlockScan leaves out, or that have changed since it has read them, as they are now. */
+/** Reads the current state of the blocks that a BlockScan omits, or that have changed since the scan read them. */
 export class CurrentBlocks {
   private readonly tree: Tree;
   private readonly store: StoreReader;
@@ -28,7 +28,9 @@ export class CurrentBlocks {
     this.store = store;
   }
 
-  /** All blocks of one file. A deleted file has none, except if there are snapshots, because these may have them. */
+  /**
+   * All blocks of one file. A deleted file has none, unless there are snapshots, which may still reference its blocks.
+   */
   ofFile(inode: InodeId): MappedBlock[] {
     return this.read(inode, this.redundancyOf(inode, false));
   }
@@ -59,13 +61,13 @@ export class CurrentBlocks {
     });
   }
 
-  /** 0 for a file whose blocks nobody has. */
+  /** The redundancy of a file; 0 if neither the tree nor a snapshot references the file's blocks. */
   private redundancyOf(inode: InodeId, isHidden: boolean): Redundancy {
     const { tree, store, reader, found, entryKey } = this;
     const place = store.get(tree.keys.ofInode(Table.INODES, inode));
     const { idle } = tree.snapshots;
     if (place === undefined) return 0;
-    // The place is the same as the key of the entry without the first byte, which is the table.
+    // The inode index row equals the entry's key without its first byte, which is the table.
     entryKey[0] = Table.ENTRIES;
     entryKey.set(place, 1);
     const length = 1 + place.length;

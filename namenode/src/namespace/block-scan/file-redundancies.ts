@@ -1,17 +1,20 @@
 import { IdMap } from '@rfs/base/collections';
 import { type ErasureCodingPolicy, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 
-/** The number of files in one page, a power of two. Most ids of inodes follow one another. */
+/** The number of files in one page, a power of two. Inode ids are mostly consecutive. */
 const PAGE = 256;
-/** So many pages share one array. An array for each page would make millions of objects for the garbage collector. */
+/**
+ * The number of pages that share one array. An array per page would create millions of objects for the garbage
+ * collector.
+ */
 const CHUNK_PAGES = 4096;
-/** This plus an id stands for a policy. A replication is a positive Java short. */
+/** An erasure coding policy is encoded as this value plus its id. A replication factor is a positive Java short. */
 const STRIPED = 0x8000;
 
 /** The redundancy by file, outside of the JavaScript heap: about two bytes for each file. */
 export class FileRedundancies {
   private readonly policies = new Map<number, ErasureCodingPolicy>();
-  /** For the number of each page, its place in the chunks. */
+  /** The position of each page in the chunks, by page number. */
   private readonly places = new IdMap();
   private readonly chunks: Uint16Array[] = [];
   /** The page that was used last: its number, its chunk, and where it begins there. */
@@ -19,12 +22,12 @@ export class FileRedundancies {
   private chunk: Uint16Array = new Uint16Array(0);
   private start = 0;
 
-  /** 0 for a file that was not set. */
+  /** The redundancy of a file; 0 if none was set. */
   get(inode: number): Redundancy {
     const number = Math.floor(inode / PAGE);
     if (number !== this.pageNumber) {
       if (!this.places.has(number)) return 0;
-      this.turnTo(number);
+      this.seekTo(number);
     }
     const code = this.chunk[this.start + (inode & (PAGE - 1))] as number;
     return code < STRIPED ? code : (this.policies.get(code - STRIPED) as ErasureCodingPolicy);
@@ -34,7 +37,7 @@ export class FileRedundancies {
     const number = Math.floor(inode / PAGE);
     if (number !== this.pageNumber) {
       if (!this.places.has(number)) this.addPage(number);
-      this.turnTo(number);
+      this.seekTo(number);
     }
     if (isStriped(redundancy)) this.policies.set(redundancy.id, redundancy);
     this.chunk[this.start + (inode & (PAGE - 1))] = isStriped(redundancy) ? STRIPED + redundancy.id : redundancy;
@@ -46,7 +49,7 @@ export class FileRedundancies {
     this.places.set(number, place);
   }
 
-  private turnTo(number: number): void {
+  private seekTo(number: number): void {
     const place = this.places.get(number);
     this.pageNumber = number;
     this.chunk = this.chunks[Math.floor(place / CHUNK_PAGES)] as Uint16Array;

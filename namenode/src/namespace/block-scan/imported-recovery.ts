@@ -2,7 +2,9 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ImportedBlock } from '../block-events/events.js';
 import { BlockState, type OpenFileRow } from '../rows/records.js';
 
-/** A block with the recovery that its file's row names, and the block to which that recovery copies it. */
+/**
+ * Adds the recovery in the open file's row to an imported block. For a copy-on-truncate, also returns the target block.
+ */
 export function withRecovery(block: ImportedBlock, open: OpenFileRow | undefined): ImportedBlock[] {
   if (block.state !== BlockState.UNDER_RECOVERY || open === undefined || open.recoveryStamp === 0) return [block];
   const recovering = { ...block, recovery: open };

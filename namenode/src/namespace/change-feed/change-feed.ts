@@ -11,12 +11,17 @@ import type { StateRow } from '../rows/records.js';
 import { DirectoryCode, FeedFlag, FeedKind } from './records.js';
 import { FeedRow, readHeader } from './row.js';
 
-/** A row with this many bytes gets no more entries. With its last record, it still fits into one page of LMDB. */
+/**
+ * A row with this many bytes takes no more log entries' events. With its last record, it still fits into one page of
+ * LMDB.
+ */
 const ROW_BYTES = 4000;
-/** How many old rows are removed when a new one starts: more than are added, so that a lower limit takes effect. */
+/**
+ * The number of old rows that may be removed when a new row starts. It exceeds 1, so that a lowered limit takes effect.
+ */
 const ROWS_REMOVED = 4;
 
-/** Longer paths are put together again each time, so that they take no memory. */
+/** Longer paths are not cached, to save memory, and are rebuilt for each event. */
 const MAX_CACHED_CHARS = 256;
 
 /** The batch that the feed belongs to. */
@@ -36,9 +41,9 @@ interface RowPlace {
 }
 
 /**
- * Records every change of the namespace that users can see, in the order of the log, for those who follow the changes.
- * The records are rows of the store. So they are written in the same transaction as the change, and every replica has
- * the same ones. Old rows are removed by rules that depend only on the log.
+ * Records every change of the namespace that is visible to users, in log order, for consumers of the change feed. The
+ * records are rows of the store. So they are written in the same transaction as the change, and every namenode has the
+ * same ones. Old rows are removed by rules that depend only on the log.
  *
  * PERF: this runs for almost every change, so no event becomes an object here, and the path of a directory is cached in
  * the directory.
@@ -54,16 +59,16 @@ export class ChangeFeed {
   private last = 0;
   private timeMs = 0;
   private agedMs = 0;
-  /** Bytes of all rows before the open one, also of those that were removed. */
+  /** The total size of all rows before the open one, including removed rows. */
   private position = 0;
   private dirty = false;
   /** The directory of the newest event; 0 if its path has changed since then. */
   private directory = 0;
-  /** The directory before that one. Files are often moved between the same two. */
+  /** The previous directory. Files are often moved between the same two directories. */
   private before = 0;
-  /** The directory that the newest event has created, or given its inherited list; 0: there is none. */
+  /** The directory that the newest event created, or gave its inherited ACL; 0 if there is none. */
   private made = 0;
-  /** How many directories were moved. Paths that were cached before the last move are no longer used. */
+  /** The number of directory moves. Paths that were cached before the last move are invalid. */
   private moves = 0;
   private oldest: RowPlace = { first: 0, agedMs: 0, position: 0 };
 
@@ -71,7 +76,7 @@ export class ChangeFeed {
     this.host = host;
   }
 
-  /** Continues with the newest row of the store. */
+  /** Reopens the newest row of the store. */
   load(store: StoreReader): void {
     const [from, to] = tableBounds(Table.FEED);
     this.oldest = firstRow(store, from) ?? this.oldest;
@@ -86,7 +91,7 @@ export class ChangeFeed {
     );
   }
 
-  /** Starts to record, with the entry that is being applied. */
+  /** Starts recording, with the log entry that is being applied. */
   start(): void {
     this.openRow(this.host.state.appliedIndex);
     this.oldest = this.rowPosition();
@@ -139,7 +144,10 @@ export class ChangeFeed {
     this.open.varint64(lengthBytes);
   }
 
-  /** Called before the inode is moved to the entry `name` of `parent`. `from` is null when that is in another group. */
+  /**
+   * Called before the inode is moved to the entry `name` of `parent`. `from` is null if the source is in another
+   * nameservice.
+   */
   renamed(inode: Inode, parent: Directory, name: string, replaced: boolean, from = inode.parent): void {
     const isDirectory = inode.kind === InodeKind.DIRECTORY;
     if (isDirectory) this.moves++;
@@ -149,10 +157,14 @@ export class ChangeFeed {
     if (isDirectory) this.forgetDirectories();
   }
 
-  /** Directories have other paths now, by work in another group. It must come before the events of its entry. */
+  /**
+   * Records that an operation in another nameservice has changed directory paths. Must be called before the log entry's
+   * events.
+   */
   pathsChanged(): void {
     this.moves++;
-    // A row names its last two directories only by their ids, and no event in it says that this has ended.
+    // Start a new row: a row refers to its last two directories by id only, and no event in the row would invalidate
+    // their paths.
     if (this.directory !== 0 || this.before !== 0) this.rollRow();
   }
 
@@ -226,7 +238,7 @@ export class ChangeFeed {
   private begin(head: number, parent: Directory | null, name: string): void {
     const { appliedIndex, timeMs, agedMs } = this.host.state;
     const { open } = this;
-    // The events of one entry stay together.
+    // The events of one log entry stay in the same row.
     if (open.offset >= ROW_BYTES && appliedIndex !== this.last) this.rollRow();
     this.count++;
     this.dirty = true;
@@ -239,7 +251,7 @@ export class ChangeFeed {
     this.last = appliedIndex;
     this.timeMs = timeMs;
     this.agedMs = agedMs;
-    // When a whole path is created, the path of each directory is not written again and again.
+    // When a whole path is created, avoid repeating the path of each parent directory.
     if (isSameEntry && parent !== null && parent.id === this.made) {
       open.uint8(DirectoryCode.MADE);
       open.varint64(parent.id);

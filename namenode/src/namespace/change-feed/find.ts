@@ -13,7 +13,7 @@ interface Source {
   readonly keys: Keys;
 }
 
-/** The index from which on all events exist; undefined while none are recorded. */
+/** The first log index from which all events are retained; undefined if no events are recorded. */
 export function oldestEvent({ store }: Source): number | undefined {
   let oldest: number | undefined;
   store.range(...tableBounds(Table.FEED), (key) => {
@@ -23,7 +23,7 @@ export function oldestEvent({ store }: Source): number | undefined {
   return oldest;
 }
 
-/** The row with the events from `index` on; undefined if they are no longer there. */
+/** The row with the events from `index` on; undefined if those events were removed. */
 export function rowWith({ store, keys }: Source, index: number): FoundRow | undefined {
   const [from] = tableBounds(Table.FEED);
   return firstOf(store, from, keys.ofInode(Table.FEED, index + 1), true);

@@ -2,7 +2,8 @@ import type { AclEntry } from '@rfs/protocol/attributes';
 import type { XAttr } from '../inodes/xattr.js';
 
 /**
- * What happened, in the low bits of a record's first byte. The numbers are stored; see docs/reference/formats/store.md.
+ * The kind of an event, in the low bits of a record's first byte. The numbers are persistent; see
+ * docs/reference/formats/store.md.
  */
 export const FeedKind = {
   MKDIR: 1,
@@ -29,40 +30,40 @@ export const KIND_BITS = 0x1f;
 
 /** The high bits of the first byte. Their meaning depends on the kind. */
 export const FeedFlag = {
-  /** CREATE, RENAME: a file or an empty directory was there before, and is gone. */
+  /** CREATE, RENAME: an existing file or empty directory was replaced. */
   REPLACED: 0x20,
-  /** CREATE: the client asked to overwrite what is there. */
+  /** CREATE: the client requested an overwrite. */
   OVERWRITE: 0x40,
   /** CREATE: the file is erasure coded. */
   STRIPED: 0x80,
-  /** RENAME, DELETE: it is a directory. */
+  /** RENAME, DELETE: the inode is a directory. */
   DIRECTORY: 0x80,
-  /** CLOSE: the file got the blocks of others (concat). */
+  /** CLOSE: the file received the blocks of other files (concat). */
   JOINED: 0x20,
   /** APPEND: the client continues in a new block. */
   NEW_BLOCK: 0x20,
-  /** OWNER: the owner was given. TIMES: the modification time was given. */
+  /** OWNER: the owner was set. TIMES: the modification time was set. */
   FIRST: 0x20,
-  /** OWNER: the group was given. TIMES: the access time was given. */
+  /** OWNER: the group was set. TIMES: the access time was set. */
   SECOND: 0x40,
-  /** ACL: the new inode got the list from its directory. */
+  /** ACL: the new inode inherited the ACL from its directory. */
   INHERITED: 0x20,
-  /** ACL, XATTR: it was removed. */
+  /** ACL, XATTR: the ACL or the attribute was removed. */
   REMOVED: 0x40,
 } as const;
 
 /**
- * Where an event happened. The record has the inode id of the directory and its path, or one of these codes. All inode
- * ids are larger.
+ * The directory of an event. The record has the inode id of the directory and its path, or one of these codes. All
+ * inode ids are larger.
  */
 export const DirectoryCode = {
-  /** The directory of the event before. */
+  /** The directory of the previous event. */
   SAME: 0,
-  /** The path of the event before. Its inode id follows. */
+  /** The directory that the previous event created. Its inode id follows. */
   MADE: 1,
   /** The event is about the root, which is in no directory and has no name. */
   NONE: 2,
-  /** The directory that was named before the newest one. */
+  /** The second most recent directory. */
   BEFORE: 3,
 } as const;
 
@@ -100,7 +101,7 @@ export interface FeedDetails {
 
 /** One change of the namespace that users can see. */
 export interface FeedEvent {
-  /** The index of the log entry that made the change. One entry can make several. */
+  /** The index of the log entry that made the change. One entry can produce several events. */
   readonly index: number;
   /** The time of the filesystem at the change. */
   readonly timeMs: number;

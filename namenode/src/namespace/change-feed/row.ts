@@ -20,7 +20,7 @@ export class FeedRow {
   /** The path of the directory of the newest name that was read, and its inode id. */
   private above = '';
   private aboveId = 0;
-  /** The same for the directory that was named before. */
+  /** The path and the inode id of the second most recent directory. */
   private before = '';
   private beforeId = 0;
   private details: FeedDetails = {};
@@ -29,7 +29,7 @@ export class FeedRow {
   /**
    * @param first the index in the row's key
    * @param value must not change while the row is read
-   * @param names without them, owners and groups are left out
+   * @param names if undefined, owners and groups are omitted
    */
   constructor(first: number, value: Uint8Array, names?: StringTable) {
     this.reader = new ByteReader(value, 16);
@@ -38,12 +38,12 @@ export class FeedRow {
     this.timeMs = this.reader.int64();
   }
 
-  /** The directory that was named last, and the one before; 0 for a directory whose path may have changed since. */
+  /** The two most recent directories, newest first; 0 for a directory whose path may have changed since. */
   get newestDirectories(): readonly [number, number] {
     return this.hasMovedDirectory ? [0, 0] : [this.aboveId, this.beforeId];
   }
 
-  /** More records were added to the row, whose value is now `value`. */
+  /** Continues with the row's new `value`, after records were appended to the row. */
   grown(value: Uint8Array): void {
     this.reader.reset(value, this.reader.offset);
   }
@@ -73,7 +73,7 @@ export class FeedRow {
     return { index, timeMs, kind, flags, path, directory, details };
   }
 
-  /** The record that was read last may have changed the paths of the directories that were named before. */
+  /** True if the last record may have changed the paths of previously referenced directories. */
   private get hasMovedDirectory(): boolean {
     return this.kind === FeedKind.RENAME && (this.flags & FeedFlag.DIRECTORY) !== 0;
   }
@@ -91,7 +91,7 @@ export class FeedRow {
     const code = reader.varint64();
     if (code === DirectoryCode.NONE) {
       this.aboveId = 0;
-      // The root is never renamed. This source was in another nameservice.
+      // The root is never renamed, so the source of this rename was in another nameservice.
       return this.kind === FeedKind.RENAME ? '' : '/';
     }
     if (code !== DirectoryCode.SAME) {

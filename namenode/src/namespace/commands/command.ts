@@ -9,7 +9,7 @@ import type { CachedReply, NOT_CACHED } from './replies.js';
 export interface Command<Message = unknown, Reply = unknown> {
   readonly codec: Codec<Message>;
   /**
-   * Refuses a number that is stored or added up, and is outside its range. Other numbers need no range: those that are only
+   * Rejects out-of-range numbers that would be stored or summed. Other numbers need no range: those that are only
    * compared with existing ones (`fileId`), reduced to their valid bits (`mode`), or limited by the configuration.
    */
   ranges(message: Message): Refusal | undefined;
@@ -17,16 +17,16 @@ export interface Command<Message = unknown, Reply = unknown> {
   /** How the retry cache stores the reply. */
   readonly reply: CachedReply<Reply> | typeof NOT_CACHED;
   /**
-   * Carries out the command. It must check everything before it changes anything, and may only use the context and the
-   * message. After it has returned, the context is reused for another command.
+   * Executes the command. The function must check everything before it changes anything, and may only use the context
+   * and the message. Afterwards, the context is reused for another command.
    */
   apply(context: OpContext, message: Message): Reply | Refusal;
   /**
-   * Permissions are checked even if dfs.permissions.enabled is false. Otherwise anybody could take over files before they
-   * are switched on again.
+   * Permissions are checked even if dfs.permissions.enabled is false. Otherwise any user could take over files before
+   * permissions are enabled again.
    */
   readonly alwaysChecksPermissions?: true;
-  /** The kind under which the retry cache stores the command, if that is not its own. */
+  /** The kind under which the retry cache stores the command, if that differs from the command's own kind. */
   cachedAs?(message: Message): CommandKind | undefined;
 }
 

@@ -21,10 +21,10 @@ export function range(
     value >= min && value <= max ? undefined : failure(code, `The ${what} ${value} is not between ${min} and ${max}`);
 }
 
-/** The `ranges` of a command without a number that needs one. */
+/** The `ranges` of a command that has no numbers to check. */
 export const NO_RANGES = (): undefined => undefined;
 
-/** The first refusal of an item. */
+/** Checks the items in order, and returns the first refusal. */
 export function firstOf<T>(items: readonly T[], check: (item: T) => Refusal | undefined): Refusal | undefined {
   for (const item of items) {
     const refusal = check(item);
@@ -34,18 +34,21 @@ export function firstOf<T>(items: readonly T[], check: (item: T) => Refusal | un
 }
 
 /**
- * The largest size of a block in bytes, and also the largest preferred block size. With this limit, the totals of a file
- * stay exact numbers. No disk today can store a larger file.
+ * The largest size of a block in bytes, and also the largest preferred block size. With this limit, the totals of a
+ * file stay exact numbers. No disk today can store a larger file.
  */
 export const MAX_BLOCK_BYTES = 2 ** 39;
 
-// The ranges that several kinds of commands have. The others are beside their commands.
+// The ranges that several kinds of commands share. Other ranges are declared next to their commands.
 export const blockLengthRange = range('length of a block', 0, MAX_BLOCK_BYTES);
 export const stampRange = range('generation stamp', 0, Number.MAX_SAFE_INTEGER, 'IOException');
 export const timeRange = range('time', 0, Number.MAX_SAFE_INTEGER);
 export const inodeIdRange = range('inode id', 0, Number.MAX_SAFE_INTEGER - 1);
 export const limitRange = range('limit', 0, 2 ** 32 - 1, 'IllegalArgumentException');
-/** HDFS's ids have four bits (BlockStoragePolicySuite). The totals of directories use the higher ones for snapshots. */
+/**
+ * HDFS's storage policy ids have four bits (BlockStoragePolicySuite). The totals of directories use higher ids for
+ * snapshots.
+ */
 export const storagePolicyRange = range('storage policy', 0, 15);
 export const clientNameRange = range('length of the client name', 0, MAX_NAME_LENGTH);
 export const ecPolicyNameRange = range('length of the name of an erasure coding policy', 0, MAX_NAME_LENGTH);

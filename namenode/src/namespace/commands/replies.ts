@@ -2,23 +2,23 @@ import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { FileStatusRecord } from '../../generated/command.js';
 import type { FileStatus } from '../tree/file-status.js';
 
-/** How the reply of a command is stored for repeated calls. */
+/** How the retry cache stores the reply of a command. */
 export interface CachedReply<Reply = unknown> {
-  /** If this returns false, a repeated call is decided again. */
+  /** If this returns false, a retried call is executed again. */
   isCached(reply: Reply): boolean;
   encode(writer: ByteWriter, reply: Reply): void;
   decode(reader: ByteReader): Reply;
 }
 
 /**
- * For a command that no client repeats, or that may run again while its client still waits. As for any command, an attempt that
- * arrives after a later one is refused.
+ * For a command that clients never retry, or that may safely run again while its client still waits. As for any
+ * command, an attempt that arrives after a later attempt is rejected.
  */
 export const NOT_CACHED = 'NOT_CACHED';
 
 /**
  * Only `true` is stored. Most of these calls are @AtMostOnce in ClientProtocol. Others are @Idempotent there, but
- * repeating one after another client has changed the same thing would undo that change.
+ * retrying one after another client has changed the same thing would undo that change.
  */
 export const SUCCESS: CachedReply<boolean> = { isCached: (reply) => reply, encode: () => {}, decode: () => true };
 

@@ -1,6 +1,6 @@
 /**
- * Totals of bytes have two parts, so that they stay exact for a directory of any size: a low part that is less than this
- * number, and a high part that counts multiples of it. Both are 0 or more.
+ * Totals of bytes have two parts, so that they stay exact for a directory of any size: a low part that is less than
+ * this number, and a high part that counts multiples of it. Both parts are non-negative.
  */
 export const LOW_BYTES = 2 ** 52;
 
@@ -51,7 +51,7 @@ function isLow(bytes: number): boolean {
   return bytes >= 0 && bytes < LOW_BYTES;
 }
 
-/** The part of a directory's totals for which one storage policy is valid. */
+/** The portion of a directory's totals to which one storage policy applies. */
 export class PolicyUsage implements ByteCounts {
   readonly policy: number;
   lengthBytes = 0;

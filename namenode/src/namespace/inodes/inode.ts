@@ -9,7 +9,7 @@ export const InodeKind = { DIRECTORY: 1, FILE: 2, SYMLINK: 3 } as const;
 
 /** The bits of an inode's `flags`, as they are stored. */
 export const InodeFlag = {
-  /** The file is open for writing, or its writer has disappeared. It has a row of open files. */
+  /** The file is open for writing, or its writer has disappeared. The file has a row in the OPEN_FILES table. */
   UNDER_CONSTRUCTION: 1,
   /** The inode has a row of extended attributes. */
   HAS_XATTRS: 2,
@@ -17,9 +17,9 @@ export const InodeFlag = {
   HAS_ACL: 4,
   /** The directory is snapshottable. */
   SNAPSHOTTABLE: 8,
-  /** The inode was moved, and a row says which snapshots saw it before that. */
+  /** The inode was moved, and a row in the MOVED table lists the snapshots that saw it before the move. */
   MOVED: 16,
-  /** The directory is the root of an encryption zone, and has a row of encryption zones. */
+  /** The directory is the root of an encryption zone, and has a row in the ENCRYPTION_ZONES table. */
   ENCRYPTION_ZONE: 32,
   /** Only in a status, never in an inode's row: the inode is in an encryption zone, or is its root. */
   ENCRYPTED: 64,
@@ -36,10 +36,10 @@ export const RETAINED_ROOT_NAME = 'retained';
 export const STICKY_BIT = 0o1000;
 /** A quota that is not set. */
 export const NO_QUOTA = -1;
-/** The children of directories without any child directory in the cache. It is never changed. */
+/** The shared, immutable `children` of every directory without cached child directories. */
 const NO_CHILDREN: ReadonlyMap<string, Directory> = new Map();
 
-/** The most bytes that may be on storages of a type (StorageTypeProto) below a directory, including all replicas. */
+/** The quota in bytes for storages of a type (StorageTypeProto) below a directory, including all replicas. */
 export interface TypeQuota {
   readonly type: number;
   readonly bytes: number;
@@ -49,9 +49,9 @@ const NO_TYPE_QUOTAS: readonly TypeQuota[] = [];
 const NO_POLICIES: readonly PolicyUsage[] = [];
 
 /**
- * A directory, as a node of the cache. While it is cached, there is only this object for its id. Operations change it
- * directly, and it is written at the end of the batch. A directory that was removed from the cache is read again from
- * its row.
+ * A directory, as a node of the cache. While the directory is cached, this is the only object for its id. Operations
+ * change the object directly, and it is written at the end of the batch. A directory that was removed from the cache is
+ * read again from its row.
  */
 export class Directory {
   readonly kind = InodeKind.DIRECTORY;
@@ -79,12 +79,12 @@ export class Directory {
   spaceHigh = 0;
   namespaceQuota = NO_QUOTA;
   spaceQuota = NO_QUOTA;
-  /** Sorted by type. */
+  /** The quotas by storage type, sorted by type. */
   typeQuotas = NO_TYPE_QUOTAS;
   storagePolicy = 0;
-  /** For new files below it. It can be REPLICATION_POLICY; null: that of the directory above. */
+  /** The erasure coding policy for new files below this directory. May be REPLICATION_POLICY; null means inherited. */
   ecPolicy: ErasureCodingPolicy | null = null;
-  /** Parts of the totals by storage policy, see usage.ts. Sorted by policy; some may be zero. */
+  /** The totals by storage policy (see usage.ts), sorted by policy. Some may be zero. */
   byPolicy = NO_POLICIES;
   /** The index of the last log entry that may have changed who can delete this tree; see subtree-check.ts. */
   accessChangedIndex = 0;
@@ -93,23 +93,23 @@ export class Directory {
   charsBelow = 0;
   /** The child directories that are in the cache. */
   children: ReadonlyMap<string, Directory> = NO_CHILDREN;
-  /** Its access control list, cached after the first read; see aclOf. */
+  /** The directory's ACL, cached after the first read; see aclOf. */
   acl: StoredAcl | null = null;
-  /** Pages of its listing in encoded form, cached by a reader. Dropped when any entry changes. */
+  /** Encoded pages of the directory's listing, cached by a reader. Dropped when any entry changes. */
   pages: object | null = null;
-  /** Its path, cached for the feed of changes while no directory is moved; see ChangeFeed. */
+  /** The directory's path, cached for the change feed until any directory is moved; see ChangeFeed. */
   path = '';
   pathIn = -1;
-  /** Its slot in the cache. */
+  /** The directory's slot in the cache. */
   cacheSlot = 0;
-  /** Changed in the batch that is being applied. */
+  /** True if the directory was changed in the batch that is being applied. */
   dirty = false;
-  /** Used again since it was added to the cache, or since the cache last checked it. */
+  /** True if the directory was accessed since it was cached, or since the last eviction check. */
   recent = false;
-  /** The snapshots that see its entries. Valid while the snapshots' epoch is `seenIn`. */
+  /** The snapshots that see the directory's entries. Valid while the snapshots' epoch is `seenIn`. */
   seen: readonly Span[] = NO_SPANS;
   seenIn = -1;
-  /** The highest number of a snapshot at the time when the directory's own row was last kept. */
+  /** The highest snapshot number at the time when the directory's own row was last preserved. */
   preservedIn = -1;
 
   constructor(
@@ -167,9 +167,9 @@ export class File {
   blockCount = 0;
   /** The sum of the blocks' stored lengths. */
   lengthBytes = 0;
-  /** The same sum, but an incomplete block counts with its full capacity. */
+  /** Like `lengthBytes`, but an incomplete block counts with its full capacity. */
   reservedBytes = 0;
-  /** The parity of these bytes; 0 for a replicated file. */
+  /** The size of the parity for `reservedBytes`; 0 for a replicated file. */
   parityBytes = 0;
   storagePolicy = 0;
 
@@ -203,7 +203,7 @@ export class File {
     return isStriped(this.redundancy) ? 1 : this.redundancy;
   }
 
-  /** The bytes of the file that a full block has. */
+  /** The number of file bytes in a full block or block group. */
   get blockCapacityBytes(): number {
     return this.blockSizeBytes * (isStriped(this.redundancy) ? this.redundancy.dataUnits : 1);
   }

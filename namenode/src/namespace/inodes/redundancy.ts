@@ -11,11 +11,11 @@ import {
 } from '@rfs/protocol/erasure-coding';
 import { type Directory, DOT_SNAPSHOT_ID, type Inode, InodeKind } from './inode.js';
 
-/** The policy that a directory has or inherits. It can be REPLICATION_POLICY. */
+/** The policy that a directory has or inherits. The result can be REPLICATION_POLICY. */
 export function inheritedEcPolicy(directory: Directory): ErasureCodingPolicy | undefined {
   for (let at: Directory | null = directory; at !== null; at = at.parent) {
     if (at.ecPolicy !== null) return at.ecPolicy;
-    // A snapshot has the policy that its directory had then, and not the present one.
+    // A snapshot has the policy that its directory had at the time, not the current one.
     if (at.id === DOT_SNAPSHOT_ID) at = at.parent as Directory;
   }
   return undefined;
@@ -31,7 +31,10 @@ export function ecPolicyOf(inode: Inode): ErasureCodingPolicy | undefined {
   return policy === REPLICATION_POLICY ? undefined : policy;
 }
 
-/** A user-defined policy never changes, so each row has its numbers, and can be read without any other row. */
+/**
+ * Encodes a policy. A user-defined policy never changes, so each row stores its parameters and can be decoded on its
+ * own.
+ */
 export function encodeEcPolicy(writer: ByteWriter, policy: ErasureCodingPolicy): void {
   writer.uint8(policy.id);
   if (policy.id < FIRST_USER_POLICY_ID) return;

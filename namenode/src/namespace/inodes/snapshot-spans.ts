@@ -1,6 +1,6 @@
 import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
 
-/** Some snapshots of one directory: those with numbers above `after` and up to `upTo`. */
+/** A range of one directory's snapshots: those with numbers above `after` and up to `upTo`. */
 export interface Span {
   readonly root: number;
   readonly after: number;

@@ -7,7 +7,7 @@ import { InodeKind } from './inode.js';
 export interface StoragePolicy {
   readonly id: number;
   readonly name: string;
-  /** The last type is repeated for all further replicas. */
+  /** The last type is repeated for all remaining replicas. */
   readonly types: readonly StorageType[];
   readonly creationFallbacks: readonly StorageType[];
   readonly replicationFallbacks: readonly StorageType[];
@@ -47,9 +47,7 @@ export function storagePolicyById(id: number, unset: StoragePolicy = HOT): Stora
   return STORAGE_POLICIES.find((candidate) => candidate.id === id) ?? unset;
 }
 
-/**
- * The policy with this name, in upper or lower case; undefined when there is none (BlockStoragePolicySuite.getPolicy).
- */
+/** The policy with this name, ignoring case; undefined when there is none (BlockStoragePolicySuite.getPolicy). */
 export function storagePolicyByName(name: string): StoragePolicy | undefined {
   const wanted = name.toUpperCase();
   return STORAGE_POLICIES.find((candidate) => candidate.name === wanted);
@@ -58,12 +56,15 @@ export function storagePolicyByName(name: string): StoragePolicy | undefined {
 /** The id of LAZY_PERSIST. A file can only get it when it is created (BlockStoragePolicy.isCopyOnCreateFile). */
 export const LAZY_PERSIST_POLICY = 15;
 
-/** HOT, COLD and ALL_SSD. The others treat the first replica differently, and a block group has none. */
+/**
+ * The storage policies that suit striped files: HOT, COLD and ALL_SSD. The others treat the first replica differently,
+ * and a block group has no first replica.
+ */
 const POLICIES_FOR_GROUPS = [7, 2, 12];
 
 /**
- * The valid policy of an inode: its own, or that of the nearest directory above with one. It is 0 when there is none, or
- * when it does not suit a striped file (INodeFile.getStoragePolicyID).
+ * The effective storage policy of an inode: its own, or that of the nearest ancestor with one. 0 if there is none, or
+ * if the policy does not suit a striped file (INodeFile.getStoragePolicyID).
  */
 export function storagePolicyOf(inode: Inode): number {
   if (inode.kind === InodeKind.SYMLINK) return 0;

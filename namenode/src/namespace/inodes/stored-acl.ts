@@ -9,16 +9,16 @@ import { AclScope } from '@rfs/protocol/attributes';
  */
 export interface StoredAcl {
   readonly entries: readonly AclEntry[];
-  /** False when there are only default entries. Then only the mode decides about access. */
+  /** False when there are only default entries. Then only the mode determines access. */
   readonly hasAccessEntries: boolean;
 }
 
 export const NO_ACL: StoredAcl = { entries: [], hasAccessEntries: false };
 
-/** The most different lists that are cached in decoded form. Usually a whole tree inherits one list. */
+/** The maximum number of distinct ACLs that are cached in decoded form. Usually a whole tree inherits one ACL. */
 const MAX_KNOWN = 1024;
 
-/** Decodes rows. A cached list is found by its bytes, so the cache can never differ from the rows. */
+/** Decodes ACL rows. The cache is keyed by the row's bytes, so it can never be stale. */
 export class DecodedAcls {
   private readonly known = new Map<string, StoredAcl>();
   private readonly reader = new ByteReader(new Uint8Array(0));
@@ -47,8 +47,8 @@ export function readAcl(reader: ByteReader, end: number): StoredAcl {
 }
 
 /**
- * Encodes a row of the ACLS table. The names are in the row, and not in the table of owners and groups, which never shrinks:
- * any user can put any name into a list.
+ * Encodes a row of the ACLS table. The names are in the row, and not in the table of owners and groups, which never
+ * shrinks: any user can put any name into an ACL.
  */
 export function encodeAcl(writer: ByteWriter, entries: readonly AclEntry[]): void {
   for (const { scope, type, access, name } of entries) {

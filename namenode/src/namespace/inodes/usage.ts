@@ -2,30 +2,30 @@ import { isStriped } from '@rfs/protocol/erasure-coding';
 import { addAll, addBytes, type ByteCounts, LOW_BYTES, PolicyUsage, totalLength, totalSpace } from './byte-counts.js';
 import { type Directory, type File, type Inode, InodeKind } from './inode.js';
 
-/** The largest file in bytes. One change of a sum is less than twice this. */
+/** The maximum file size in bytes. One change of a total is less than twice this value. */
 export const MAX_FILE_BYTES = 2 ** 51;
 
 /** The id for totals that belong to no policy: the bytes by which open files may still grow. */
 const GROWTH = 0;
 
 /**
- * This number plus a storage policy is the id for totals of the blocks that only snapshots still have. They are not part of
- * the other totals, and all directories above count them, whatever their own policies are.
+ * This number plus a storage policy is the id for totals of the blocks that only snapshots still have. They are not
+ * part of the other totals, and all ancestors count them, regardless of their own policies.
  */
 export const SNAPSHOT_ONLY = 0x80;
-/** The id for the number of inodes that only snapshots still have. It is stored as a length. */
+/** The id for the number of inodes that only snapshots still have. The number is stored as a length. */
 export const SNAPSHOT_ONLY_INODES = 0xff;
 
 /**
- * The space of a file's blocks with all replicas or parity, as quotas count it. It is limited to the largest value that can be
- * added to a sum.
+ * The space of a file's blocks with all replicas or parity, as quotas count it. The result is limited to the largest
+ * value that can be added to a sum.
  */
 export function spaceOf(file: File): number {
   const { redundancy, reservedBytes, parityBytes } = file;
   return Math.min(isStriped(redundancy) ? reservedBytes + parityBytes : reservedBytes * redundancy, LOW_BYTES - 1);
 }
 
-/** What a file adds to the totals of the directories above it. */
+/** A file's contribution to the totals of its ancestors. */
 export class FileUsage {
   readonly lengthBytes: number;
   readonly spaceBytes: number;
@@ -70,7 +70,7 @@ function countFile(from: Directory, share: FileUsage, sign: 1 | -1): void {
   countBytes(from, policy, sign * lengthBytes, sign * growthBytes, sign * spaceBytes);
 }
 
-/** The same for a file whose share has changed. */
+/** Updates the totals by policy for a file whose contribution has changed. */
 export function countChange(from: Directory, before: FileUsage, after: FileUsage): void {
   if (before.policy !== after.policy) {
     countFile(from, before, -1);
@@ -92,8 +92,8 @@ function countBytes(from: Directory, own: number, length: number, growth: number
 }
 
 /**
- * Adds a directory's totals by policy to those of the directories above. They include everything below it that has its
- * own policy.
+ * Adds a directory's totals by policy to those of the directories above. These totals cover all descendants that have
+ * their own policy.
  */
 function countDirectory(directory: Directory, sign: 1 | -1): void {
   const from = directory.parent as Directory;
@@ -103,7 +103,7 @@ function countDirectory(directory: Directory, sign: 1 | -1): void {
   countRest(directory, sign);
 }
 
-/** The same for everything that follows the directory's own policy. */
+/** Adds (1) or subtracts (-1) the totals of the descendants that inherit the directory's policy. */
 export function countRest(directory: Directory, sign: 1 | -1): void {
   let policy = directory.storagePolicy;
   let rest: ByteCounts | undefined;
@@ -117,9 +117,7 @@ export function countRest(directory: Directory, sign: 1 | -1): void {
   }
 }
 
-/**
- * The totals of everything below a directory that follows the directory's policy, and not one that is set further down.
- */
+/** The totals of the descendants that inherit the directory's policy, as opposed to one that is set further down. */
 export function restOf(directory: Directory): ByteCounts {
   const rest = new PolicyUsage(0);
   addAll(rest, directory, 1);
@@ -142,7 +140,7 @@ export function snapshotOnlySpace({ byPolicy }: Directory): number {
   return space;
 }
 
-/** The totals of a directory with this id. The caller may change them. */
+/** The directory's totals for a policy id, created if necessary. The caller may change them. */
 export function usageOf(directory: Directory, policy: number): PolicyUsage {
   const { byPolicy } = directory;
   for (const known of byPolicy) if (known.policy === policy) return known;

@@ -20,13 +20,15 @@ export interface XAttr extends XAttrId {
 /** The highest allowed value of dfs.namenode.fs-limits.max-xattr-size (DFS_NAMENODE_MAX_XATTR_SIZE_HARD_LIMIT). */
 export const MAX_XATTR_BYTES = 32_768;
 
-/** The most bytes of all attributes of an inode, whatever is configured. Each change writes them all again. */
+/**
+ * The maximum total size of an inode's attributes, regardless of the configuration. Each change rewrites all of them.
+ */
 export const MAX_XATTRS_BYTES = 2 << 20;
 
 /** Superusers cannot read a file with this attribute (HdfsServerConstants). */
 export const UNREADABLE_BY_SUPERUSER = 'security.hdfs.unreadable.by.superuser';
 
-/** The size that counts for the limit: the bytes of name and value. */
+/** The size that counts towards the limit: the bytes of name and value. */
 export function xattrSize(name: string, value: Uint8Array | undefined): number {
   return Buffer.byteLength(name) + (value === undefined ? 0 : value.length);
 }

@@ -8,8 +8,8 @@ import type { Leases } from './leases.js';
 import { openFileRow } from './open-file-row.js';
 
 /**
- * True for the user who has opened the file, for its owner and for superusers. HDFS asks only for the name of the
- * client, which is no secret, so anybody can get tokens for the blocks of an open file there.
+ * True for the user who has opened the file, for its owner and for superusers. HDFS checks only the client name, which
+ * is not secret, so in HDFS any user can get block tokens for an open file.
  */
 export function mayUseLease(tree: Tree, caller: Caller, file: File): boolean {
   return caller.superuser || caller.owns(file, tree.names) || openFileRow(tree, file.id)?.user === caller.user;

@@ -7,7 +7,7 @@ import { decodeHolder } from '../rows/records.js';
 import { TableWalk } from '../rows/table-walk.js';
 import { NO_PLACE, OpenFiles } from './open-files.js';
 
-/** A client with open files. They form a list in the order in which they were opened. */
+/** A lease holder: a client with open files. The files form a list in the order in which they were opened. */
 class Holder {
   readonly name: string;
   readonly number: number;
@@ -31,7 +31,7 @@ export class Leases {
   private byNumber: (Holder | undefined)[] = [];
   private freeNumbers: number[] = [];
   private files = new OpenFiles();
-  /** The place of each open file in `files`. */
+  /** The slot of each open file in `files`. */
   private places = new IdMap();
   private readonly walk = new TableWalk(Table.OPEN_FILES);
   private readonly reader = new ByteReader(new Uint8Array(0));
@@ -112,7 +112,7 @@ export class Leases {
     });
   }
 
-  /** Replaces the content by that of `other`, which must not be used afterwards. */
+  /** Replaces this object's content with that of `other`, which must not be used afterwards. */
   become(other: Leases): void {
     this.holders = other.holders;
     this.byNumber = other.byNumber;

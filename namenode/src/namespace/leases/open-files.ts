@@ -6,7 +6,7 @@ export const NO_PLACE = -1;
 const CHUNK_BITS = 12;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 /**
- * The words of a place: both halves of the inode's id, the number of the holder, the previous place and the next place.
+ * The number of words in a slot: both halves of the inode id, the holder's number, the previous slot and the next slot.
  */
 const WORDS = 5;
 const HOLDER = 2;
@@ -15,16 +15,15 @@ const AFTER = 4;
 const TWO_32 = 4294967296;
 
 /**
- * Lists of open files. Each file has a place, which contains its holder, the previous place and the next place. The
- * places are in chunks that are never moved. So growing is never expensive, and there are no objects for the garbage
- * collector.
+ * Doubly linked lists of open files. Each file has a slot with its holder, the previous slot and the next slot. Slots
+ * are allocated in chunks that never move, so growth is cheap and creates no objects for the garbage collector.
  */
 export class OpenFiles {
   private readonly chunks: Int32Array[] = [];
   private free = NO_PLACE;
   private high = 0;
 
-  /** Adds the file to a list after the slot `before`. Returns its slot. No slot follows it. */
+  /** Adds a file to the end of a list, after the slot `before`. Returns the new slot. */
   add(inode: InodeId, holder: number, before: number): number {
     let place = this.free;
     if (place === NO_PLACE) {
@@ -41,7 +40,7 @@ export class OpenFiles {
     return place;
   }
 
-  /** Frees a place that is in no list any more, so that it can be reused. */
+  /** Frees a slot that is in no list any more, so that it can be reused. */
   release(place: number): void {
     this.setAfter(place, this.free);
     this.free = place;

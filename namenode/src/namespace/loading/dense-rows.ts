@@ -1,28 +1,31 @@
 import { ByteReader, ByteWriter, ReusedBytes } from '@rfs/base/bytes';
 import type { StoreWriter } from '@rfs/base/store';
 
-/** Of so many rows of a table, every second one is held back: four of nine. */
+/** In each period of this many rows of a table, every second row is deferred: four of nine. */
 const PERIOD = 9;
-/** Rows are held back until they have this size. Their pages are then nearly always in the store's open transaction. */
+/**
+ * Deferred rows are written when they reach this size. Their pages are then nearly always in the store's open
+ * transaction.
+ */
 const HELD_BYTES = 256 << 10;
 
 /**
- * Writes rows with ascending keys so that they fill 90 % of the store's pages. LMDB splits a full page in the middle, so such
- * rows leave each page half empty. Here five of nine rows fill the first half, and the other four follow later. Nobody may
- * read the rows before `flush`.
+ * Writes rows with ascending keys so that they fill 90 % of the store's pages. LMDB splits a full page in the middle,
+ * so such rows leave each page half empty. Here five of nine rows fill the first half, and the other four follow later.
+ * The rows must not be read before `flush`.
  */
 export class DenseRows {
   private readonly held = new ByteWriter(2 * HELD_BYTES);
-  /** For each table, the place of its next row in the period. */
-  private readonly turns = new Uint8Array(256);
+  /** For each table, the position of its next row in the period. */
+  private readonly phases = new Uint8Array(256);
   private readonly key = new ReusedBytes();
   private readonly value = new ReusedBytes();
 
   put(writer: StoreWriter, key: Uint8Array, value: Uint8Array): void {
     const table = key[0] as number;
-    const turn = this.turns[table] as number;
-    this.turns[table] = (turn + 1) % PERIOD;
-    if (turn % 2 === 0) {
+    const phase = this.phases[table] as number;
+    this.phases[table] = (phase + 1) % PERIOD;
+    if (phase % 2 === 0) {
       writer.put(key, value);
       return;
     }
@@ -31,7 +34,7 @@ export class DenseRows {
     if (this.held.offset >= HELD_BYTES) this.flush(writer);
   }
 
-  /** Writes the rows that are held back. */
+  /** Writes the deferred rows. */
   flush(writer: StoreWriter): void {
     const rows = this.held.written();
     const reader = new ByteReader(rows);

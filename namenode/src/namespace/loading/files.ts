@@ -10,7 +10,7 @@ import { findSnapshotBlock, putSnapshotBlock, quotaOwnerOfBlock } from '../snaps
 import { blockFromEnd } from '../tree/last-blocks.js';
 import type { Writer } from './inode-state.js';
 
-/** What a writer does to a file. What is undefined stays as it is. */
+/** A writer's change to a file. Undefined fields stay unchanged. */
 export interface FileChange {
   /** All blocks from the position `from` on. */
   readonly blocks?: readonly BlockRow[] | undefined;
@@ -21,12 +21,12 @@ export interface FileChange {
   readonly atimeMs?: number | undefined;
 }
 
-/** The row of a file that this client writes. The user and the datanodes are not known. */
+/** The open-file row for a writer. The user and the datanodes are unknown. */
 export function openFileOf(writer: Writer): OpenFileRow {
   return { ...writer, user: '', expected: [], recoveryStamp: 0, truncateBytes: -1, excessBytes: 0, copyId: 0 };
 }
 
-/** Changes a file as its writer would. Snapshots that follow the writer see that. */
+/** Changes a file as its writer would. Snapshots that were taken while the file was open see the change. */
 export function writeFile(view: BatchView, file: File, change: FileChange): void {
   const { blocks, from = 0, writer } = change;
   const edit = new FileEdit(view, file);
@@ -60,7 +60,10 @@ function setBlocks(view: BatchView, file: File, edit: FileEdit, from: number, bl
   }
 }
 
-/** A block that a truncate was going to replace by a copy stays as it was, for the snapshots. */
+/**
+ * Removes blocks from the end of a file. A block under copy-on-truncate is restored to its original state for the
+ * snapshots.
+ */
 function cutTo(view: BatchView, file: File, edit: FileEdit, blockCount: number): void {
   while (file.blockCount > blockCount) {
     const last = blockFromEnd(view.tree, file, 1) as BlockRow;
@@ -71,16 +74,19 @@ function cutTo(view: BatchView, file: File, edit: FileEdit, blockCount: number):
   }
 }
 
-/** A truncate that another filesystem has begun. */
+/** A truncate that is in progress in the source filesystem. */
 export interface Truncation {
   readonly lengthBytes: number;
   readonly mtimeMs: number;
   readonly writer: Writer;
-  /** What the last block becomes if the new end is inside it. Another id means a copy. */
+  /**
+   * The last block after recovery, if the new end of the file is inside that block. A different id means
+   * copy-on-truncate.
+   */
   readonly recovered: Pick<BlockRow, 'id' | 'stamp'> | undefined;
 }
 
-/** Removes the blocks behind the new end, and leaves the block with that end under recovery. */
+/** Removes the blocks after the new end of the file, and leaves the block that contains the end under recovery. */
 export function truncateFile(view: BatchView, file: File, truncation: Truncation): void {
   const { lengthBytes, recovered } = truncation;
   const edit = new FileEdit(view, file);
@@ -116,8 +122,8 @@ export function concatFiles(view: BatchView, target: File, sources: readonly Fil
 }
 
 /**
- * Records the length that the replicas of a block have, if only snapshots have that block. They may all show less of it.
- * Replicas of another length would count as corrupt.
+ * Records the actual replica length of a block that only snapshots reference. All snapshots may show a shorter length,
+ * and replicas whose length differs from the recorded one would count as corrupt.
  */
 export function setStoredLength(view: BatchView, { id, lengthBytes }: BlockRow): void {
   const { writer, tree } = view;

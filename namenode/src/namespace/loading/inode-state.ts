@@ -14,7 +14,7 @@ import type { BlockRow } from '../rows/records.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { isBeingReencrypted, zoneRowOf } from '../tree/encryption.js';
 
-/** What can be set on an inode. What is undefined stays as it is, or has its default in a new inode. */
+/** The settable attributes of an inode. Undefined fields stay unchanged, or get their default in a new inode. */
 export interface Attributes {
   readonly mode?: number | undefined;
   readonly owner?: string | undefined;
@@ -24,11 +24,11 @@ export interface Attributes {
   /** The entries that the mode cannot express; see StoredAcl. */
   readonly acl?: readonly AclEntry[] | undefined;
   readonly xattrs?: readonly XAttr[] | undefined;
-  /** 0: none. */
+  /** The storage policy id; 0 for none. */
   readonly storagePolicy?: number | undefined;
   /** Only for a file. */
   readonly redundancy?: Redundancy | undefined;
-  /** This and the following are only for a directory. */
+  /** This field and the following ones apply only to a directory. */
   readonly namespaceQuota?: number | undefined;
   readonly spaceQuota?: number | undefined;
   readonly typeQuotas?: readonly TypeQuota[] | undefined;
@@ -59,13 +59,13 @@ export interface FileState extends Common {
   readonly writer: Writer | null;
 }
 
-/** An inode of another filesystem, without its place. */
+/** An inode of the source filesystem, without its parent and name. */
 export type InodeState =
   | FileState
   | (Common & { readonly kind: typeof InodeKind.DIRECTORY })
   | (Common & { readonly kind: typeof InodeKind.SYMLINK; readonly target: string });
 
-/** An inode without a place, blocks or entries. Only the rows of its attributes are written. */
+/** Creates an unlinked inode without blocks or entries. Only the rows of its attributes are written. */
 export function newInode(view: BatchView, state: InodeState): Inode {
   const inode = blankInode(state);
   if (inode.kind !== InodeKind.SYMLINK) inode.storagePolicy = state.storagePolicy ?? 0;
@@ -81,7 +81,7 @@ function blankInode(state: InodeState): Inode {
   return new File(id, parent, '', 0, 0, 0, 0, 0, state.redundancy, state.blockSizeBytes);
 }
 
-/** Changes an inode that has a place. */
+/** Changes the attributes of a linked inode. */
 export function update(view: BatchView, inode: Inode, attributes: Attributes): void {
   const { storagePolicy, redundancy } = attributes;
   assign(view, inode, attributes);
@@ -97,7 +97,9 @@ export function update(view: BatchView, inode: Inode, attributes: Attributes): v
   view.save(inode);
 }
 
-/** Sets what changes no totals. A row that would stay the same is not written, because a snapshot would get a copy of it. */
+/**
+ * Sets the attributes that affect no totals. An unchanged row is not written, because that would copy it for snapshots.
+ */
 function assign(view: BatchView, inode: Inode, attributes: Attributes): void {
   const { owner, group, acl, xattrs } = attributes;
   inode.mode = attributes.mode ?? inode.mode;

@@ -25,9 +25,9 @@ import { type Attributes, type InodeState, newInode, update } from './inode-stat
 const PURGED_ROWS = 10_000;
 
 /**
- * Fills a store that no group has yet with the state of another filesystem. That one has checked each change and has given out
- * all ids. So nothing here checks a permission, a quota or a limit, and nothing becomes an event. A change that does not fit
- * the state throws. All methods but `transaction` must be called inside one.
+ * Loads the state of another filesystem into a store that no Raft group uses yet. The source filesystem has already
+ * validated each change and issued all ids, so the loader checks no permissions, quotas or limits, and records no
+ * events. A change that is inconsistent with the state throws. All other methods must be called inside `transaction`.
  */
 export class NamespaceLoader {
   readonly machine: StateMachine;
@@ -51,7 +51,7 @@ export class NamespaceLoader {
     return this.context.view;
   }
 
-  /** The following changes belong to this transaction id of the other filesystem, which becomes the index of the log. */
+  /** Sets the source filesystem's transaction id for the following changes. The id becomes the log index. */
   advanceTo(index: number): void {
     const { state } = this.view;
     state.appliedIndex = index;
@@ -70,7 +70,10 @@ export class NamespaceLoader {
     return reply;
   }
 
-  /** These numbers are never given out. Blocks and block groups are numbered by one counter here. */
+  /**
+   * Advances the counters past these ids and stamps, so that they are never issued. Blocks and block groups share one
+   * counter.
+   */
   reserve({ inodeId = 0, blockId = 0, stamp = 0 }: { inodeId?: number; blockId?: number; stamp?: number }): void {
     const { state } = this.view;
     const id = blockId as BlockId;
@@ -87,7 +90,7 @@ export class NamespaceLoader {
     return at;
   }
 
-  /** Adds an empty inode with a new id. The directory keeps its time. */
+  /** Adds an empty inode with a new id. The parent keeps its modification time. */
   add(parent: Directory, name: string, state: InodeState): Inode {
     const { view } = this;
     assert(state.id > view.state.lastInodeId, 'the id of a new inode was given out before');
@@ -117,17 +120,17 @@ export class NamespaceLoader {
     setStoredLength(this.view, block);
   }
 
-  /** Both directories keep their times. */
+  /** Moves an inode. Both directories keep their modification times. */
   move(inode: Inode, parent: Directory, name: string): void {
     keepingTimes([inode.parent as Directory, parent], () => this.view.relocate(inode, parent, name));
   }
 
-  /** The directory keeps its time. `purge` must follow. */
+  /** Removes an inode. The parent keeps its modification time. `purge` must be called afterwards. */
   remove(inode: Inode): void {
     keepingTimes([inode.parent as Directory], () => removeInode(this.view, inode));
   }
 
-  /** Removes the rows of what was deleted, and yields wherever a transaction may end. */
+  /** Removes the rows of deleted inodes, and yields wherever a transaction may end. */
   *purge(): Generator<void, void> {
     while (this.machine.needsPurge) {
       purge(this.context as OpContext, { limit: PURGED_ROWS });
@@ -139,7 +142,7 @@ export class NamespaceLoader {
     if (!this.view.tree.snapshots.isRoot(root.id)) markSnapshottable(this.view, root);
   }
 
-  /** The directory must have no snapshots. */
+  /** Makes a directory non-snapshottable. It must have no snapshots. */
   disallowSnapshots(root: Directory): void {
     unmarkSnapshottable(this.view, root);
   }
@@ -154,7 +157,7 @@ export class NamespaceLoader {
     takeSnapshot(this.view, root, name, capturesOpenFiles);
   }
 
-  /** Ends the loading. Who asks for earlier events is told that they are missing. */
+  /** Ends the loading and starts the change feed. A request for earlier events is told that they are missing. */
   startEvents(): void {
     const { view } = this;
     const keys: Uint8Array[] = [];

@@ -11,9 +11,9 @@ import { openFileOf } from './files.js';
 import { type FileState, type InodeState, newInode } from './inode-state.js';
 
 /**
- * Writes a whole tree into a namespace that has no entries and no snapshots. Each row is written once, and none is read. The
- * entries come first, each directory after everything in it. Then `index` writes the rows that are sorted by inode id, and
- * `finish` ends the work.
+ * Writes a whole tree into a namespace that has no entries and no snapshots. Each row is written once, and none is
+ * read. The entries come first, each directory after everything in it. Then `index` writes the rows that are sorted by
+ * inode id, and `finish` ends the work.
  */
 export class NewTree {
   private readonly view: BatchView;
@@ -24,7 +24,7 @@ export class NewTree {
     this.view = view;
   }
 
-  /** An inode for `add`. A directory gets its entries before that. */
+  /** Creates an inode for `add`. A directory's entries must be added before the directory itself. */
   inode(state: InodeState): Inode {
     const inode = newInode(this.view, state);
     if (state.kind === InodeKind.FILE) this.addContent(inode as File, state);
@@ -43,14 +43,14 @@ export class NewTree {
     this.rows.put(this.view.writer, this.view.tree.keys.entry(parent.id, name), this.encoded(inode));
   }
 
-  /** Makes a directory one of the roots, in place of the empty one. */
+  /** Installs a directory as one of the roots, replacing the empty root. */
   addRoot(name: string, root: Directory): void {
     this.view.flushDirectories();
     this.view.tree.clear();
     this.view.setRow(this.view.tree.keys.entry(0, name), this.encoded(root), NO_SPANS);
   }
 
-  /** Writes where an inode is, and its blocks. PERF: the store is fastest if the ids ascend. */
+  /** Writes an inode's index row and block rows. PERF: the store is fastest if the ids ascend. */
   index(id: number, parentId: number, name: string, blocks: readonly BlockRow[]): void {
     const { row, rows, view } = this;
     const { writer, tree } = view;
@@ -64,7 +64,7 @@ export class NewTree {
     }
   }
 
-  /** The tree can be read from now on. */
+  /** Flushes the deferred rows, after which the tree can be read. */
   finish(): void {
     this.rows.flush(this.view.writer);
   }

@@ -2,7 +2,7 @@ import type { Caller } from '../permissions/caller.js';
 import type { Decision } from '../permissions/decisions.js';
 import type { CommandReader } from './entries.js';
 
-/** What the authorizer was asked in the newest batch, so that the namenode that answers a call can audit it. */
+/** The authorizer's decisions in the newest batch, kept so that the namenode that responds to a call can audit them. */
 export class BatchDecisions {
   private readonly byIndex = new Map<number, Decision[]>();
 

@@ -6,7 +6,7 @@ import type { Refusal } from '../refusal.js';
 import { FIRST_VERSION, type Release } from '../rows/versions.js';
 import { type Origin, Origins } from './origins.js';
 
-/** What every command has in addition to its message. */
+/** The fields that every command has in addition to its message. */
 export interface CommandHeader extends CommandOrigin {
   readonly timeMs: number;
   /** 16 bytes; undefined when the retry cache does not apply to the command. */
@@ -18,11 +18,11 @@ const CLIENT_ID_BYTES = 16;
 const NO_CALL = -1;
 
 /**
- * Commands share memory in pieces of this size. Their lifetimes are similar, and separate memory for each one would be
+ * Commands share buffers of this size. Their lifetimes are similar, and a separate allocation for each would be
  * expensive.
  */
 const PIECE_BYTES = 32_768;
-/** A piece with less free space than this counts as full. */
+/** A buffer with less free space than this counts as full. */
 const SPARE_BYTES = 1024;
 
 /** Encodes the data of log entries. */
@@ -32,7 +32,7 @@ export class CommandEncoder {
   private lastOrigin: CommandHeader | null = null;
   private originBytes: Uint8Array = new Uint8Array(0);
 
-  /** Returns the data of an entry. Its memory is never written again. */
+  /** Returns the data of an entry. The returned memory is never overwritten. */
   encode<K extends CommandKind>(kind: K, header: CommandHeader, message: CommandMessage<K>): Uint8Array {
     const { writer } = this;
     const { clientId, callId = NO_CALL } = header;
@@ -73,7 +73,7 @@ export class CommandEncoder {
   }
 }
 
-/** Decodes the data of log entries, one after another. Each entry overwrites the one before. */
+/** Decodes the data of log entries, one after another. Each call overwrites the fields of the previous entry. */
 export class CommandReader {
   kind: CommandKind = CommandKind.BOOTSTRAP;
   origin!: Origin;
@@ -129,8 +129,8 @@ export function decodeCommand(data: Uint8Array): DecodedCommand {
 }
 
 /**
- * Refuses a command that the log's `version` does not have yet, because older releases would stop at it. Clients try
- * again until all members are upgraded.
+ * Refuses a command that the log's `version` does not have yet, because older releases would stop at it. Clients retry
+ * until all members are upgraded.
  */
 export function checkSince(kind: CommandKind, version: number, { since }: Release): Refusal | undefined {
   if ((since[kind] ?? FIRST_VERSION) <= version) return undefined;

@@ -2,10 +2,10 @@ import { ByteReader } from '@rfs/base/bytes';
 import { decodeCommandOrigin } from '../../generated/command.js';
 import { Caller } from '../permissions/caller.js';
 
-/** The user in whose name a command was made, and the client's machine. */
+/** The user on whose behalf a command was made, and the client's machine. */
 export interface Origin {
   readonly caller: Caller;
-  /** The same caller with all permissions, for when permissions are switched off. */
+  /** The same caller with all permissions, for when permissions are disabled. */
   readonly privileged: Caller;
   readonly clientMachine: string;
   /** 0 for the first attempt of a call. */
@@ -17,7 +17,7 @@ interface Known {
   readonly origin: Origin;
 }
 
-/** A power of two. With more different origins at a time than this, some are decoded repeatedly. */
+/** The number of cache slots, a power of two. With more concurrent origins than this, some are decoded repeatedly. */
 const SLOTS = 256;
 
 /**
@@ -51,7 +51,7 @@ export class Origins {
     return origin;
   }
 
-  /** Removes all origins. Callers cache the numbers of names, and these numbers have changed. */
+  /** Clears the cache. Caller objects cache string table ids, which have changed. */
   clear(): void {
     this.known.fill(undefined);
     this.last = undefined;

@@ -45,7 +45,7 @@ function federationOf(self: string, frozen: readonly string[]): Federation {
   const nameservices = ['root', 'owner'].map((name) => ({ name, members: [] }));
   const directories = [{ id: ROOT_INODE_ID, parent: 0, name: '', ranges: [wholeRange(1)] }];
   const command = { procedureId: 1, epoch: 1, intent: Intent.RENAME_SHARED, directories: [] };
-  const part = { ...Federation.empty(self).part, prepared: { command, frozen: [...frozen] } };
+  const part = { ...Federation.empty(self).participation, prepared: { command, frozen: [...frozen] } };
   return new Federation({ epoch: 1, nameservices, directories, moves: [] }, part);
 }
 

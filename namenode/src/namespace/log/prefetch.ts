@@ -11,12 +11,12 @@ import { blockFromEnd } from '../tree/last-blocks.js';
 import type { Tree } from '../tree/tree.js';
 import { CommandReader } from './entries.js';
 
-/** A deletion removes so many blocks of a file at once. */
+/** The number of a file's blocks that a deletion removes immediately. */
 const FIRST_BLOCKS = 256;
 
 /**
  * Reads the rows that a command will probably need, so that a remote store has them in its cache when the command is
- * applied (the prefetch phase of TigerBeetle). Nothing depends on its being complete.
+ * applied (the prefetch phase of TigerBeetle). Correctness does not depend on the prefetch being complete.
  */
 export class Prefetcher {
   private readonly tree: Tree;
@@ -28,12 +28,15 @@ export class Prefetcher {
     this.tree = tree;
   }
 
-  /** Changes nothing. Returns false for a command that may well need further rows. */
+  /**
+   * Prefetches the rows of one command, without changing anything. Returns false if the command is likely to need more
+   * rows.
+   */
   read(data: Uint8Array): boolean {
     try {
       return this.readFootprint(data);
     } catch (error) {
-      // `apply` meets the same bug, and reports it.
+      // `apply` will hit the same bug and report it.
       if (!isDefect(error)) throw error;
       return false;
     }

@@ -20,16 +20,16 @@ import {
 
 const clientId = new Uint8Array(16).fill(5);
 
-/** Applies the commands one by one. Returns the harness and all answers. */
-function firstReplica(commands: readonly RandomCommand[]): { harness: Harness; answers: unknown[] } {
+/** Applies the commands one by one. Returns the harness and all responses. */
+function firstReplica(commands: readonly RandomCommand[]): { harness: Harness; responses: unknown[] } {
   const harness = Harness.made({ defectFound });
   writeFiles(harness);
-  const answers = commands.map((command) => {
+  const responses = commands.map((command) => {
     const { kind, user, callId, stepMs } = command;
     const header = { clientId, callId, timeMs: harness.timeMs + stepMs };
     return harness.run(user, kind, messageFor(harness, command), header);
   });
-  return { harness, answers };
+  return { harness, responses };
 }
 
 function defectFound(index: number, error: Error): void {
@@ -40,16 +40,16 @@ function defectFound(index: number, error: Error): void {
  * Applies the same log on another replica, in batches of these sizes, with very small caches, and with a restart after
  * each batch.
  */
-function otherReplica({ log }: Harness, sizes: readonly number[]): { harness: Harness; answers: unknown[] } {
+function otherReplica({ log }: Harness, sizes: readonly number[]): { harness: Harness; responses: unknown[] } {
   const harness = new Harness({ maxCachedDirectories: 1, defectFound });
-  const answers: unknown[] = [];
+  const responses: unknown[] = [];
   for (let at = 0, turn = 0; at < log.length; turn++) {
     const size = sizes[turn % sizes.length] as number;
-    answers.push(...harness.apply(log.slice(at, at + size)));
+    responses.push(...harness.apply(log.slice(at, at + size)));
     harness.restart();
     at += size;
   }
-  return { harness, answers };
+  return { harness, responses };
 }
 
 /** No name is invalid, no path is too long, and the bounds in each directory's row hold for the directories in it. */
@@ -69,7 +69,7 @@ function checkPaths({ machine: { tree }, store }: Harness): void {
   }
 }
 
-/** No command causes an internal error, and all replicas give the same answers and have the same state. */
+/** No command causes an internal error, and all replicas give the same responses and have the same state. */
 function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): void {
   const sizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
   fc.assert(
@@ -78,7 +78,7 @@ function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): v
       checkPaths(first.harness);
       for (const cut of [[1], some]) {
         const other = otherReplica(first.harness, cut);
-        assert.deepEqual(other.answers.slice(-commands.length), first.answers);
+        assert.deepEqual(other.responses.slice(-commands.length), first.responses);
         assert.deepEqual(other.harness.told, first.harness.told);
         if (stateHash(other.harness.store) === stateHash(first.harness.store)) continue;
         assert.deepEqual(other.harness.rows(), first.harness.rows());
@@ -89,7 +89,7 @@ function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): v
   );
 }
 
-test('random commands cause no internal error, and all replicas give the same answers and have the same state', () => {
+test('random commands cause no internal error, and all replicas give the same responses and have the same state', () => {
   checkReplicas(randomCommand, 200);
 });
 
@@ -126,24 +126,24 @@ test('a miss at any read of a batch leaves no trace, also in the retry cache', (
   const { log } = first.harness;
   const store = new MissingStore();
   const other = new Harness({ defectFound }, store);
-  const answers: unknown[] = [];
+  const responses: unknown[] = [];
   let misses = 0;
-  for (let reads = 0; answers.length < log.length; ) {
+  for (let reads = 0; responses.length < log.length; ) {
     store.readsLeft = reads;
-    const batch = log.slice(answers.length, answers.length + 7);
+    const batch = log.slice(responses.length, responses.length + 7);
     const results: unknown[] = [];
     if (other.machine.misses.orMiss(() => other.machine.applyBatch(batch, results)) instanceof RowMiss) {
       misses++;
       // Some commands read thousands of rows.
       reads = reads < 30 ? reads + 1 : 4 * reads;
     } else {
-      answers.push(...results);
+      responses.push(...results);
       reads = 0;
     }
   }
   store.readsLeft = Number.POSITIVE_INFINITY;
   assert.ok(misses > log.length, `${misses} misses`);
-  assert.deepEqual(answers.slice(-commands.length), first.answers);
+  assert.deepEqual(responses.slice(-commands.length), first.responses);
   assert.deepEqual(other.told, first.harness.told);
   assert.equal(stateHash(store), stateHash(first.harness.store));
   assert.equal(other.machine.retryEntries, first.harness.machine.retryEntries);

@@ -13,16 +13,16 @@ import type { Refusal } from '../refusal.js';
 import { Keys, MetaRow, Table } from '../rows/keys.js';
 import { ownerIn } from './hash-ranges.js';
 
-/** The most shared directories. Every decision sends their list to every group. */
+/** The maximum number of shared directories. Every decision sends their list to every nameservice. */
 export const MAX_SHARED_DIRECTORIES = 1024;
 
-/** The refusal of a call that another group must answer, or this one a moment later. */
+/** The refusal of a call that another nameservice must serve, or that this one can serve only a moment later. */
 export const NOT_HERE = failure(
   'RetriableException',
   'This nameservice does not serve the path at the moment: it is being moved or renamed, or belongs to another one',
   'NOT_HERE',
 );
-/** The refusal of a step of a procedure that has to wait for another one. */
+/** The refusal of a step of a procedure that has to wait for another procedure. */
 export const BUSY = failure(
   'RetriableException',
   'Entries are being moved between nameservices here. Try again when "rfs federation status" shows no move',
@@ -31,7 +31,7 @@ export const BUSY = failure(
 const OUTDATED =
   'It was started from an old directory or a backup. Start it from its newest directory. If there is none, run "rfs federation recover"';
 
-/** The refusal to go on with a nameservice that has left the federation. */
+/** The error for a nameservice that was removed from the federation. */
 export function removedNameservice(name: string): Refusal {
   return failure(
     'IOException',
@@ -40,26 +40,29 @@ export function removedNameservice(name: string): Refusal {
   );
 }
 
-/** The refusal to go on with a nameservice that has forgotten the decision of `missedEpoch`. */
-export function outdated({ part, epoch }: Federation, missedEpoch: number): Refusal {
+/** The error for a nameservice whose state lacks the decision of `missedEpoch`. */
+export function outdated({ participation, epoch }: Federation, missedEpoch: number): Refusal {
   return failure(
     'IOException',
-    `The namespace of ${part.name} has epoch ${epoch}, but it has taken part in epoch ${missedEpoch}. ${OUTDATED}`,
+    `The namespace of ${participation.name} has epoch ${epoch}, but it has taken part in epoch ${missedEpoch}. ${OUTDATED}`,
     'OUTDATED_NAMESERVICE',
   );
 }
 
-/** Refuses if another group has a newer table or newer shared attributes. For the root group, that proves a restore. */
+/**
+ * Fails if another nameservice has a newer mount table or newer shared attributes. For the root group, that proves a
+ * restore.
+ */
 export function checkNotBehind(
   federation: Federation,
   other: { readonly epoch: number; readonly attributesVersion: number },
 ): Refusal | undefined {
-  const { epoch, part } = federation;
+  const { epoch, participation } = federation;
   if (other.epoch > epoch) return outdated(federation, other.epoch);
-  if (other.attributesVersion <= part.attributesVersion) return undefined;
+  if (other.attributesVersion <= participation.attributesVersion) return undefined;
   return failure(
     'IOException',
-    `The namespace of ${part.name} lacks changes of the attributes of mount points. ${OUTDATED}`,
+    `The namespace of ${participation.name} lacks changes of the attributes of mount points. ${OUTDATED}`,
     'OUTDATED_NAMESERVICE',
   );
 }
@@ -67,23 +70,27 @@ export function checkNotBehind(
 /**
  * What a call depends on besides the path.
  * - `ENTRY`: the inode and its entries.
- * - `SUBTREE`: everything below it.
- * - `ATTRIBUTES`: it changes what everything below inherits or is checked against. For a shared directory the root group does that.
+ * - `SUBTREE`: the inode's whole subtree.
+ * - `ATTRIBUTES`: the call changes attributes that the descendants inherit or are checked against. For a shared
+ *   directory, the root group executes such a call.
  */
 export type Reach = 'ENTRY' | 'SUBTREE' | 'ATTRIBUTES';
 
-/** A directory that every group has a copy of. */
+/** A directory of which every nameservice has a copy. */
 export class SharedDirectory {
   readonly id: number;
   readonly name: string;
   readonly parent: SharedDirectory | undefined;
   readonly components: readonly string[];
   readonly ranges: readonly OwnedRange[];
-  /** The controller has asked for its last move. */
+  /** True if the controller requested the directory's last move. */
   readonly isAutomatic: boolean;
-  /** The epoch of the last rename between groups of an entry below it, but not below its shared children; 0 for none. */
+  /**
+   * The epoch of the last rename between nameservices of a descendant that is not below a shared child; 0 if there was
+   * none.
+   */
   readonly renamedEpoch: number;
-  /** The shared directories in it. All other entries belong to the owners of `ranges`. */
+  /** The shared child directories. All other entries belong to the owners of `ranges`. */
   readonly children = new Map<string, SharedDirectory>();
 
   constructor(
@@ -104,28 +111,31 @@ export class SharedDirectory {
     return `/${this.components.join('/')}`;
   }
 
-  /** The nameservices with entries in it. The first one answers for the directory itself. */
+  /** The nameservices with entries in this directory. The first one serves calls on the directory itself. */
   get owners(): number[] {
     return [...new Set(this.ranges.map(({ owner }) => owner))];
   }
 
-  /** The nameservices with entries in it or anywhere below. */
+  /** The nameservices with entries anywhere in this directory's subtree. */
   get ownersBelow(): number[] {
     return [...new Set(this.subtree().flatMap(({ owners }) => owners))];
   }
 
-  /** True when one nameservice has everything below it. Only then can it have quotas, snapshots or a key. */
+  /**
+   * True if one nameservice owns the whole subtree. Only then can the directory have quotas, snapshots or an encryption
+   * key.
+   */
   get isUndivided(): boolean {
     return this.ranges.length === 1 && this.children.size === 0;
   }
 
-  /** False when it is shared only because of a directory below it, or for no reason any more. */
+  /** False if the directory is shared only because of a descendant, or no longer needs to be shared. */
   get isMountPoint(): boolean {
     const above = this.parent === undefined ? ROOT_GROUP : ownerIn(this.parent.ranges, this.name);
     return this.ranges.some(({ owner }) => owner !== above);
   }
 
-  /** It and all shared directories below it, parents first. */
+  /** This directory and all shared directories below it, parents first. */
   subtree(): SharedDirectory[] {
     const found: SharedDirectory[] = [this];
     for (const directory of found) for (const child of directory.children.values()) found.push(child);
@@ -135,24 +145,27 @@ export class SharedDirectory {
 
 const NO_TABLE: MountTable = { epoch: 0, nameservices: [], directories: [], moves: [] };
 
-/** A group's copy of the mount table, and its part in procedures. A change makes a new object. */
+/**
+ * A nameservice's copy of the mount table, and its state in running procedures. Immutable: a change creates a new
+ * object.
+ */
 export class Federation {
   readonly table: MountTable;
-  readonly part: Participation;
+  readonly participation: Participation;
   /** The number of this nameservice; -1 until it is added. */
   readonly self: number;
-  /** By id. */
+  /** The shared directories by inode id. */
   readonly shared: ReadonlyMap<number, SharedDirectory>;
   private readonly root: SharedDirectory | undefined;
   private readonly frozen: readonly (readonly string[])[];
 
-  constructor(table: MountTable, part: Participation, shared = indexOf(table)) {
+  constructor(table: MountTable, participation: Participation, shared = indexOf(table)) {
     this.table = table;
-    this.part = part;
-    this.self = table.nameservices.findIndex(({ name }) => name === part.name);
+    this.participation = participation;
+    this.self = table.nameservices.findIndex(({ name }) => name === participation.name);
     this.shared = shared;
     [this.root] = shared.values();
-    this.frozen = (part.prepared?.frozen ?? []).map((path) => path.split('/').filter((name) => name !== ''));
+    this.frozen = (participation.prepared?.frozen ?? []).map((path) => path.split('/').filter((name) => name !== ''));
   }
 
   /** The state of a nameservice before its first table. */
@@ -160,46 +173,49 @@ export class Federation {
     return new Federation(NO_TABLE, { name, attributesVersion: 0, imports: [], evictions: [] });
   }
 
-  /** Undefined for a group that belongs to no federation. */
+  /** Loads the state from the store; undefined for a nameservice that belongs to no federation. */
   static load(store: StoreReader): Federation | undefined {
-    const part = readRow(store, MetaRow.PARTICIPATION, Participation);
-    return part && new Federation(readRow(store, MetaRow.MOUNT_TABLE, MountTable) ?? NO_TABLE, part);
+    const participation = readRow(store, MetaRow.PARTICIPATION, Participation);
+    return participation && new Federation(readRow(store, MetaRow.MOUNT_TABLE, MountTable) ?? NO_TABLE, participation);
   }
 
-  /** Writes what differs from `before`. */
+  /** Writes the rows that differ from `before`. */
   save(writer: StoreWriter, before: Federation | undefined): void {
     if (this.table !== before?.table) writeRow(writer, MetaRow.MOUNT_TABLE, MountTable, this.table);
-    writeRow(writer, MetaRow.PARTICIPATION, Participation, this.part);
+    writeRow(writer, MetaRow.PARTICIPATION, Participation, this.participation);
   }
 
-  withPart(changes: Partial<Participation>): Federation {
-    return new Federation(this.table, { ...this.part, ...changes }, this.shared);
+  withParticipation(changes: Partial<Participation>): Federation {
+    return new Federation(this.table, { ...this.participation, ...changes }, this.shared);
   }
 
   get epoch(): number {
     return this.table.epoch;
   }
 
-  /** The numbers of the nameservices, without the removed ones. */
+  /** The numbers of the nameservices, excluding removed ones. */
   get numbers(): number[] {
     return this.table.nameservices.flatMap(({ isRemoved }, number) => (isRemoved ? [] : [number]));
   }
 
-  /** The names of the nameservices that were given up, and whose blocks are kept. */
-  get givenUp(): string[] {
+  /** The names of the nameservices that were declared lost, and whose blocks are kept. */
+  get abandoned(): string[] {
     return this.table.nameservices.flatMap(({ name, keepsBlocks }) => (keepsBlocks ? [name] : []));
   }
 
-  /** The decision of a newer table in which this group has taken part; undefined if there is none since its own table. */
+  /**
+   * The decision in a newer mount table in which this nameservice took part; undefined if there is none since its own
+   * epoch.
+   */
   decisionIn({ nameservices }: MountTable): Decision | undefined {
-    const decision = nameservices.find(({ name }) => name === this.part.name)?.decision;
+    const decision = nameservices.find(({ name }) => name === this.participation.name)?.decision;
     return decision !== undefined && decision.epoch > this.epoch ? decision : undefined;
   }
 
-  /** True when a newer table has a decision that this group has promised, and has forgotten. */
+  /** True if a newer mount table has a decision that this nameservice prepared but no longer has a record of. */
   hasMissed(table: MountTable): boolean {
     const decision = this.decisionIn(table);
-    const prepared = this.part.prepared?.command;
+    const prepared = this.participation.prepared?.command;
     // A move keeps its id when it is prepared again in a later epoch, with more rows.
     const isPrepared =
       decision?.procedureId === prepared?.procedureId && decision?.epoch === (prepared?.epoch ?? 0) + 1;
@@ -213,7 +229,7 @@ export class Federation {
 
   /** The name of this nameservice; undefined for the root group. */
   get nonRootName(): string | undefined {
-    return this.self === ROOT_GROUP ? undefined : this.part.name;
+    return this.self === ROOT_GROUP ? undefined : this.participation.name;
   }
 
   nameOf(nameservice: number): string {
@@ -226,7 +242,7 @@ export class Federation {
     return directory?.components.length === components.length ? directory : undefined;
   }
 
-  /** The nameservice that answers for a path, which need not exist. */
+  /** The nameservice that serves a path, which need not exist. */
   ownerOf(components: readonly string[], reach: Reach = 'ENTRY'): number {
     const directory = this.deepest(components);
     if (directory === undefined) return ROOT_GROUP;
@@ -245,7 +261,7 @@ export class Federation {
     );
   }
 
-  /** True when this group owns the path, and no procedure has frozen it. */
+  /** True when this nameservice owns the path, and no procedure has frozen it. */
   serves(components: readonly string[], reach: Reach): boolean {
     return this.ownerOf(components, reach) === this.self && !this.isFrozen(components, reach);
   }
@@ -259,32 +275,37 @@ export class Federation {
     );
   }
 
-  /** True for an entry that another group owns. Its rows are here while they are imported or evicted. */
+  /**
+   * True for an entry that another nameservice owns. Its rows are stored here only while they are imported or evicted.
+   */
   isForeign(directory: SharedDirectory, name: string): boolean {
     return ownerIn(directory.ranges, name) !== this.self && !directory.children.has(name);
   }
 
-  /** True for a shared directory that another group answers for. Only that one counts it. */
+  /** True for a shared directory that another nameservice serves. Only that nameservice counts the directory. */
   isCopy(id: number): boolean {
     const directory = this.shared.get(id);
     return directory !== undefined && directory.owners[0] !== this.self;
   }
 
-  /** The modification time of an inode; 0 for a shared directory in which this group has no entries, so that it misses changes. */
+  /**
+   * The modification time of an inode; 0 for a shared directory in which this nameservice has no entries, and so sees
+   * no changes.
+   */
   timeOf({ id, mtimeMs }: { readonly id: number; readonly mtimeMs: number }): number {
     return this.shared.get(id)?.owners.includes(this.self) === false ? 0 : mtimeMs;
   }
 
   /** True when a shared directory may have rows of foreign entries. */
   hasForeignRows(directoryId: number): boolean {
-    const { imports, evictions } = this.part;
+    const { imports, evictions } = this.participation;
     return (
       imports.some(({ top }) => top.directory === directoryId) ||
       evictions.some(({ top }) => top.directory === directoryId)
     );
   }
 
-  /** The last shared directory on a path. */
+  /** The deepest shared directory on a path. */
   deepest(components: readonly string[]): SharedDirectory | undefined {
     let directory = this.root;
     for (const name of components) {
@@ -297,8 +318,8 @@ export class Federation {
 }
 
 /**
- * The id by which the members of a group know each other and their remote store. All groups of a federation have one
- * cluster id, so it would not keep them apart.
+ * The id that identifies a Raft group to its members and its remote store. The cluster id is not sufficient, because
+ * all groups of a federation share it.
  * @param nameservice undefined for the root group
  */
 export function groupIdOf(clusterId: string, nameservice: string | undefined): string {
@@ -306,8 +327,8 @@ export function groupIdOf(clusterId: string, nameservice: string | undefined): s
 }
 
 /**
- * The value of a row in a restored store. The mount table loses its addresses, so that the groups find each other by their
- * settings, and a trial restore never calls the cluster that the backup is from.
+ * The value of a row in a restored store. The mount table loses its addresses, so that the nameservices find each other
+ * through their configuration, and a test restore never contacts the cluster that the backup is from.
  */
 export function restoredValue(key: Uint8Array, value: Uint8Array): Uint8Array {
   if (key[0] !== Table.META || key[1] !== MetaRow.MOUNT_TABLE) return value;

@@ -1,9 +1,12 @@
 import type { OwnedRange } from '../../generated/mounts.js';
 
-/** Names are hashed to the numbers below this. */
+/** The size of the hash space for names. */
 const HASH_COUNT = 1 << 16;
 
-/** The hash that decides who owns an entry of a shared directory: FNV-1a over UTF-16, mixed as in MurmurHash3. Stored tables depend on it. */
+/**
+ * The hash that determines the owner of an entry of a shared directory: FNV-1a over UTF-16, mixed as in MurmurHash3.
+ * Stored mount tables depend on this function.
+ */
 function hashOfName(name: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
@@ -11,7 +14,7 @@ function hashOfName(name: string): number {
   return Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35) >>> 16;
 }
 
-/** All entries of a directory. */
+/** The range that covers all entries of a directory. */
 export function wholeRange(owner: number): OwnedRange {
   return { first: 0, end: HASH_COUNT, owner };
 }
@@ -35,7 +38,7 @@ export function ownerIn(ranges: readonly OwnedRange[], name: string): number {
   return (ranges.find(({ end }) => hash < end) as OwnedRange).owner;
 }
 
-/** The ranges of a directory after `given` has gone to its owner. Neighbours with one owner become one range. */
+/** The ranges of a directory after `given` is assigned to its owner. Adjacent ranges with the same owner are merged. */
 export function withRange(ranges: readonly OwnedRange[], given: OwnedRange): OwnedRange[] {
   const before = ranges.map((range) => ({ ...range, end: Math.min(range.end, given.first) }));
   const after = ranges.map((range) => ({ ...range, first: Math.max(range.first, given.end) }));

@@ -1,6 +1,6 @@
 import type { Federation } from './federation.js';
 
-/** Enough to find the smallest range of a spread directory. */
+/** The number of names to try, which is enough to hit the smallest range of a spread directory. */
 export const MAX_NAMES = 4096;
 
 /** The first of the names `nameOf(0)`, `nameOf(1)`, ... in a directory that `owner` owns; undefined if it has none. */

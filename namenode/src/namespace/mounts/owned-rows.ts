@@ -5,8 +5,9 @@ import type { Federation, SharedDirectory } from './federation.js';
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
 /**
- * A store without the entries of shared directories that another group owns. So no path and no id leads to what is being
- * imported or evicted, and code that reads the tree need not know of a federation.
+ * A view of the store that hides the entries of shared directories that another nameservice owns. No path or id
+ * therefore resolves to rows that are being imported or evicted, and code that reads the tree need not know about
+ * federation.
  */
 export class OwnedRows implements StoreReader {
   private readonly store: StoreReader;
@@ -23,7 +24,7 @@ export class OwnedRows implements StoreReader {
 
   range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false): void {
     const federation = this.federation();
-    const { imports, evictions } = federation.part;
+    const { imports, evictions } = federation.participation;
     if (imports.length + evictions.length === 0) this.store.range(from, to, visit, reverse);
     else {
       const directory = reverse ? undefined : this.directoryOfRange(from, to);
@@ -40,17 +41,19 @@ export class OwnedRows implements StoreReader {
     return directory !== undefined && federation.isForeign(directory, nameInKey(key));
   }
 
-  /** The shared directory that has all keys between the bounds. */
+  /** The shared directory that contains all keys between the bounds. */
   private directoryOfRange(from: Uint8Array, to: Uint8Array): SharedDirectory | undefined {
     const directory = from[0] === Table.ENTRIES ? this.federation().shared.get(idInKey(from)) : undefined;
     return directory && Buffer.compare(to, new Keys().to(Table.ENTRIES, directory.id)) <= 0 ? directory : undefined;
   }
 
-  /** PERF: a directory of another group may have millions of rows here, and only its shared children are visible. */
+  /**
+   * PERF: a directory of another nameservice may have millions of rows here, and only its shared children are visible.
+   */
   private visitShared(directory: SharedDirectory, from: Uint8Array, to: Uint8Array, visit: Visit): void {
-    const maker = new Keys();
+    const keyBuilder = new Keys();
     const keys = [...directory.children.keys()]
-      .map((name) => Buffer.from(maker.entry(directory.id, name)))
+      .map((name) => Buffer.from(keyBuilder.entry(directory.id, name)))
       .filter((key) => key.compare(from) >= 0 && key.compare(to) < 0);
     for (const key of keys.sort(Buffer.compare)) {
       const value = this.store.get(key);

@@ -1,17 +1,17 @@
 import { crc32c } from '@rfs/base/checksum';
 import type { Federation } from './federation.js';
 
-/** Who has the entries at and below a path. */
+/** The nameservices that own the entries at and below a path. */
 export interface Scope {
   readonly owners: readonly number[];
   /**
-   * It changes when an entry there gets another owner, but not with every epoch. So answers that were read under the same
-   * fingerprint have each entry once.
+   * Changes when an entry in the scope changes its owner, but not with every epoch. Partial results that were read
+   * under the same fingerprint therefore contain each entry exactly once.
    */
   readonly fingerprint: string;
 }
 
-/** `path` is absolute, and may begin with `/.reserved/raw`. */
+/** The scope of `path`, which is absolute and may begin with `/.reserved/raw`. */
 export function scopeOf(federation: Federation, path: string): Scope {
   const components = componentsOf(path);
   const shared = federation.sharedAt(components);
@@ -24,8 +24,8 @@ export function scopeOf(federation: Federation, path: string): Scope {
 }
 
 /**
- * True while this group has prepared a procedure that concerns entries at or below `path`. The root group may have decided
- * it already, and then the rows here are outdated although the fingerprint is not.
+ * True while this nameservice has prepared a procedure that affects entries at or below `path`. The root group may have
+ * decided it already, and then the rows here are outdated although the fingerprint is not.
  */
 export function isScopeFrozen(federation: Federation, path: string): boolean {
   return federation.isFrozen(componentsOf(path), 'SUBTREE');

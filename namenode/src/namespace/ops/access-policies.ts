@@ -23,7 +23,9 @@ export const accessPolicyCommands = {
   }),
 };
 
-/** Replaces, confirms or removes the policies. Safe mode does not prevent this, because a new denial must take effect. */
+/**
+ * Replaces, confirms or removes the policies. Safe mode does not prevent this, because a new denial must take effect.
+ */
 function setPolicies({ view, timeMs }: OpContext, command: SetPoliciesCommand): true | Refusal {
   const { digest, policies: text, confirmedMs = timeMs } = command;
   const { tree, writer, state } = view;

@@ -23,7 +23,7 @@ import { encodeIdentity, type IdentityRow } from '../rows/records.js';
 import { FIRST_VERSION } from '../rows/versions.js';
 import { skipLostNumbers } from './restore.js';
 
-/** Leaves enough numbers for all blocks to come, also for groups, which take 16 ids each. */
+/** The limit leaves enough ids for all future blocks, including block groups, which take 16 ids each. */
 const skippedRange = range('number of skipped ids', 0, 2 ** 48);
 const sizeRange = range('limit', 0, Number.MAX_SAFE_INTEGER, 'IllegalArgumentException');
 
@@ -101,8 +101,8 @@ function bootstrap(context: OpContext, command: BootstrapCommand): IdentityRow {
 }
 
 /**
- * From the next command on, the rules of another version are valid. Returns that version. The version never becomes
- * lower.
+ * Raises the log version, whose rules apply from the next command on. Returns the resulting version, which never
+ * decreases.
  */
 function raiseVersion({ view, release }: OpContext, { version }: RaiseVersionCommand): number {
   const { newestVersion } = release;
@@ -114,7 +114,7 @@ function raiseVersion({ view, release }: OpContext, { version }: RaiseVersionCom
   return view.state.version;
 }
 
-/** New blocks get ids and generation stamps above these numbers. */
+/** Advances the counters, so that new blocks get ids and generation stamps above the command's values. */
 function skipIds({ view }: OpContext, { lastBlockId, lastStamp, releasesSkippedStamps }: SkipIdsCommand): true {
   const { state } = view;
   if (releasesSkippedStamps === true) state.skippedStamps = [];
@@ -134,7 +134,7 @@ function configure({ view }: OpContext, command: ConfigureCommand): true {
   return true;
 }
 
-/** Turns safe mode on or off by command. Returns whether it is on now. */
+/** Turns manual safe mode on or off. Returns whether it is on now. */
 function setSafeMode({ view }: OpContext, command: SetSafeModeCommand): boolean {
   view.state.safeMode = command.on;
   if (!command.on) view.state.exitCount++;

@@ -51,7 +51,7 @@ function createS3Key(context: OpContext, command: CreateS3KeyCommand): string | 
   const { writer, state } = view;
   if (findS3Key(writer, accessKeyId) !== undefined) return failure('IOException', `The S3 key ${accessKeyId} exists`);
   const ids = s3KeyIdsOf(writer, user);
-  // The rows of keys that have expired, or ended with their issuer, are removed here.
+  // Remove the rows of keys that have expired, or that were revoked with their issuer.
   const ended = ids.filter((id) => findValidS3Key(writer, id, state.timeMs) === undefined);
   if (ids.length - ended.length >= MAX_S3_KEYS_PER_USER) {
     return failure(

@@ -32,12 +32,12 @@ import { runningTrial } from '../trial.js';
 /** Each new token removes up to this many expired ones, so the table needs no cleaner. */
 const EXPIRED_PER_ISSUE = 16;
 
-/** What the log has decided about a new token. */
+/** The fields of a new token that the log assigns. */
 export interface IssuedToken {
   readonly sequenceNumber: number;
   readonly issueDateMs: number;
   readonly maxDateMs: number;
-  /** Set if a master key of Apache signs it. */
+  /** Set if the token is signed with an Apache master key. */
   readonly masterKeyId?: number;
 }
 
@@ -108,7 +108,10 @@ function issueToken(context: OpContext, command: IssueTokenCommand): IssuedToken
   return { sequenceNumber, issueDateMs, maxDateMs, ...(apache && { masterKeyId: apache.masterKeyId }) };
 }
 
-/** During a trial Apache's newest key signs new tokens, so that they survive the way back. Afterwards its keys expire. */
+/**
+ * During a trial, Apache's newest master key signs new tokens, so that they survive a rollback. After the trial,
+ * Apache's keys expire.
+ */
 function apacheFields({ view }: OpContext, command: IssueTokenCommand, maxDateMs: number): TokenRecord['apache'] {
   const { writer, state } = view;
   if (runningTrial(writer) === undefined) {
@@ -163,8 +166,8 @@ function cancelToken(context: OpContext, command: CancelTokenCommand): true | Re
 }
 
 /**
- * Ends all tokens and S3 keys that a user has now, or has got for others. Safe mode does not prevent this, because one may
- * have been stolen.
+ * Revokes all current tokens and S3 keys that a user owns or has obtained for others. Allowed in safe mode, because a
+ * credential may have been stolen.
  */
 function revokeTokens({ view }: OpContext, { owner }: RevokeTokensCommand): true {
   view.changes++;

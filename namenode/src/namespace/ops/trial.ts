@@ -32,17 +32,17 @@ export const trialCommands = {
   }),
 };
 
-/** Ends the trial. Repeating it changes nothing. */
+/** Finalizes the trial. Idempotent. */
 function finalizeTrial({ view }: OpContext): TrialRecord | Refusal {
   const trial = trialOf(view.writer);
-  if (trial === undefined) return failure('IOException', 'This cluster has not moved in from Apache HDFS');
+  if (trial === undefined) return failure('IOException', 'This cluster was not migrated from Apache HDFS');
   const finalized = { ...trial, finalizedMs: trial.finalizedMs ?? view.state.timeMs };
   view.changes++;
   putTrial(view.writer, finalized);
   return finalized;
 }
 
-/** Adds replicas that have gone into the trash of their datanodes to the space that the trial holds. */
+/** Adds the size of replicas that datanodes have moved to their trash to the space that the trial holds. */
 function countTrialTrash({ view }: OpContext, { bytes }: CountTrialTrashCommand): true {
   const trial = runningTrial(view.writer);
   if (trial === undefined) return true;

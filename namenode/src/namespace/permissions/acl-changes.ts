@@ -74,7 +74,7 @@ class AclBuilder {
     }
   }
 
-  /** If no mask was given, it is the union of the entries that it limits (calculateMasks). */
+  /** If no mask was given, the mask is the union of the entries that it limits (calculateMasks). */
   private addMasks(): Failure<ExceptionCode> | undefined {
     for (const scope of [AclScope.ACCESS, AclScope.DEFAULT]) {
       const entries = entriesOf(this.entries, scope);
@@ -95,45 +95,45 @@ class AclBuilder {
   }
 }
 
-/** Adds the entries of `asked`. They replace entries with the same scope, type and name. */
-export function mergeAcl(existing: readonly AclEntry[], asked: readonly AclEntry[]): ChangedAcl {
-  const refusal = checkCounts(asked);
+/** Adds the entries of `requested`. They replace entries with the same scope, type and name. */
+export function mergeAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): ChangedAcl {
+  const refusal = checkCounts(requested);
   if (refusal !== undefined) return refusal;
   const builder = new AclBuilder();
   for (const entry of existing) {
-    const replaced = findSame(asked, entry);
+    const replaced = findSame(requested, entry);
     if (replaced === undefined) builder.keep(entry);
     else builder.set(replaced);
   }
-  for (const entry of inOrder(asked)) if (findSame(existing, entry) === undefined) builder.set(entry);
+  for (const entry of inOrder(requested)) if (findSame(existing, entry) === undefined) builder.set(entry);
   return builder.finish();
 }
 
-/** Removes the entries that have the same scope, type and name as one of `asked`. */
-export function removeFromAcl(existing: readonly AclEntry[], asked: readonly AclEntry[]): ChangedAcl {
-  const refusal = checkCounts(asked);
+/** Removes the entries that have the same scope, type and name as one of `requested`. */
+export function removeFromAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): ChangedAcl {
+  const refusal = checkCounts(requested);
   if (refusal !== undefined) return refusal;
   const builder = new AclBuilder();
   for (const entry of existing) {
-    if (findSame(asked, entry) === undefined) builder.keep(entry);
+    if (findSame(requested, entry) === undefined) builder.keep(entry);
     else builder.remove(entry);
   }
   return builder.finish();
 }
 
-/** Replaces all entries of the scopes that occur in `asked`. Other scopes are not changed. */
-export function replaceAcl(existing: readonly AclEntry[], asked: readonly AclEntry[]): ChangedAcl {
-  const refusal = checkCounts(asked);
+/** Replaces all entries of the scopes that occur in `requested`. Other scopes are not changed. */
+export function replaceAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): ChangedAcl {
+  const refusal = checkCounts(requested);
   if (refusal !== undefined) return refusal;
   const builder = new AclBuilder();
-  for (const entry of inOrder(asked)) builder.set(entry);
+  for (const entry of inOrder(requested)) builder.set(entry);
   for (const entry of existing) if (!builder.isChanged(entry.scope)) builder.keep(entry);
   return builder.finish();
 }
 
 /** There may be several masks if all but one have a name. Then the last one in HDFS's order counts. */
-function inOrder(asked: readonly AclEntry[]): AclEntry[] {
-  return [...asked].sort(compareEntries);
+function inOrder(requested: readonly AclEntry[]): AclEntry[] {
+  return [...requested].sort(compareEntries);
 }
 
 function findSame(entries: readonly AclEntry[], wanted: AclEntry): AclEntry | undefined {

@@ -1,6 +1,6 @@
 import { type AclEntry, AclScope, entriesOf, isMinimalAcl } from '@rfs/protocol/attributes';
 
-/** The most entries of one scope in a list (AclTransformation.MAX_ENTRIES). */
+/** The maximum number of entries of one scope in a list (AclTransformation.MAX_ENTRIES). */
 export const MAX_ACL_ENTRIES = 32;
 
 /** Sorts access entries before default entries, then by type, then by name with Java's comparison of strings. */

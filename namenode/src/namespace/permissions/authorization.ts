@@ -1,4 +1,5 @@
-// How HDFS's checks become questions to an authorizer (RangerAccessControlEnforcer). Without one, nothing here runs.
+// Translates HDFS's permission checks into authorizer requests (RangerAccessControlEnforcer). Unused without an
+// authorizer.
 import type { AccessRequest } from '../../policy-engine/index.js';
 import { type Directory, type Inode, InodeKind, pathOf } from '../inodes/inode.js';
 import type { Refusal } from '../refusal.js';
@@ -17,7 +18,10 @@ export interface Subject {
   readonly path: string;
   /** The path of the call. */
   readonly resource: string;
-  /** The directories that the call passes through, from the root on. Those known to be passable by their modes may be left out. */
+  /**
+   * The directories that the call traverses, from the root down. Those whose modes are known to allow traversal may be
+   * omitted.
+   */
   readonly dirs: readonly Directory[];
 }
 
@@ -33,16 +37,17 @@ export function subjectIn(path: ResolvedPath, depth: number, inode: Inode): Subj
 }
 
 /**
- * The check with which every call begins. It requests `execute` on one inode: the path itself, or for a file or a missing path
- * the nearest directory above it. Returns the denial, if there is one. Without the fallback, a policy must allow the request.
- * With it, an undecided request is allowed, and the modes of the ancestors count only for a later check that falls back to them.
+ * The check with which every call begins. It requests `execute` on one inode: the path itself, or for a file or a
+ * missing path the nearest directory above it. Returns the denial, if there is one. Without the fallback, a policy must
+ * allow the request. With the fallback, an undecided request is allowed, and the modes of the ancestors count only for
+ * a later check that falls back to them.
  */
 export function authorizeTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Outcome | undefined {
   const outcome = traversalOutcome(tree, caller, path);
   return outcome.allowed ? undefined : outcome;
 }
 
-/** Like `authorizeTraversal`, but also returns an outcome that allows. */
+/** Like `authorizeTraversal`, but also returns the outcome if access is allowed. */
 export function traversalOutcome(tree: Tree, caller: Caller, path: ResolvedPath): Outcome {
   const { last, dirs, text: resource } = path;
   const authorizer = tree.authorizer as Authorizer;
@@ -71,8 +76,8 @@ export function authorize(tree: Tree, caller: Caller, subject: Subject, access: 
 }
 
 /**
- * Policies follow names. So unlike in Ranger, an entry may not get a path at which its denial of `read` or `write` no longer
- * applies. What is below it is not looked at.
+ * Policies match paths. Unlike in Ranger, an entry may therefore not be renamed to a path at which its denial of `read`
+ * or `write` no longer applies. Its descendants are not checked.
  */
 export function checkKeepsDenials(
   tree: Tree,
@@ -90,15 +95,15 @@ export function checkKeepsDenials(
 }
 
 /**
- * Unlike in Ranger, a denial of `write` on an entry also refuses a rename over it. S3 and Flight overwrite a file in that way,
- * where other clients need `write` on the file.
+ * Unlike in Ranger, a denial of `write` on an entry also refuses a rename over it. S3 and Flight overwrite a file in
+ * that way, where other clients need `write` on the file.
  */
 export function checkMayReplace(tree: Tree, caller: Caller, { last, text }: ResolvedPath): Refusal | undefined {
   if (tree.authorizer === undefined || caller.superuser || last === undefined) return undefined;
   return enforce(caller, denialAt(tree, caller, last, text, Access.WRITE));
 }
 
-/** Undefined unless the authorizer itself denies the access. Modes and ACLs are not asked. */
+/** Returns the denial if the authorizer itself denies the access. Modes and ACLs are not consulted. */
 export function denialAt(
   tree: Tree,
   caller: Caller,
@@ -113,7 +118,7 @@ export function denialAt(
   return { request, resource, allowed: false, verdict, refusal: permissionDenied(caller.user, access, resource) };
 }
 
-/** HDFS's own check, including the directories on the way. */
+/** HDFS's own check, including traversal of the ancestors. */
 export function checkFallback(tree: Tree, caller: Caller, subject: Subject, access: Access): Refusal | undefined {
   const { inode, path, resource, dirs } = subject;
   if (!tree.authorizer?.fallsBack) return permissionDenied(caller.user, access, resource);
@@ -122,12 +127,12 @@ export function checkFallback(tree: Tree, caller: Caller, subject: Subject, acce
   return caller.mayByMode(inode, access, tree) ? undefined : denied(tree.names, caller, inode, path, access);
 }
 
-/** The first directory whose mode or ACL does not let the caller pass. */
+/** The first directory whose mode or ACL denies traversal to the caller. */
 export function firstClosed(tree: Tree, caller: Caller, dirs: readonly Directory[]): Directory | undefined {
   return dirs.find((directory) => !caller.mayByMode(directory, Access.EXECUTE, tree));
 }
 
-/** Passes an outcome on for the audit log, and returns its refusal. */
+/** Records an outcome for the audit log, and returns its refusal. */
 export function enforce({ call }: Caller, outcome: Outcome | undefined): Refusal | undefined {
   if (outcome !== undefined) call.observe?.(outcome);
   return outcome?.refusal;

@@ -7,7 +7,7 @@ import type { Tree } from '../tree/tree.js';
 import type { Access } from './access.js';
 import { type CallFacts, UNKNOWN_CALL } from './decisions.js';
 
-/** The user who makes a call. The leader decides who is a superuser; for reads, the serving replica does. */
+/** The user who makes a call. The leader decides who is a superuser; for reads, the serving namenode does. */
 export class Caller {
   readonly user: string;
   readonly groups: readonly string[];
@@ -33,17 +33,17 @@ export class Caller {
     this.call = call;
   }
 
-  /** The same user in one call. Only an authorizer needs that. */
+  /** This caller with the facts of one call, which only an authorizer needs. */
   inCall(call: CallFacts): Caller {
     return new Caller(this.user, this.groups, this.superuser, this.superuserByRight, call);
   }
 
-  /** The same caller for a check that only selects what a response shows. Its denials are no refusals, and are not audited. */
+  /** This caller for a check that only filters a response. Its denials do not fail the call, and are not audited. */
   unaudited(): Caller {
     return this.call.observe === undefined ? this : this.inCall({ ...this.call, observe: undefined });
   }
 
-  /** Looks up the numbers of the caller's names again if names were added. */
+  /** Refreshes the string table ids of the caller's user and groups, if names were added to the table. */
   private bind(names: StringTable): void {
     if (this.namesSeen === names.count) return;
     this.namesSeen = names.count;
@@ -61,8 +61,8 @@ export class Caller {
   }
 
   /**
-   * FSPermissionChecker.hasPermission: without access entries, only the first class that matches decides. It knows no
-   * authorizer, so code outside of this directory asks `mayAccess`.
+   * FSPermissionChecker.hasPermission: without access entries, only the first class that matches decides. This method
+   * ignores the authorizer, so code outside this directory calls `mayAccess`.
    */
   mayByMode(inode: Inode, access: Access, tree: Tree): boolean {
     this.bind(tree.names);

@@ -9,7 +9,7 @@ export interface Decision {
   /** The path of the call. The request may be about one of its ancestors. */
   readonly resource: string;
   readonly allowed: boolean;
-  /** Undefined if the authorizer has left it undecided. */
+  /** Undefined if the authorizer has left the request undecided. */
   readonly verdict: Verdict | undefined;
 }
 
@@ -17,13 +17,16 @@ export interface Decision {
 export interface CallFacts {
   /** The client's IP address; empty if it is unknown. */
   readonly address: string;
-  /** Ms since the epoch. For a change it is the time in the log. */
+  /** The time in ms since the epoch. For a write, this is the time in the log. */
   nowMs(): number;
-  /** Gets the decisions that are worth an audit record. */
+  /** Receives the decisions that should be audited. */
   readonly observe?: ((decision: Decision) => void) | undefined;
 }
 
-/** Conditions on the address and the time cannot be decided for this call, so they only deny. */
+/**
+ * The facts of a call with an unknown address and time. Conditions on either cannot be evaluated, so they can only
+ * deny.
+ */
 export const UNKNOWN_CALL: CallFacts = { address: '', nowMs: () => Number.NaN };
 
 const SNAPSHOT = /\/\.snapshot(?:\/[^/]+|$)/;
@@ -37,8 +40,8 @@ const STAGED: Verdict = {
 };
 
 /**
- * Decides a request. The gateways stage data under temporary names, which the policies for its destination need not match. So
- * only the owner may read or write a staged file or an upload, whatever the policies allow.
+ * Decides a request. The gateways stage data under temporary names, which the policies for its destination need not
+ * match. So only the owner may read or write a staged file or an upload, regardless of the policies.
  */
 export function verdictFor(authorizer: Authorizer, request: AccessRequest): Verdict | undefined {
   const { path, user, owner, access } = request;

@@ -27,15 +27,15 @@ export function inheritAcl(
   const acl = aclOf(tree, parent);
   if (acl.entries.at(-1)?.scope !== AclScope.DEFAULT) return undefined;
   const defaults = entriesOf(acl.entries, AclScope.DEFAULT);
-  const asked = unmaskedMode ?? mode;
+  const requested = unmaskedMode ?? mode;
   const minimal = isMinimalAcl(defaults);
   const entries = defaults.map((entry) => ({
     ...entry,
     scope: AclScope.ACCESS,
-    access: entry.access & allowedBy(asked, entry, minimal),
+    access: entry.access & allowedBy(requested, entry, minimal),
   }));
   const { bits, stored } = splitAcl(isDirectory ? [...entries, ...defaults] : entries);
-  return { mode: (asked & STICKY_BIT) | bits, stored };
+  return { mode: (requested & STICKY_BIT) | bits, stored };
 }
 
 /** The bits of a mode that limit an entry. All bits are allowed for users and groups that the mask limits. */

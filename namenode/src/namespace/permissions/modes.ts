@@ -7,7 +7,7 @@ import type { Caller } from './caller.js';
 
 const ACCESS_NAMES = ['NONE', 'EXECUTE', 'WRITE', 'WRITE_EXECUTE', 'READ', 'READ_EXECUTE', 'READ_WRITE', 'ALL'];
 
-/** The refusal of an access. One by an authorizer has no `detail`. */
+/** The refusal of an access. A refusal by an authorizer has no `detail`. */
 export function permissionDenied(user: string, access: number, path: string, detail = ''): Refusal {
   return failure(
     'AccessControlException',

@@ -13,8 +13,8 @@ import { attributes, denied } from './modes.js';
 type Refusal = Failure<ExceptionCode> | undefined;
 
 /**
- * Whether a caller has an access to an inode that a scan has reached. Unlike a check, it only chooses what is shown, and
- * is not audited.
+ * Whether a caller may access an inode that a scan has reached. Unlike a check, this only filters results and is not
+ * audited.
  */
 export function mayAccess(tree: Tree, caller: Caller, inode: Inode, access: Access): boolean {
   if (caller.superuser) return true;
@@ -30,8 +30,9 @@ export function mayFind(tree: Tree, caller: Caller, inode: Inode): boolean {
 }
 
 /**
- * Whether a caller can find a directory by listing directories, and list its entries. They begin at the root, or at a
- * directory that the authorizer opens to them. The authorizer gets at most one request for each directory.
+ * Whether a caller can find a directory by listing directories, and list its entries. The listing may start at the
+ * root, or at a directory that the authorizer allows the caller to list. The authorizer gets at most one request for
+ * each directory.
  */
 export function mayList(tree: Tree, caller: Caller, directory: Directory): boolean {
   if (caller.superuser) return true;
@@ -58,7 +59,7 @@ function mayListUnderPolicies(tree: Tree, caller: Caller, directory: Directory):
 }
 
 /**
- * FSPermissionChecker.checkSuperuserPrivilege. Unlike in HDFS, it also holds where permissions are switched off.
+ * FSPermissionChecker.checkSuperuserPrivilege. Unlike in HDFS, the check also applies while permissions are disabled.
  * @param operation the name of the call in HDFS's audit log
  */
 export function checkSuperuser(caller: Caller, operation?: string): Refusal {
@@ -90,8 +91,8 @@ export function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): R
 }
 
 /**
- * The path leads through the symbolic link at component `at - 1`. The client continues at the link's target, which may
- * be a URI (UnresolvedPathException.getResolvedPath).
+ * The error for a path that passes through the symbolic link at component `at - 1`. The client continues at the link's
+ * target, which may be a URI (UnresolvedPathException.getResolvedPath).
  */
 export function unresolved(components: readonly string[], at: number, target: string): Failure<ExceptionCode> {
   const absolute = /^([a-z][a-z0-9+.-]*:)?\//i.test(target);

@@ -29,8 +29,8 @@ function withoutDots(components: readonly string[]): string[] {
 }
 
 /**
- * Refuses to delete or move a directory with entries if it is protected, or if a protected directory with entries is
- * below it. If configured, also if it is itself below a protected one. This applies to superusers too
+ * Refuses to delete or move a non-empty directory that is protected, that contains a non-empty protected directory, or
+ * (if configured) that is below a protected directory. This applies to superusers too
  * (DFSUtil.checkProtectedDescendants).
  */
 export function checkProtected(

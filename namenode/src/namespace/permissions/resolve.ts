@@ -15,10 +15,10 @@ import { checkSuperuser, checkTraverse, unresolved } from './permissions.js';
 const DOT = 0x2e;
 
 /**
- * The purpose of a path (FSDirectory.DirOp). It decides whether a link at the end of the path is followed (the call is
- * refused with the link's target). It says whether something is changed: below `/.reserved/raw` only superusers may do
- * that. And it says whether something is created, which needs a valid name, and gives another refusal if a parent is
- * not a directory. Odd numbers refer to a link itself.
+ * The purpose of a path (FSDirectory.DirOp), which determines three things. A link at the end of the path is either
+ * followed (the call fails with the link's target) or not. Only superusers may make changes below `/.reserved/raw`. A
+ * creation needs a valid name, and gives a different error if a parent is not a directory. Odd values refer to a link
+ * itself.
  */
 export const PathUse = { USE: 0, USE_LINK: 1, CHANGE: 2, CHANGE_LINK: 3, CREATE: 4, CREATE_LINK: 5 } as const;
 export type PathUse = (typeof PathUse)[keyof typeof PathUse];
@@ -39,9 +39,7 @@ function walk(tree: Tree, root: Directory, components: readonly string[]): Resol
   return new ResolvedPath(components, dirs, tree.child(at, components[depth - 1] as string));
 }
 
-/**
- * Resolves a client's path, and checks that the caller may pass through all its directories (FSDirectory.resolvePath).
- */
+/** Resolves a client's path, and checks that the caller may traverse all its directories (FSDirectory.resolvePath). */
 export function resolvePath(
   tree: Tree,
   caller: Caller,
@@ -99,8 +97,9 @@ function walkPath(tree: Tree, path: string, creates: boolean): ResolvedPath | Fa
 }
 
 /**
- * Resolves the inode id if the client has sent one, without a permission check (FSDirectory.resolvePath with fileId).
- * A caller who may not pass through the inode's directories does not learn its path: the result has the given one.
+ * Resolves the inode id if the client has sent one, without a permission check (FSDirectory.resolvePath with fileId). A
+ * caller who may not traverse the inode's directories does not learn its path: the result has the path that the client
+ * sent.
  */
 export function resolveFile(
   tree: Tree,

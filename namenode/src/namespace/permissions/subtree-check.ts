@@ -5,7 +5,7 @@ import type { Tree } from '../tree/tree.js';
 
 /**
  * The permissions in trees with more entries than this are not checked while a command is applied. The leader checks
- * them in slices before it proposes the command, and says in the command what it has checked.
+ * them in time slices before it proposes the command, and records in the command what it has checked.
  */
 export const SUBTREE_CHECK_ENTRIES = 4096;
 
@@ -15,16 +15,16 @@ export function needsScanBefore(inode: Inode, superuser: boolean): boolean {
 }
 
 /**
- * True when `inode` is the directory that was checked, and nothing that the check depends on has changed since it began.
- * HDFS checks and deletes under one lock. Here other entries are applied in between, and may rename another tree to the
- * path or into the directory.
+ * True when `inode` is the directory that was checked, and nothing that the check depends on has changed since it
+ * began. HDFS checks and deletes under one lock. Here other log entries are applied in between, and may rename another
+ * tree to the path or into the directory.
  */
 export function isStillValid(tree: Tree, { inodeId, appliedIndex }: SubtreeCheck, inode: Inode | undefined): boolean {
   if ((tree.authorizer?.sinceIndex ?? 0) > appliedIndex) return false;
   return inode?.kind === InodeKind.DIRECTORY && inode.id === inodeId && inode.accessChangedIndex <= appliedIndex;
 }
 
-/** The files and directories below a directory, at any depth. */
+/** The number of files and directories below a directory, at any depth. */
 export function countBelow(directory: Directory): number {
   return directory.fileCount + directory.directoryCount;
 }

@@ -16,13 +16,14 @@ import { checkSticky } from './permissions.js';
 interface Waiting {
   readonly directory: Directory;
   readonly path: string;
-  /** Under an authorizer, the first ancestor whose mode or ACL does not let the caller pass. */
+  /** Under an authorizer, the first ancestor whose mode or ACL denies traversal to the caller. */
   readonly closed: Directory | undefined;
 }
 
 /**
- * Why a tree is checked. A removal skips empty directories, and checks the owner of each entry in a sticky directory. In a
- * snapshot, Ranger leaves a content summary to modes and ACLs, so there they must allow it as well as the policies.
+ * The purpose of a subtree check. A removal skips empty directories, and checks the owner of each entry in a sticky
+ * directory. In a snapshot, Ranger leaves a content summary to modes and ACLs, so these must allow it in addition to
+ * the policies.
  */
 type Purpose = 'removal' | 'summary' | 'diff';
 
@@ -40,7 +41,7 @@ export class SubtreeAccessScan {
   private readonly keys = new Keys();
   private current: Waiting | undefined;
   private after: string | undefined;
-  /** Modes and ACLs must allow the whole tree, also where a policy does. */
+  /** True if modes and ACLs must allow the whole tree, even where a policy allows it. */
   private needsModes: boolean;
   /** The first refusal of modes and ACLs in a directory that the authorizer has allowed. */
   private fallbackRefusal: Failure<ExceptionCode> | undefined;
@@ -48,7 +49,7 @@ export class SubtreeAccessScan {
   readonly inodeId: number;
   refusal: Failure<ExceptionCode> | undefined;
 
-  /** `store` may be a snapshot of the tree's store, if the scan continues over several turns. */
+  /** `store` may be a snapshot of the tree's store, if the scan continues over several event-loop iterations. */
   constructor(
     tree: Tree,
     store: StoreReader,
@@ -114,7 +115,8 @@ export class SubtreeAccessScan {
     const subject = { inode: directory, path, resource: path, dirs: closed === undefined ? [] : [closed] };
     // Another user's upload must not stop a recursive delete or a content summary.
     let outcome = authorize(tree, caller, subject, access, policyVerdictFor);
-    // As in Ranger, modes and ACLs must allow a whole removal if one directory is undecided. Unlike there, denials below it count.
+    // As in Ranger, modes and ACLs must allow a whole removal if one directory is undecided. Unlike in Ranger, denials
+    // below that directory also apply.
     if ((this.isRemoval || this.needsModes) && outcome.allowed) {
       this.needsModes ||= outcome.verdict === undefined;
       this.fallbackRefusal ??= checkFallback(tree, caller, subject, access);

@@ -30,7 +30,7 @@ export function isVisible(caller: Caller, path: string, xattr: XAttrId): boolean
 
 /**
  * Refuses a call that names an attribute that the caller may not see (XAttrPermissionFilter.checkPermissionForApi).
- * Lifecycle rules are not listed, but may be named.
+ * Lifecycle rules are not listed, but may be requested by name.
  */
 export function checkVisible(caller: Caller, path: string, xattr: XAttrId, value?: Uint8Array): Refusal | undefined {
   const name = xattrText(xattr);

@@ -7,14 +7,14 @@ import type { Tree } from '../tree/tree.js';
 
 /** The limit for the policies' text, which is one entry of the log. A simple policy takes about 400 bytes. */
 export const MAX_POLICY_BYTES = 16 << 20;
-/** Remote stores do not like large rows. */
+/** The size of the chunks in which the text is stored, because remote stores handle large rows poorly. */
 const PIECE_BYTES = 32 << 10;
 
 /** The first row of the table. */
 interface Header {
   readonly digest: string;
   readonly sinceIndex: number;
-  /** When the source had these policies the last time. Wall clock of the leader, ms since the epoch. */
+  /** The last time at which the source confirmed these policies: the leader's wall clock, in ms since the epoch. */
   readonly confirmedMs: number;
   readonly lengthBytes: number;
 }
@@ -35,7 +35,9 @@ export class StoredPolicies implements Authorizer {
     this.fallsBack = engine.set.fallsBack;
   }
 
-  /** Undefined for a store without policies. The engine of `known` is used again if it has the same ones. */
+  /**
+   * Loads the policies; undefined if the store has none. The engine of `known` is reused if its policies are the same.
+   */
   static load(store: StoreReader, known?: StoredPolicies): StoredPolicies | undefined {
     const keys = new Keys();
     const row = store.get(keys.small(Table.ACCESS_POLICIES, 0));
@@ -76,7 +78,7 @@ export class StoredPolicies implements Authorizer {
   }
 }
 
-/** The policies that decide in a tree; undefined without any. */
+/** The policies in effect in a tree; undefined if there are none. */
 export function policiesOf({ authorizer }: Tree): StoredPolicies | undefined {
   return authorizer instanceof StoredPolicies ? authorizer : undefined;
 }

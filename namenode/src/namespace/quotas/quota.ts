@@ -12,8 +12,8 @@ export function hasQuota({ namespaceQuota, spaceQuota, typeQuotas }: Directory):
 }
 
 /**
- * Checks every quota from `from` up to the root, or up to `common` (not included): a move does not change the totals from
- * there on (FSDirectory.verifyQuota). The namespace quota counts the directory itself.
+ * Checks every quota from `from` up to the root, or up to `common` (not included): a move does not change the totals
+ * from there on (FSDirectory.verifyQuota). The namespace quota counts the directory itself.
  */
 export function checkQuota(
   from: Directory,
@@ -50,7 +50,7 @@ export function checkQuota(
 }
 
 /**
- * Checks the quotas for several new inodes, each one below the previous one. Like in HDFS, the refusal counts up to the
+ * Checks the quotas for several new inodes, each one below the previous one. As in HDFS, the refusal counts up to the
  * first one that exceeds a quota.
  */
 export function checkNewInodes(from: Directory, inodes: number): Refusal | undefined {

@@ -3,10 +3,12 @@ import type { File } from '../inodes/inode.js';
 import type { Refusal } from '../refusal.js';
 import { checkFileGrowth, checkQuota } from './quota.js';
 
-/** The block size of a short replicated file is a multiple of this, and so of the bytes of a checksum. */
+/** The block size of a short replicated file is a multiple of this, and therefore of the checksum chunk size. */
 const SMALL_BLOCK_BYTES = 64 * 1024;
 
-/** An open block counts for quotas with its whole size. So a file of a known length gets no larger block than it needs. */
+/**
+ * Quotas count an open block with its full size, so a file of known length gets no larger a block size than it needs.
+ */
 export function fittingBlockSize(
   blockSizeBytes: number,
   redundancy: Redundancy,
@@ -17,7 +19,7 @@ export function fittingBlockSize(
   return Math.min(blockSizeBytes, (Math.floor(lengthBytes / stepBytes) + 1) * stepBytes);
 }
 
-/** Checks the quotas for a staged file of a known length beside `target`, with the layout of the target. */
+/** Checks the quotas for a staged file of a known length next to `target`, with the layout of the target. */
 export function checkStagedFile(target: File, lengthBytes: number): Refusal | undefined {
   const { parent, blockSizeBytes, blockCapacityBytes, redundancy } = target;
   const capacityBytes =

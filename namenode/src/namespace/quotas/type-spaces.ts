@@ -5,7 +5,7 @@ import { storagePolicyById, storagePolicyOf } from '../inodes/storage-policies.j
 import { restOf, SNAPSHOT_ONLY, SNAPSHOT_ONLY_INODES, spaceOf } from '../inodes/usage.js';
 
 /**
- * The types that can have quotas, in HDFS's order: all types that keep their data
+ * The types that can have quotas, in HDFS's order: all types that are not transient
  * (StorageType.getTypesSupportingQuota).
  */
 export const QUOTA_TYPES: readonly StorageType[] = [
@@ -43,8 +43,8 @@ export class TypeSpaces {
   }
 
   /**
-   * Adds an inode and everything below it. With `kept`, also what only snapshots still have. `policy` is valid for the
-   * parts without their own policy.
+   * Adds an inode and everything below it. With `kept`, snapshot-only data is included. `policy` applies to descendants
+   * without their own policy.
    */
   addTree(inode: Inode, policy: number, sign: 1 | -1 = 1, kept = true): this {
     if (inode.kind === InodeKind.FILE) return this.add(policy, sign * inode.reservedBytes, sign * spaceOf(inode));
@@ -59,7 +59,7 @@ export class TypeSpaces {
   }
 }
 
-/** The bytes on each type of storage, at and below an inode. With `kept`, also what only snapshots still have. */
+/** The bytes on each type of storage, at and below an inode. With `kept`, snapshot-only data is included. */
 export function typeSpacesOf(inode: Inode, kept = true): TypeSpaces {
   return new TypeSpaces().addTree(inode, storagePolicyOf(inode), 1, kept);
 }

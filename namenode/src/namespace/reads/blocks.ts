@@ -17,7 +17,7 @@ import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
 import type { Tree } from '../tree/tree.js';
 
 const NO_BYTES = new Uint8Array(0);
-/** PERF: for this many blocks, single look-ups (about 1 µs each) cost less than opening a range (about 5 µs). */
+/** PERF: for this many blocks, single lookups (about 1 µs each) cost less than opening a range (about 5 µs). */
 const FEW_BLOCKS = 4;
 
 /** A block of a file with its position in the file. */
@@ -44,7 +44,8 @@ export interface FileBlocks {
 /**
  * The blocks that contain the bytes [offset, offset + length) of the file at a path, for a reader (getBlockLocations).
  *
- * @param allowsAppends accepts a file that was appended to since it had `ifVersion`, and adds its current version to the result
+ * @param allowsAppends accepts a file that was appended to since it had `ifVersion`, and adds its current version to
+ * the result
  */
 export function getFileBlocks(
   tree: Tree,
@@ -72,7 +73,7 @@ export function getFileBlocks(
   return found.file.encryption === undefined ? found : { ...found, file: statusAt(path, found.file) };
 }
 
-/** The same for a file that was listed just now; undefined when it was deleted. */
+/** All blocks of a file, by inode id, for a file that was just listed; undefined if the file was deleted. */
 export function getBlocksOfInode(tree: Tree, id: number): FileBlocks | undefined {
   const file = tree.byId(id);
   return file?.kind === InodeKind.FILE ? blocksOfFile(tree, file, 0, Number.MAX_SAFE_INTEGER) : undefined;

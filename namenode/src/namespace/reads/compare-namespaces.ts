@@ -32,7 +32,10 @@ export function* entryBatches(tree: Tree): Generator<PlacedInode[]> {
   }
 }
 
-/** What is lost if `restored`, an earlier state of the same nameservice, replaces `latest`. Entries are matched by their inode ids. */
+/**
+ * Lists what is lost if `restored`, an earlier state of the same nameservice, replaces `latest`. Entries are matched by
+ * their inode ids.
+ */
 export function* compareNamespaces(latest: Tree, restored: Tree): Generator<Loss> {
   for (const batch of entryBatches(latest)) {
     for (const { path, inode } of batch) {

@@ -30,9 +30,12 @@ export interface ContentSummary {
   readonly namespaceQuota: number;
   readonly spaceQuota: number;
   readonly types: readonly TypeUsage[];
-  /** "Replicated" for such a file, and empty for a directory without a policy (getErasureCodingPolicyName). */
+  /** "Replicated" for a replicated file, and empty for a directory without a policy (getErasureCodingPolicyName). */
   readonly ecPolicyName: string;
-  /** Snapshots that may contain more of it, for SnapshotSummary. Undefined for a path that is itself in a snapshot. */
+  /**
+   * Snapshots that may contain additional content of the path, for SnapshotSummary. Undefined for a path that is itself
+   * in a snapshot.
+   */
   readonly snapshots: SnapshotScopes | undefined;
 }
 
@@ -45,9 +48,9 @@ export interface TypeUsage {
 }
 
 /**
- * The totals for a path. Every directory contains its totals. But a caller who is not a superuser must be allowed to read
- * every directory below the path. In that case the answer is a scan: the summary may be returned if the scan ends
- * without a refusal. `missing` is used in the message when the path does not exist.
+ * The totals for a path. Every directory contains its totals. But a caller who is not a superuser must be allowed to
+ * read every directory below the path. In that case the result includes a scan: the summary may be returned if the scan
+ * ends without a refusal. `missing` is used in the message when the path does not exist.
  */
 export function getContentSummary(
   tree: Tree,
@@ -69,7 +72,7 @@ export function getContentSummary(
 }
 
 /**
- * The use of quotas. For a directory with a quota, it is the number that the quota is compared with, and the directories
+ * The quota usage. For a directory with a quota, this is the usage that the quota is compared with, and the directories
  * below are not checked. For everything else, it is the content summary (FSDirStatAndListingOp.getQuotaUsage).
  */
 export function getQuotaUsage(
@@ -137,7 +140,9 @@ function summaryOf(tree: Tree, inode: Inode): ContentSummary {
   }
 }
 
-/** All types if one of them has bytes or a quota, otherwise none (PBHelperClient.convert). */
+/**
+ * The usage of all storage types if any type has bytes or a quota, otherwise an empty list (PBHelperClient.convert).
+ */
 function typesOf(inode: Directory | File, kept: boolean): TypeUsage[] {
   const used = typeSpacesOf(inode, kept);
   const quotas = inode.kind === InodeKind.DIRECTORY ? inode.typeQuotas : [];

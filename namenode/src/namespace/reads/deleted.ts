@@ -28,19 +28,20 @@ import { type Space, spaceOfInode } from './space.js';
 
 /** A name, a slash and a log index. */
 const MAX_CURSOR_BYTES = HARD_NAME_BYTES + 15;
-/** The most pages that one call reads to fill its own. */
+/** The maximum number of stored pages that one call reads to fill its result page. */
 const MAX_PAGES = 10;
 const WHO_MAY =
-  'After a change of the permissions of its directories or of the access policies, an entry is only for its owner, the user who has deleted it, and superusers';
+  'After the permissions of its directories or the access policies change, a deleted entry is accessible only ' +
+  'to its owner, the user who deleted it, and superusers';
 const NOTHING: Space = { lengthBytes: 0, spaceBytes: 0, files: 0, directories: 0 };
 
-/** The totals of all that is retained. */
+/** The totals of all retained entries. */
 export function retainedSpace(tree: Tree): Space {
   const root = tree.retainedRoot();
   return root === undefined ? NOTHING : spaceOfInode(root);
 }
 
-/** A page of what was deleted from a directory that the caller may list, without what is hidden from the caller. */
+/** A page of the entries deleted from a directory that the caller may list, excluding those hidden from the caller. */
 export function listDeleted(
   tree: Tree,
   caller: Caller,
@@ -70,8 +71,9 @@ export function listDeleted(
 }
 
 /**
- * Users empty a directory before they share it or give it away. Those who get rights by that must not find what was in it.
- * @param digest of the present permissions of the entry's directory
+ * Whether a deleted entry is hidden from the caller. Users empty a directory before they share it or change its owner,
+ * and those who gain access that way must not see its former entries.
+ * @param digest the digest of the current permissions of the entry's directory
  */
 function isHidden(tree: Tree, caller: Caller, retained: Retained, digest: Uint8Array): boolean {
   return !isOwnDeletion(tree, caller, retained) && Buffer.compare(digest, retained.record.permissionsDigest) !== 0;
@@ -81,7 +83,10 @@ function isOwnDeletion(tree: Tree, caller: Caller, { inode, record }: Retained):
   return caller.superuser || caller.user === record.user || caller.owns(inode, tree.names);
 }
 
-/** A policy with a schedule shares a directory without any change of the policies. So they must also allow it as of the deletion. */
+/**
+ * Checks the policies as of the time of the deletion, because a policy with a schedule can grant access without any
+ * policy change.
+ */
 function checkAtDeletion(tree: Tree, caller: Caller, retained: Retained, former: ResolvedPath): Refusal | undefined {
   if (tree.authorizer === undefined || isOwnDeletion(tree, caller, retained)) return undefined;
   return checkParentForRemoval(tree, caller.inCall({ ...caller.call, nowMs: () => retained.record.timeMs }), former);
@@ -93,7 +98,7 @@ export function presentPathOf(tree: Tree, record: DeletionRecord): string {
   return parent === undefined ? record.path : joinPath([...splitPath(pathOf(parent)), formerName(record)]);
 }
 
-/** The same for any retained inode, also one in a deleted directory. Undefined for other ids. */
+/** Like `presentPathOf`, for any retained inode, including one inside a deleted directory. Undefined for other ids. */
 export function retainedPathOf(tree: Tree, id: number): string | undefined {
   const inode = tree.byIdOrRetained(id);
   if (inode === undefined || !isRetained(inode)) return undefined;
@@ -113,9 +118,9 @@ export function descendantOf(tree: Tree, top: Inode, below: string): Inode | und
 }
 
 /**
- * The entry that an undelete brings back, and its free place. The caller must be allowed to make that entry, and to delete
- * this one from its former directory as that is now. The directory is found by its id: whoever makes another one with its
- * path gets no rights by that.
+ * The entry that an undelete restores, and its unused target path. The caller must be allowed to create the target, and
+ * to delete the entry from its former directory under the current permissions. That directory is found by its id, so
+ * creating another directory at its path grants no rights.
  */
 export function findUndeleted(
   tree: Tree,
@@ -132,7 +137,7 @@ export function findUndeleted(
     inodeId === undefined ? parent && lastDeleted(tree, parent.id, target.name) : retainedById(tree, inodeId);
   if (retained === undefined) {
     const moved = tree.federation === undefined ? '' : ' Its nameservice must be the one that has this path now.';
-    const text = `no such entry is retained. "-undelete -list ${target.parentText}" shows what there is.${moved}`;
+    const text = `no such entry is retained. "-undelete -list ${target.parentText}" lists the retained entries.${moved}`;
     return failure('FileNotFoundException', `Cannot undelete ${target.text}: ${text}`);
   }
   return (
@@ -176,7 +181,7 @@ function checkMayHaveDeleted(tree: Tree, caller: Caller, retained: Retained): Re
   );
 }
 
-/** Nothing in a retained tree changes, so whoever has deleted it needs no second check of it. */
+/** A retained tree never changes, so the user who deleted it needs no second subtree check. */
 export function needsSubtreeCheck(caller: Caller, { record }: Retained): boolean {
   return caller.user !== record.user;
 }

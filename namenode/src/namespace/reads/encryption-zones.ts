@@ -15,7 +15,9 @@ import type { Tree } from '../tree/tree.js';
 
 type Refusal = Failure<ExceptionCode>;
 
-/** The zone of a path that the caller may read. The path does not have to exist (FSDirEncryptionZoneOp.getEZForPath). */
+/**
+ * The zone of a path that the caller may read. The path does not have to exist (FSDirEncryptionZoneOp.getEZForPath).
+ */
 export function getZoneForPath(tree: Tree, caller: Caller, path: string): EncryptionZone | undefined | Refusal {
   const resolved = resolvePath(tree, caller, path, PathUse.USE);
   if (isFailure(resolved)) return resolved;
@@ -49,7 +51,7 @@ export function listZones(
   const zones: EncryptionZone[] = [];
   if (!(afterId < Number.MAX_SAFE_INTEGER)) return { zones, hasMore: false };
   for (let id = idAfter(tree, Table.ENCRYPTION_ZONES, afterId); id !== undefined; ) {
-    // A zone in a deleted tree has its row until the purge gets there.
+    // A zone in a deleted tree has its row until the purge reaches it.
     const zone = zoneAt(tree, tree.byId(id));
     if (zone !== undefined && wanted(zone)) {
       if (zones.length === limit) return { zones, hasMore: true };
@@ -60,7 +62,7 @@ export function listZones(
   return { zones, hasMore: false };
 }
 
-/** The number of zones, with those in deleted trees that are not purged yet. */
+/** The number of zones, including those in deleted trees that are not purged yet. */
 export function countZones({ store }: Tree): number {
   let count = 0;
   store.range(...tableBounds(Table.ENCRYPTION_ZONES), () => ++count > 0);
@@ -82,20 +84,22 @@ export function idAfter({ store, keys }: Tree, table: number, afterId: number): 
   return found;
 }
 
-/** A part of a zone's entries, in depth-first order. */
+/** A batch of a zone's entries, in depth-first order. */
 export interface ZoneSlice {
-  /** The files among them whose EDEKs are not of the wanted version. */
+  /** The files in the batch whose EDEKs do not have the target key version. */
   readonly files: { readonly inodeId: number; readonly edek: Edek }[];
   /** The last entry, relative to the zone's root; undefined when no entry follows. */
   readonly upTo: string | undefined;
 }
 
-/** A file counts as one more entry for so many bytes of attributes, because a new EDEK writes them all again. */
+/**
+ * A file counts as one additional entry per this many bytes of attributes, because a new EDEK rewrites all attributes.
+ */
 const XATTR_BYTES_PER_ENTRY = 4096;
 
 /**
  * The next slice of a re-encryption: about `budget` entries after the relative path `after`, which is empty at first.
- * Nested zones are left out. Nothing can be missed between slices: the zone allows no renames meanwhile, and new files
+ * Nested zones are skipped. Nothing can be missed between slices: the zone allows no renames meanwhile, and new files
  * get the new version.
  */
 export function sliceOfZone(tree: Tree, root: Directory, version: string, after: string, budget: number): ZoneSlice {
@@ -133,7 +137,7 @@ interface Level {
   after: string | undefined;
 }
 
-/** The directories on the way to the last visited entry, as far as they still exist. */
+/** The ancestors of the last visited entry, as far as they still exist. */
 function descend(tree: Tree, root: Directory, names: readonly string[]): Level[] {
   const stack: Level[] = [{ directory: root, after: names[0] }];
   for (const [depth, name] of names.entries()) {

@@ -23,7 +23,7 @@ import { readableXAttrs } from './xattrs.js';
 /** A page ends when its attributes have this size. */
 const PAGE_XATTR_BYTES = 1 << 20;
 const MAX_XATTR_NAMES = 8;
-/** The refusals of a new path which mean that nothing is there. */
+/** The path resolution errors that mean that the path does not exist. */
 const MISSING: ReadonlySet<string> = new Set(['ParentNotDirectoryException', 'SnapshotAccessControlException']);
 
 /** The entry at a path. Undefined when there is none, also when the path leads through a file. */
@@ -33,7 +33,7 @@ export function getEntry(
   path: string,
   query: RfsEntryQueryProto,
 ): RfsEntryProto | undefined | Refusal {
-  // Only this use tells a file on the way from a directory that the caller may not enter.
+  // Only this PathUse distinguishes a file among the ancestors from a directory that the caller may not traverse.
   const resolved = resolvePath(tree, caller, path, PathUse.CREATE_LINK);
   if (isFailure(resolved)) return MISSING.has(resolved.code) ? undefined : resolved;
   const { last } = resolved;
@@ -45,8 +45,8 @@ export function getEntry(
 }
 
 /**
- * A page of a directory in the order of S3, where a directory sorts as its name and a slash. The store has the order of
- * names: `a`, `a.b`, `a0`. So the directory `a` is held back until the names have passed `a/`.
+ * A page of a directory in S3 key order, where a directory sorts as its name and a slash. The store sorts by name: `a`,
+ * `a.b`, `a0`. So the directory `a` is held back until the names have passed `a/`.
  */
 export function listByKey(
   tree: Tree,
@@ -93,7 +93,7 @@ function directoriesBefore(tree: Tree, directory: Directory, from: string): Inod
   return found;
 }
 
-/** The key in the store from which on names are not less than `from`, as far as a name can be long. */
+/** The first store key whose name is not less than `from`, with `from` truncated to the maximum name length. */
 function firstKey({ keys }: Tree, directory: Directory, from: string): Uint8Array {
   return Uint8Array.from([
     ...keys.from(Table.ENTRIES, directory.id),

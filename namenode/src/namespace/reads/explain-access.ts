@@ -11,22 +11,25 @@ import type { ResolvedPath } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
 import { accessListText } from './xattrs.js';
 
-/** Whether something is allowed, and what decides that. */
-interface Answer {
+/** Whether an action is allowed, and which mechanism decides that. */
+interface Reply {
   readonly allowed: boolean;
   readonly by: 'superuser' | 'policy' | 'no policy' | 'acl' | 'mode';
-  /** For people: the policy, or the inode with its mode and its ACL. */
+  /** A human-readable reason: the policy, or the inode with its mode and its ACL. */
   readonly reason: string;
 }
 
-export interface ExplainedAccess extends Answer {
+export interface ExplainedAccess extends Reply {
   readonly action: string;
 }
 
 /** An action, and the check that it needs: an access to the inode with the first `depth` components. */
 type Check = readonly [action: string, inode: Inode, depth: number, access: Access];
 
-/** What a caller may do at a path, and why. If they cannot reach it, the answer does not tell what is there. */
+/**
+ * Explains what a caller may do at a path. If the caller cannot traverse to the path, the result does not reveal what
+ * is there.
+ */
 export function explainAccess(tree: Tree, caller: Caller, text: string): ExplainedAccess[] | Refusal {
   const path = resolvePath(tree, NOBODY, text, PathUse.USE_LINK);
   if (isFailure(path)) {
@@ -48,9 +51,9 @@ function checksAt({ last, dirs, depth, parent }: ResolvedPath): Check[] {
   return parent === undefined ? checks : [...checks, ['remove', parent, depth - 1, Access.WRITE]];
 }
 
-const SUPERUSER: Answer = { allowed: true, by: 'superuser', reason: 'nothing is checked for a superuser' };
+const SUPERUSER: Reply = { allowed: true, by: 'superuser', reason: 'permission checks do not apply to a superuser' };
 
-function explainTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Answer {
+function explainTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Reply {
   if (caller.superuser) return SUPERUSER;
   if (tree.authorizer !== undefined) {
     const outcome = traversalOutcome(tree, caller, path);
@@ -59,10 +62,10 @@ function explainTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Answe
   }
   const closed = firstClosed(tree, caller, path.dirs);
   if (closed !== undefined) return byMode(tree, closed, false);
-  return { allowed: true, by: 'mode', reason: 'all directories above it may be passed' };
+  return { allowed: true, by: 'mode', reason: 'all ancestor directories can be traversed' };
 }
 
-function explainCheck(tree: Tree, caller: Caller, path: ResolvedPath, [action, inode, depth, access]: Check): Answer {
+function explainCheck(tree: Tree, caller: Caller, path: ResolvedPath, [action, inode, depth, access]: Check): Reply {
   if (caller.superuser) return SUPERUSER;
   if (action === 'remove' && checkSticky(tree.names, caller, inode, path.last as Inode, path.text) !== undefined) {
     return { allowed: false, by: 'mode', reason: `the sticky bit of ${path.parentText}` };
@@ -75,14 +78,15 @@ function explainCheck(tree: Tree, caller: Caller, path: ResolvedPath, [action, i
   return byMode(tree, closed ?? inode, closed === undefined && caller.mayByMode(inode, access, tree));
 }
 
-function byPolicy({ allowed, verdict, request }: Outcome): Answer {
-  if (verdict === undefined) return { allowed, by: 'no policy', reason: 'no policy allows it, and modes do not count' };
+function byPolicy({ allowed, verdict, request }: Outcome): Reply {
+  if (verdict === undefined)
+    return { allowed, by: 'no policy', reason: 'no policy allows it, and the fallback to modes is disabled' };
   const { policyId, policyName } = verdict;
   const policy = policyId < 0 ? policyName : `policy ${policyId} "${policyName}"`;
   return { allowed, by: 'policy', reason: `${policy}, on ${request.path}` };
 }
 
-function byMode(tree: Tree, inode: Inode, allowed: boolean): Answer {
+function byMode(tree: Tree, inode: Inode, allowed: boolean): Reply {
   const mode = `${pathOf(inode)}, ${attributes(tree.names, inode)}`;
   const acl = accessListText(tree, inode);
   if (acl === null || acl.startsWith('default:')) return { allowed, by: 'mode', reason: `the mode of ${mode}` };

@@ -29,7 +29,7 @@ const RESERVED_STATUS: FileStatus = {
   target: '',
 };
 
-/** The status of `.snapshot`, which is not an inode either (FSDirectory.DOT_SNAPSHOT_DIR_STATUS). */
+/** The status of `.snapshot`, which is not an inode (FSDirectory.DOT_SNAPSHOT_DIR_STATUS). */
 const DOT_SNAPSHOT_STATUS: FileStatus = { ...RESERVED_STATUS, mode: 0o777 };
 
 /**
@@ -81,8 +81,8 @@ function statusDuringTruncate(tree: Tree, inode: Inode): FileStatus {
 
 /**
  * The inode at a path, if the caller may read it. When it does not exist, the message of the refusal starts with
- * `missing` (each call for a single attribute has its own text). It continues with `named`, or with the path to which
- * the client's path leads.
+ * `missing` (each call for a single attribute has its own text). The message continues with `named`, or with the
+ * resolved path.
  */
 export function getReadable(
   tree: Tree,

@@ -37,7 +37,7 @@ export function getAccess(tree: Tree, caller: Caller, path: string, access: Acce
   return checkAccess(tree, caller, resolved, access) ?? true;
 }
 
-/** Refuses a write to a file, or to a staged file beside it, for which a quota has no room. */
+/** Refuses a write to a file, or to a staged file next to it, for which a quota has no room. */
 export function checkPlannedWrite(
   tree: Tree,
   caller: Caller,
@@ -49,7 +49,7 @@ export function checkPlannedWrite(
   return isStaged ? checkStagedFile(file, lengthBytes) : checkFileGrowth(file, lengthBytes);
 }
 
-/** The target of the symbolic link at the path, or of a link on the way to it (NameNodeRpcServer.getLinkTarget). */
+/** The target of the symbolic link at the path, or of a link among its ancestors (NameNodeRpcServer.getLinkTarget). */
 export function getLinkTarget(tree: Tree, caller: Caller, path: string): string | Refusal {
   const found = getFileInfo(tree, caller, path, false);
   if (isFailure(found)) return found.code === 'UnresolvedPathException' ? found.message : found;
@@ -112,7 +112,7 @@ export function scanBeforeRemoval(
   return new SubtreeAccessScan(tree, store, caller, resolved.last, resolved.text, Access.ALL, 'removal');
 }
 
-/** `named` is the path in the refusal's message. By default it is the path to which the client's path leads. */
+/** `named` is the path in the refusal's message. The default is the resolved path. */
 function fileAt(tree: Tree, caller: Caller, path: string, use: PathUse, named?: string): File | Refusal {
   const resolved = resolvePath(tree, caller, path, use);
   if (isFailure(resolved)) return resolved;

@@ -80,7 +80,7 @@ export function listEntries(
   return { entries, remaining: after === '' ? directory.childCount - entries.length : 1 };
 }
 
-/** Both steps together: returns a page for the path. A file is listed as itself. */
+/** Combines `openListing` and `listEntries`: returns a page for the path. A file is listed as itself. */
 export function getListing(
   tree: Tree,
   caller: Caller,

@@ -9,13 +9,16 @@ import { splitPath } from '../tree/path.js';
 import type { Tree } from '../tree/tree.js';
 
 const DIRECTORY_MODE = 0o777;
-/** The bits of a mode that tell of a choice. The write bit of the group does not: clients differ in their umask. */
+/**
+ * The mode bits that indicate a deliberate setting. The group's write bit is excluded, because clients differ in their
+ * umask.
+ */
 const CHOSEN_BITS = 0o1057;
 const WRITABLE_BY_MANY = 0o022;
 
 /**
- * True when something would be lost if a directory were deleted and made again: what an administrator has set on it.
- * @param knownXAttrs attributes in the user namespace that the caller takes care of
+ * True if a directory has administrator settings that would be lost if it were deleted and recreated.
+ * @param knownXAttrs the attributes in the user namespace that the caller manages
  */
 export function hasOwnSettings(
   tree: Tree,
@@ -40,7 +43,7 @@ export function hasOwnSettings(
 function hasOwnPermissions(tree: Tree, caller: Caller, directory: Directory, umask: number): boolean {
   const { parent, owner, group, mode } = directory;
   if (parent === null || group !== parent.group) return true;
-  // Its owner could not have made it, as with a home directory.
+  // The owner could not have created the directory, so it was assigned, like a home directory.
   const isGiven = owner !== parent.owner && (parent.mode & WRITABLE_BY_MANY) === 0;
   if (isGiven && tree.names.text(owner) !== caller.user) return true;
   const usual = inheritAcl(tree, parent, DIRECTORY_MODE, undefined, true) ?? {

@@ -29,7 +29,7 @@ export class QuotaScan {
     for (let left = budget; left > 0; ) {
       this.current ??= this.waiting.pop();
       if (this.current === undefined) return true;
-      const seen = this.lookInto(this.current, left);
+      const seen = this.scanInto(this.current, left);
       if (seen < left) {
         this.current = undefined;
         this.after = '';
@@ -40,7 +40,7 @@ export class QuotaScan {
   }
 
   /** Reads up to `budget` more entries of a directory. Returns how many it has read. */
-  private lookInto(directory: Directory, budget: number): number {
+  private scanInto(directory: Directory, budget: number): number {
     const { tree } = this;
     let seen = 0;
     tree.store.range(

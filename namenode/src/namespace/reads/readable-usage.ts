@@ -19,10 +19,10 @@ interface Frame {
 }
 
 /**
- * The totals of a tree without the content of the directories that a caller may not read. The stored totals include that
- * content, so it could be found by subtraction. HDFS refuses getContentSummary in this case.
+ * The totals of a tree without the content of the directories that a caller may not read. The stored totals include
+ * that content, whose size could be derived by subtraction. HDFS refuses getContentSummary in this case.
  *
- * It reads only directories that have child directories, and nothing for a superuser.
+ * The scan reads only directories that have child directories, and nothing for a superuser.
  */
 export class ReadableUsage {
   private readonly tree: Tree;
@@ -50,7 +50,9 @@ export class ReadableUsage {
     return this.stack.length === 0;
   }
 
-  /** The totals of an inode of the tree, after the last step. Undefined for a directory that the caller may not read. */
+  /**
+   * The totals of an inode of the tree, after the last step. Undefined for a directory that the caller may not read.
+   */
   of(inode: Inode): Space | undefined {
     if (inode.kind !== InodeKind.DIRECTORY) return spaceOfInode(inode);
     if (!this.mayRead(inode)) return undefined;
@@ -68,12 +70,15 @@ export class ReadableUsage {
     );
   }
 
-  /** True when the totals of an inode leave something out. */
+  /** True if the totals of an inode exclude unreadable content. */
   isPartial(inode: Inode): boolean {
     return this.partial.has(inode.id);
   }
 
-  /** Another nameservice counts these directories. So the totals of all of them add up. */
+  /**
+   * The number of shared directories below a directory that another nameservice counts. Excluding them makes the totals
+   * of all nameservices add up.
+   */
   private copiesBelow(directory: Directory): number {
     const { federation } = this.tree;
     if (federation === undefined) return 0;

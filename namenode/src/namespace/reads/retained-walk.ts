@@ -12,9 +12,9 @@ const PAGE_ENTRIES = 200;
 /** A retained entry, with everything below it. */
 export interface MeasuredEntry {
   readonly inode: Inode;
-  /** Identifies the pair of its owner and the user who deleted it. */
+  /** Identifies the pair of the entry's owner and the user who deleted it. */
   readonly account: string;
-  /** The approximate size of its rows in the store. */
+  /** The approximate size of the entry's rows in the store. */
   readonly metadataBytes: number;
 }
 
@@ -25,7 +25,7 @@ export interface MeasuredEntry {
 export class RetainedWalk {
   /** The name of the last entry that was begun. */
   private after = '';
-  /** The entry that is being measured, and the directories in it that are not read to their ends. */
+  /** The entry that is being measured, and the directories in it that are not fully read yet. */
   private current:
     | {
         readonly id: number;
@@ -46,7 +46,7 @@ export class RetainedWalk {
     if (level === undefined) {
       const inode = tree.byIdOrRetained(current.id);
       this.current = undefined;
-      // It may have been undeleted or purged meanwhile.
+      // The entry may have been undeleted or purged in the meantime.
       return inode !== undefined && inode.parent === tree.retainedRoot()
         ? { inode, account: current.account, metadataBytes: current.bytes }
         : undefined;

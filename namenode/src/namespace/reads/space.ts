@@ -39,7 +39,8 @@ export function spaceOfInode(inode: Inode): Space {
 }
 
 /**
- * Finds the largest entries of a directory, a limited number at a time. Each entry has the totals of everything below it.
+ * Finds the largest entries of a directory, a limited number at a time. Each entry has the totals of everything below
+ * it.
  */
 export class SpaceScan {
   private readonly tree: Tree;
@@ -52,7 +53,10 @@ export class SpaceScan {
   private least = -1;
   private after = '';
 
-  /** @param sumsOf undefined for an entry whose size is hidden; it comes last, or its rank would tell the size */
+  /**
+   * @param sumsOf returns undefined for an entry whose size is hidden. Such an entry sorts last, because its rank would
+   * reveal its size
+   */
   constructor(tree: Tree, directory: Directory, order: SpaceOrder, top: number, sumsOf: SpaceScan['sumsOf']) {
     this.sumsOf = sumsOf;
     this.tree = tree;

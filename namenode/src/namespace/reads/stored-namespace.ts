@@ -10,7 +10,7 @@ import { StringTable } from '../rows/string-table.js';
 import { RELEASE } from '../rows/versions.js';
 import { Tree } from '../tree/tree.js';
 
-/** The namespace in a store that nobody changes. */
+/** A read-only namespace over a store that does not change. */
 export interface StoredNamespace {
   readonly tree: Tree;
   readonly state: StateRow;
@@ -20,7 +20,7 @@ export interface StoredNamespace {
   readonly groupId: string;
 }
 
-/** Only the directories on the way to a path are looked up in the tree, so few are enough. */
+/** The size of the directory cache, which is small because only the ancestors of a path are looked up. */
 const MAX_DIRECTORIES = 1000;
 
 /**

@@ -16,18 +16,18 @@ import { xattrsOf } from '../tree/attributes.js';
 import type { Tree } from '../tree/tree.js';
 import { idAfter } from './encryption-zones.js';
 
-/** An inode for which the leader moves or expires data. It has none of the marks if it waits for its purge. */
+/** An inode for which the leader moves or expires data. An inode that awaits the purge has none of these settings. */
 export interface Tiered {
   readonly id: number;
   readonly path: string;
   readonly rule: TieringRule | undefined;
   readonly lifecycle: Lifecycle | undefined;
-  /** Tells one request to satisfy the storage policy from the next; undefined without a request. */
+  /** Identifies the pending request to satisfy the storage policy; undefined if there is none. */
   readonly request: string | undefined;
   readonly hasStorageSettings: boolean;
 }
 
-/** The next such inode, in the order of the ids. */
+/** The next inode in the TIERED table, in id order. */
 export function tieredAfter(tree: Tree, afterId: number): Tiered | undefined {
   const id = idAfter(tree, Table.TIERED, afterId);
   if (id === undefined) return undefined;
@@ -35,7 +35,7 @@ export function tieredAfter(tree: Tree, afterId: number): Tiered | undefined {
   const xattrs = inode === undefined ? [] : xattrsOf(tree, inode);
   const rule = xattrs.find((xattr) => isSameXAttr(xattr, RULE_XATTR));
   const lifecycle = xattrs.find((xattr) => isSameXAttr(xattr, LIFECYCLE_XATTR));
-  // The root group ends the request of a shared directory, so it carries out all of it.
+  // The root group completes a shared directory's request, so only the root group executes it.
   const isCopy = tree.federation?.shared.has(id) && tree.federation.self !== ROOT_GROUP;
   const request = isCopy ? undefined : xattrs.find((xattr) => isSameXAttr(xattr, SATISFY_XATTR));
   return {

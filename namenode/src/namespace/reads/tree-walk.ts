@@ -15,7 +15,7 @@ const PATH_BYTES = 32_768;
 /** In a directory with child directories, this many entries are read at a time. */
 const PAGE = 256;
 
-/** An entry of a directory that was read before its turn. */
+/** A directory entry that was read ahead of its visit. */
 interface Found {
   readonly inode: Inode;
   readonly name: Buffer;
@@ -24,13 +24,13 @@ interface Found {
 /** A directory whose entries are being visited. */
 interface WalkedDirectory {
   readonly directory: Directory;
-  /** Its path; empty for the root. */
+  /** The directory's path; empty for the root. */
   readonly path: string;
   readonly depth: number;
-  /** Where the names of its entries start in the path buffer. */
+  /** Where the names of the directory's entries start in the path buffer. */
   readonly nameAt: number;
   readonly policy: number;
-  /** It has no child directories, so its entries can be visited as they are read. */
+  /** True if the directory has no child directories, so that its entries can be visited as they are read. */
   readonly flat: boolean;
   /** The last entry that was read. */
   after: string | undefined;
@@ -43,8 +43,8 @@ interface WalkedDirectory {
 
 /**
  * Visits an inode and everything below it that the caller may list, sorted by the bytes of the paths. So `/a-b` comes
- * before `/a/b`, because "-" is less than "/". While an entry is visited, the fields describe its location. The store must
- * not change in between, so give it the tree of a snapshot of the store.
+ * before `/a/b`, because "-" is less than "/". While an entry is visited, the fields describe its location. The store
+ * must not change in between, so the tree must be over a store snapshot.
  */
 export class TreeWalk {
   /** The path of the entry is in the first `end` bytes, and its name starts at `nameAt`. */
@@ -55,7 +55,7 @@ export class TreeWalk {
   parent: string | null = null;
   /** The number of names in the path. */
   depth = 0;
-  /** The id of the storage policy that is valid for the entry; 0 when none is set for it or above it. */
+  /** The id of the storage policy in effect for the entry; 0 when none is set for it or above it. */
   policy = 0;
   private readonly tree: Tree;
   private readonly caller: Caller;

@@ -17,8 +17,8 @@ import { resolvedOf } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
 
 /**
- * The facts that the leader checks before it proposes a change of a file's blocks. They are checked again when it is
- * applied.
+ * The facts that the leader checks before it proposes a change of a file's blocks. They are checked again when the
+ * command is applied.
  */
 export interface FileForWriting {
   readonly id: number;
@@ -52,7 +52,7 @@ export function getFileForWriting(
   return file?.kind === InodeKind.FILE ? forWriting(tree, file) : undefined;
 }
 
-/** The file whose lease has expired. It may have been deleted since, and be retained. */
+/** The file whose lease has expired. It may have been deleted since, and may be retained. */
 export function getFileForRecovery(tree: Tree, fileId: number): FileForWriting | undefined {
   const file = tree.byIdOrRetained(fileId);
   return file?.kind === InodeKind.FILE ? forWriting(tree, file) : undefined;
@@ -97,7 +97,7 @@ function forWriting(tree: Tree, file: File): FileForWriting {
   };
 }
 
-/** Only the block before the last one of such a file. */
+/** The penultimate block of the file at a path, or of the file with this id if `fileId` is not 0. */
 export function getBlockBefore(tree: Tree, caller: Caller, path: string, fileId: number): BlockRow | undefined {
   const resolved = resolveFile(tree, caller, path, fileId);
   if (isFailure(resolved) || resolved.last?.kind !== InodeKind.FILE) return undefined;

@@ -17,7 +17,7 @@ import type { Tree } from '../tree/tree.js';
 import { getReadable } from './file-info.js';
 
 /**
- * The extended attributes of a path: all that the caller may see, or those that they have named
+ * The extended attributes of a path: all that the caller may see, or those that the caller requests by name
  * (FSDirXAttrOp.getXAttrs).
  */
 export function getXAttrs(
@@ -37,15 +37,18 @@ export function getXAttrs(
   if (zone !== undefined) all.push({ ...ZONE_XATTR, value: new Uint8Array(zone) });
   if (wanted.length === 0) return all.filter((xattr) => isVisible(caller, path, xattr));
   const found: XAttr[] = [];
-  for (const asked of wanted) {
-    const xattr = all.find((one) => isSameXAttr(one, asked));
+  for (const requested of wanted) {
+    const xattr = all.find((one) => isSameXAttr(one, requested));
     if (xattr === undefined) {
       return failure('XAttrNotFoundException', 'At least one of the attributes provided was not found.');
     }
     found.push(xattr);
   }
   if (totalXAttrSize(found) <= MAX_XATTRS_BYTES) return found;
-  return failure('IOException', `The answer would have more than ${MAX_XATTRS_BYTES} bytes. Name each attribute once`);
+  return failure(
+    'IOException',
+    `The response would be larger than ${MAX_XATTRS_BYTES} bytes. Specify each attribute only once`,
+  );
 }
 
 /**
@@ -57,7 +60,7 @@ export function accessListText(tree: Tree, inode: Inode): string | null {
   return aclOf(tree, inode).entries.map(aclEntryText).join(',');
 }
 
-/** The extended attributes of an inode that the caller may read, if they can reach it. */
+/** The extended attributes of an inode that the caller may read, assuming that the caller may traverse to the inode. */
 export function readableXAttrs(tree: Tree, caller: Caller, inode: Inode): readonly XAttr[] {
   if ((inode.flags & InodeFlag.HAS_XATTRS) === 0) return [];
   if (!mayAccess(tree, caller, inode, Access.READ)) return [];

@@ -6,7 +6,7 @@ const SLOT_WORDS = 2;
  * groups with that hash must be checked.
  */
 export class CallTable {
-  /** The numbers of the groups never become lower. */
+  /** The newest group in the table. Group numbers never decrease. */
   newestGroup = -1;
   private size = 0;
   private mask: number;

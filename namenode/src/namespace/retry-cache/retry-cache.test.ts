@@ -110,18 +110,18 @@ describe('the retry cache', () => {
     const call = { clientId, callId: 7 };
     const file = { ...created, path: '/f' };
     harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755 });
-    const answers = (): unknown[] => [
+    const isResponsive = (): unknown[] => [
       harness.run('alice', CommandKind.DELETE, { path: '/d', recursive: true }, call),
       (harness.run('alice', CommandKind.CREATE, file, call) as FileStatus).id,
       harness.run('alice', CommandKind.RENAME, { source: '/f', destination: '/g' }, call),
     ];
-    const first = answers();
+    const first = isResponsive();
     assert.deepEqual(first, [true, 16387, true]);
     harness.restart();
-    assert.deepEqual(answers(), first);
+    assert.deepEqual(isResponsive(), first);
   });
 
-  test('keeps every answer for ten minutes, even if there are many', () => {
+  test('keeps every response for ten minutes, even if there are many', () => {
     const store = new MemoryStore();
     const keys = new Keys();
     const cache = new RetryCache(1);
@@ -141,7 +141,7 @@ describe('the retry cache', () => {
     assert.deepEqual([0, 1, calls / 2, calls - 1, calls].map(find), [true, true, true, true, undefined]);
   });
 
-  test('removes answers by the time of the commands, and equally for any batches', () => {
+  test('removes responses by the time of the commands, and equally for any batches', () => {
     const harness = Harness.made();
     for (let i = 0; i < 200; i++) {
       harness.run('alice', CommandKind.CREATE, { ...created, path: `/f${i}` }, { clientId, callId: i });
@@ -154,7 +154,7 @@ describe('the retry cache', () => {
     for (let i = 0; i < 70; i++) {
       harness.run('alice', CommandKind.CREATE, { ...created, path: `/g${i}` }, { clientId, callId: 1000 + i });
     }
-    // An answer that shares a row with a newer one is kept as long as that one.
+    // A response that shares a row with a newer one is kept as long as that one.
     assert.ok(harness.machine.retryEntries < 70 + 64, `${harness.machine.retryEntries} entries`);
     assert.ok(
       harness.run('alice', CommandKind.CREATE, { ...created, path: '/f0' }, { clientId, callId: 0 }) instanceof Failure,

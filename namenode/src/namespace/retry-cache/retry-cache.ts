@@ -10,19 +10,19 @@ import { TableWalk } from '../rows/table-walk.js';
 import type { CallTable } from './call-table.js';
 import { HighestCalls, hashOfCall, hashOfClient, RetryIndex } from './retry-index.js';
 
-/** The successes of this many consecutive log indexes share a row. */
+/** The successful calls of this many consecutive log indexes form a group, which is stored in one row. */
 const GROUP_ENTRIES = 64;
 /** dfs.namenode.retrycache.expirytime.millis */
 export const RETRY_EXPIRY_MS = 600_000;
 /**
- * The most successes that are kept, whatever their age; the oldest groups are removed first. This is enough for ten
- * minutes with 25,000 changes per second. Then they need 0.4 GB of memory including the index, and correspondingly less
- * with fewer changes.
+ * The maximum number of cached responses, regardless of their age; the oldest groups are removed first. This is enough
+ * for ten minutes with 25,000 changes per second. Then they need 0.4 GB of memory including the index, and
+ * correspondingly less with fewer changes.
  */
 const MAX_KEPT = 1 << 24;
 /** The first byte of the payload of an attempt whose reply is not stored. Its kind and its number follow. */
 const ATTEMPT = 0xff;
-/** Nobody waits for this answer. */
+/** The response to an outdated attempt, for which no client is waiting. */
 const OUTDATED = failure('RetriableException', 'A later attempt of this call has been answered');
 /**
  * How many expired groups are removed when a new group starts. This limits the work, and still removes more than is
@@ -31,11 +31,11 @@ const OUTDATED = failure('RetriableException', 'A later attempt of this call has
 const GROUPS_REMOVED = 8;
 
 /**
- * The successes of calls, by client id, call id and kind (RetryCache). A call that was refused is decided again when it is
- * repeated. If the reply to a repetition is not stored, its number is, so that an earlier attempt cannot arrive late and
- * take effect. The kind is included because clients may use the same id for two calls. The rows are ordered by log index. So
- * new rows are always added at the end of the tree, and whole rows expire. Which rows exist depends only on the log, and
- * not on its batches. For most calls, a compact index in memory shows that nothing is stored.
+ * The responses of successful calls, by client id, call id and kind (RetryCache). A failed call is executed again when
+ * it is retried. If the reply to a retry is not stored, its attempt number is, so that an earlier attempt cannot arrive
+ * late and take effect. The kind is included because clients may use the same id for two calls. The rows are ordered by
+ * log index. So new rows are always added at the end of the tree, and whole rows expire. Which rows exist depends only
+ * on the log, and not on its batches. For most calls, a compact index in memory shows that nothing is stored.
  */
 export class RetryCache {
   private readonly index = new RetryIndex();
@@ -44,20 +44,20 @@ export class RetryCache {
   private firstGroup = 0;
   /** `firstGroup` at the end of the last batch. */
   private committedFirstGroup = 0;
-  /** The number of successes in all groups. */
+  /** The total number of calls in the retry cache. */
   private size = 0;
   private readonly open = new ByteWriter(4096);
   private openGroup = -1;
   private openCount = 0;
   private openDirty = false;
-  /** The highest attempt without a stored reply that the present search has found. */
+  /** The highest attempt without a stored reply that the current search has found. */
   private lastAttempt = 0;
   private readonly walk = new TableWalk(Table.RETRY);
   private readonly reader = new ByteReader(new Uint8Array(0));
 
   private readonly seed: number;
 
-  /** @param seed of the hashes. Clients who know it can choose ids that share a slot. No answer depends on it */
+  /** @param seed the hash seed. Clients that know it can choose colliding ids. No response depends on the seed */
   constructor(seed: number) {
     this.seed = seed;
   }
@@ -86,8 +86,8 @@ export class RetryCache {
 
   /**
    * The stored reply to a call of this kind, or a refusal if a later attempt came first. Otherwise undefined. The
-   * client id is the 16 bytes of `bytes` from `at` on, and `client` is its hash. `store` is the open transaction, or any
-   * reader outside a batch.
+   * client id is the 16 bytes of `bytes` from `at` on, and `client` is its hash. `store` is the open transaction, or
+   * any reader outside a batch.
    */
   find(
     store: StoreReader,
@@ -167,7 +167,7 @@ export class RetryCache {
     }
   }
 
-  /** Stores a success of the present entry in the open group. */
+  /** Stores the reply to the current log entry in the open group. */
   add(
     client: number,
     bytes: Uint8Array,
@@ -184,7 +184,7 @@ export class RetryCache {
     open.endDelimited(payload);
   }
 
-  /** Stores that the present entry, for which `find` was just called, is a repetition whose reply is not stored. */
+  /** Records that the current log entry, for which `find` was just called, is a retry whose reply is not stored. */
   addAttempt(
     client: number,
     bytes: Uint8Array,
@@ -213,7 +213,7 @@ export class RetryCache {
       open.int64(timeMs);
       this.groups.push({ group: this.openGroup, timeMs, count: 0 });
     } else {
-      // The row is kept as long as its newest entry needs.
+      // The row expires with its newest entry.
       this.newest.timeMs = timeMs;
       open.setUint32(0, Math.floor(timeMs / 4294967296));
       open.setUint32(4, timeMs % 4294967296);
@@ -236,7 +236,7 @@ export class RetryCache {
     store.put(keys.small(Table.RETRY, this.openGroup), this.open.written());
   }
 
-  /** The transaction of a batch has succeeded. */
+  /** Called after the transaction of a batch has committed. */
   commit(): void {
     if (this.firstGroup > 1024 && this.firstGroup * 2 > this.groups.length) {
       this.groups.splice(0, this.firstGroup);
@@ -246,8 +246,8 @@ export class RetryCache {
   }
 
   /**
-   * Forgets what a failed transaction has done, by reading one row. The index in memory keeps its calls, which only
-   * costs a look into the store when they come again.
+   * Undoes the effects of a failed transaction, by rereading one row. The in-memory index keeps the undone calls, which
+   * costs only an extra store lookup if they are retried.
    */
   rewind(store: StoreReader, keys: Keys, appliedIndex: number): void {
     const { groups } = this;
@@ -293,12 +293,14 @@ export class RetryCache {
   }
 }
 
-/** The reply in a payload; undefined when it has no success, or belongs to a call of another kind. */
+/** The reply in a payload; undefined when the payload has no stored reply, or belongs to a call of another kind. */
 function decodeReply(payload: Uint8Array, kind: CommandKind): unknown {
   return payload[0] === kind ? (commandOf(kind).reply as CachedReply).decode(new ByteReader(payload, 1)) : undefined;
 }
 
-/** The number of the attempt in a payload; 0 when the payload has a success, or belongs to a call of another kind. */
+/**
+ * The number of the attempt in a payload; 0 when the payload has a stored reply, or belongs to a call of another kind.
+ */
 function attemptOf(payload: Uint8Array, kind: CommandKind): number {
   return payload[0] === ATTEMPT && payload[1] === kind ? new ByteReader(payload, 2).varint32() : 0;
 }

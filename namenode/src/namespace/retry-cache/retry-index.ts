@@ -8,8 +8,8 @@ const MULTIPLIER = 0x9e3779b1;
 const CLIENT_SLOTS = 1 << 16;
 
 /**
- * A table with fewer slots than this grows, which blocks everything for some ms. After a larger table, a new one is
- * started.
+ * A table with fewer slots than this grows in place, which blocks the event loop for a few milliseconds. When a larger
+ * table is full, a new one is started.
  */
 const MAX_GROWING = 1 << 20;
 /** 128 MB, for eight million calls. */
@@ -78,8 +78,8 @@ export function hashOfCall(client: number, callId: number): number {
 
 /**
  * The highest call id of each client with stored calls. Clients number their calls upwards, so a higher id than this is
- * a new call. PERF: this needs one number per client, where the index of all calls does not fit into the processor's
- * cache. Clients whose hashes end with the same bits share a number, which is then the highest of all of them.
+ * a new call. PERF: one number per client fits into the CPU cache, unlike the index of all calls. Clients whose hashes
+ * end with the same bits share a number, which is then the highest of all of them.
  */
 export class HighestCalls {
   private readonly ids = new Int32Array(CLIENT_SLOTS).fill(-1);

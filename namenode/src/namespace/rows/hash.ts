@@ -1,6 +1,6 @@
 import type { StoreReader } from '@rfs/base/store';
 
-/** A number over rows in their order. It is the same only when all rows are equal, except with a chance of 1 in 2^52. */
+/** An order-dependent hash of rows. Different rows collide with a chance of 1 in 2^52. */
 export class StateHash {
   private a = 0x811c9dc5;
   private b = 0x1b873593;
@@ -28,7 +28,9 @@ export class StateHash {
   }
 }
 
-/** The hash of all rows of a store. Replicas with the same applied index must agree. It reads everything at once. */
+/**
+ * The hash of all rows of a store, computed in one synchronous scan. Namenodes with the same applied index must agree.
+ */
 export function stateHash(store: StoreReader): number {
   const hash = new StateHash();
   store.range(Uint8Array.of(0), Uint8Array.of(0xff), (key, value) => {

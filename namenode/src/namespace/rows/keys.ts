@@ -17,13 +17,13 @@ export const Table = {
   OPEN_FILES: 0x13,
   /** inode → kind, for deleted inodes that still have rows. */
   DETACHED: 0x14,
-  /** group of log indexes → the stored successes for repeated calls. */
+  /** group of log indexes → the retry cache's responses. */
   RETRY: 0x15,
   /** (inode, namespace, name) → value. */
   XATTRS: 0x16,
   /** inode → access control list. */
   ACLS: 0x17,
-  /** first log index → what users can see of the changes since then. */
+  /** first log index → the user-visible change events from that index on. */
   FEED: 0x18,
   /** retained inode → where, when and by whom it was deleted (DeletionRecord). */
   DELETIONS: 0x19,
@@ -41,7 +41,10 @@ export const Table = {
   SNAPSHOTTABLE: 0x24,
   /** block that only snapshots have → its file, and the state of its replicas on the datanodes. */
   SNAPSHOT_BLOCKS: 0x25,
-  /** deleted inode → the directory that counts what snapshots still have of it. Only in row versions; see snapshot-usage.ts. */
+  /**
+   * deleted inode → the directory that is charged for its snapshot-only data. Only in row versions; see
+   * snapshot-usage.ts.
+   */
   QUOTA_OWNERS: 0x26,
   /** sequence number → delegation token. The empty key has the last number. */
   TOKENS: 0x30,
@@ -55,9 +58,9 @@ export const Table = {
   S3_KEYS_BY_USER: 0x34,
   /** (time of a user's last revocation, user) → nothing. */
   REVOCATIONS: 0x35,
-  /** id → a key with which Apache HDFS signs delegation tokens. Backups leave these rows out. */
+  /** id → a key with which Apache HDFS signs delegation tokens. Backups omit these rows. */
   MASTER_KEYS: 0x36,
-  /** 0 → the digest and the age of the access policies; 1 and higher → a piece of their text. */
+  /** 0 → the digest and the age of the access policies; 1 and higher → a chunk of their text. */
   ACCESS_POLICIES: 0x38,
   /** directory → the name of its key, its cipher and its last re-encryption (ZoneEncryptionInfoProto). */
   ENCRYPTION_ZONES: 0x40,
@@ -65,7 +68,10 @@ export const Table = {
   REENCRYPTIONS: 0x41,
   /** id → an erasure coding policy and its state. A built-in policy has no row until its state is set. */
   EC_POLICIES: 0x50,
-  /** inode with tiering or lifecycle rules, with storage settings, or with a request to satisfy its storage policy → nothing. */
+  /**
+   * inode with tiering or lifecycle rules, with storage settings, or with a request to satisfy its storage policy →
+   * nothing.
+   */
   TIERED: 0x51,
   /** name → cache pool. */
   CACHE_POOLS: 0x58,

@@ -141,14 +141,14 @@ describe('extended attributes', () => {
     ...{ path, namespace: 0, name, value: new Uint8Array(32_000), flags: 3, limit: 1000 },
   });
 
-  test('are limited together, in the store and in an answer', () => {
+  test('are limited together, in the store and in a response', () => {
     const { harness, create } = start();
     create('/f');
     let count = 0;
     while (harness.run('alice', CommandKind.SET_XATTR, large('/f', `a${count}`)) === true) count++;
     assert.equal(count, 65);
     const wanted = new Array(100).fill({ namespace: 0, name: 'a0' });
-    assert.match(textOf(getXAttrs(harness.machine.tree, callerOf('alice'), '/f', wanted)), /more than 2097152 bytes/);
+    assert.match(textOf(getXAttrs(harness.machine.tree, callerOf('alice'), '/f', wanted)), /larger than 2097152 bytes/);
   });
 
   test('count for the limit of a purge, which copies them for snapshots', () => {

@@ -4,7 +4,7 @@ import type { ConfigureCommand } from '../../generated/command.js';
 import { Keys, MetaRow } from './keys.js';
 
 /**
- * The limits that operations must respect. They are equal on all replicas, because they are in the log (the CONFIGURE
+ * The limits that operations must respect. They are equal on all namenodes, because they are in the log (the CONFIGURE
  * command) and in the store. The keys have HDFS's names and default values.
  */
 export interface Limits {

@@ -23,7 +23,7 @@ export interface BlockRow {
 /** Information about a file that is being written. */
 export interface OpenFileRow {
   holder: string;
-  /** The user whom the lease belongs to. */
+  /** The user who owns the lease. */
   user: string;
   clientMachine: string;
   /** The expected storages of the last block, as numbers (see Names). */
@@ -40,7 +40,7 @@ export interface OpenFileRow {
 
 /** The row as it is stored. */
 export interface StoredOpenFile extends OpenFileRow {
-  /** The snapshots up to this number have the file as it was. Later ones follow its writer. */
+  /** The snapshots up to this number see the file as it was. Later snapshots see the writer's changes. */
   frozenUpTo: number;
 }
 
@@ -50,34 +50,34 @@ export interface StampRange {
   readonly last: number;
 }
 
-/** The numbers that exist once for the filesystem and change often. */
+/** The filesystem-wide counters and other frequently changing state. */
 export interface StateRow {
   version: number;
   appliedIndex: number;
   appliedTerm: number;
-  /** The present time according to the log; see log-time.ts. */
+  /** The current time according to the log; see log-time.ts. */
   timeMs: number;
-  /** The term of the leader from whose clock that time is. */
+  /** The term of the leader whose clock provided `timeMs`. */
   timeTerm: number;
-  /** The last large steps forward of the time from one leader's clock to another's, the oldest first. */
+  /** The most recent large forward jumps from one leader's clock to the next, oldest first. */
   timeSteps: readonly { readonly toMs: number; readonly byMs: number }[];
-  /** Grows with the time in the log, even if clocks jump. The expiry of stored answers depends on it. */
+  /** The age of the log, which grows steadily even if clocks jump. The expiry of retry cache entries depends on it. */
   agedMs: number;
   lastInodeId: number;
   lastBlockId: number;
   lastStamp: number;
   /**
-   * The generation stamps that restores have skipped, the oldest first. A replica with such a stamp is newer than the restored
-   * state. `-safemode forceExit` empties the list when it gives up such replicas.
+   * The generation stamps that restores have skipped, the oldest first. A replica with such a stamp is newer than the
+   * restored state. `-safemode forceExit` empties the list when it discards such replicas.
    */
   skippedStamps: readonly StampRange[];
   /** The point in time that the last restore has recovered; 0 without a restore. */
   recoveryPointMs: number;
-  /** Safe mode that was turned on by command. */
+  /** True during manual safe mode. */
   safeMode: boolean;
-  /** How often `-safemode leave` or `forceExit` was applied. */
+  /** The number of times that `-safemode leave` or `forceExit` was applied. */
   exitCount: number;
-  /** How often `-safemode forceExit` was applied. */
+  /** The number of times that `-safemode forceExit` was applied. */
   forcedExitCount: number;
   blockCount: number;
   /** The number of rows in the DETACHED table. */
@@ -89,7 +89,10 @@ export interface IdentityRow {
   readonly namespaceId: number;
   readonly blockPoolId: string;
   readonly creationTimeMs: number;
-  /** Only after a move from Apache HDFS: the cTime of its VERSION files, which datanodes compare with their own. */
+  /**
+   * Set only after a migration from Apache HDFS: the cTime of its VERSION files, which datanodes compare with their
+   * own.
+   */
   readonly cTime?: number | undefined;
 }
 
@@ -143,7 +146,7 @@ export function encodeInode(writer: ByteWriter, inode: Inode): void {
         writer.varint32(inode.levelsBelow);
         writer.varint32(inode.charsBelow);
       }
-      encodeRareParts(writer, inode);
+      encodeRareFields(writer, inode);
       return;
     case InodeKind.FILE:
       writer.uint8(inode.storagePolicy);
@@ -160,10 +163,10 @@ export function encodeInode(writer: ByteWriter, inode: Inode): void {
 }
 
 /**
- * Encodes the parts that most directories do not have: the high parts of the totals, quotas by storage type, and totals by
- * policy.
+ * Encodes the parts that most directories do not have: the high parts of the totals, quotas by storage type, and totals
+ * by policy.
  */
-function encodeRareParts(writer: ByteWriter, directory: Directory): void {
+function encodeRareFields(writer: ByteWriter, directory: Directory): void {
   const { lengthHigh, spaceHigh, typeQuotas, byPolicy } = directory;
   const typed = typeQuotas.length > 0 || !byPolicy.every(isZero);
   if (!typed && lengthHigh === 0 && spaceHigh === 0) return;
@@ -185,7 +188,7 @@ function encodeRareParts(writer: ByteWriter, directory: Directory): void {
   }
 }
 
-function decodeRareParts(reader: ByteReader, directory: Directory): void {
+function decodeRareFields(reader: ByteReader, directory: Directory): void {
   directory.lengthHigh += reader.zigzag32();
   directory.spaceHigh += reader.zigzag32();
   if (reader.remaining === 0) return;
@@ -258,7 +261,7 @@ export function decodeInode(reader: ByteReader, parent: Directory | null, name: 
       directory.levelsBelow = reader.varint32();
       directory.charsBelow = reader.varint32();
     }
-    if (reader.remaining > 0) decodeRareParts(reader, directory);
+    if (reader.remaining > 0) decodeRareFields(reader, directory);
     return directory;
   }
   assert(kind === InodeKind.SYMLINK, `an inode of kind ${kind}`);
@@ -298,7 +301,7 @@ export interface DetachedRow {
   readonly kind: number;
   /** The snapshots for which its blocks or entries must be kept. */
   readonly seen: readonly Span[];
-  /** That of a file's blocks; 0 when no block is kept. */
+  /** The redundancy of a file's blocks; 0 if no block is kept. */
   readonly redundancy: Redundancy;
 }
 
@@ -316,7 +319,7 @@ export function decodeDetached(value: Uint8Array): DetachedRow {
   return { kind, seen: decodeSpans(reader), redundancy: reader.remaining === 0 ? 0 : decodeRedundancy(reader) };
 }
 
-/** The row in the INODES table: the place of the inode's entry. */
+/** The row in the INODES table: the parent and name of the inode. */
 export function encodeInodeIndex(writer: ByteWriter, parent: number, name: string): void {
   writer.id64(parent);
   writer.utf8(name);
@@ -420,7 +423,7 @@ export function decodeState(reader: ByteReader): StateRow {
   };
 }
 
-/** The end of the state's row, which only a group has that was restored, or taken out of safe mode by a command. */
+/** Decodes the optional end of the state row, which exists only after a restore or a manual exit from safe mode. */
 function decodeRecovery(
   reader: ByteReader,
 ): Pick<StateRow, 'recoveryPointMs' | 'exitCount' | 'forcedExitCount' | 'skippedStamps'> {

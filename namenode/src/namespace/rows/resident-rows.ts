@@ -8,7 +8,7 @@ function rowsOf(table: number, id: number): [Uint8Array, Uint8Array] {
 
 /**
  * The ranges of keys that a remote store keeps in memory. They do not grow with the number of files. Logins, metrics
- * and the rollback of a batch read only these, so they work while the store is away.
+ * and the rollback of a batch read only these, so they work while the store is unavailable.
  */
 export const RESIDENT_ROWS: readonly (readonly [Uint8Array, Uint8Array])[] = [
   ...[

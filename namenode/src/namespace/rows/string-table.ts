@@ -7,12 +7,12 @@ import { type Keys, Table, tableBounds } from './keys.js';
 
 /** The longest name of a user, a group or a client, in UTF-16 units. */
 export const MAX_NAME_LENGTH = 512;
-/** The most owners and groups. Every namenode keeps them all in memory. */
+/** The maximum number of owners and groups. Every namenode keeps them all in memory. */
 export const MAX_OWNERS_AND_GROUPS = 1 << 18;
 
 /**
  * Stores owners, groups and storages as small numbers. A name gets its number when the log first contains it, so the
- * numbers are the same on every replica. A number is never removed.
+ * numbers are the same on every namenode. A number is never removed.
  */
 export class StringTable {
   private readonly numbers = new Map<string, number>();
@@ -58,7 +58,7 @@ export class StringTable {
     return this.numbers.get(text) ?? -1;
   }
 
-  /** Refuses a name that is new and does not fit into the table. It must be asked before `intern`. */
+  /** Refuses a name that is new and does not fit into the table. Must be called before `intern`. */
   checkRoomFor(text: string | undefined): HdfsFailure<'IOException'> | undefined {
     if (text === undefined) return undefined;
     if (text.length > MAX_NAME_LENGTH) {

@@ -1,12 +1,13 @@
 import type { CommandKind } from '../../generated/command.js';
 
-/** The version with which the history of the log's rules and of the store's format begins. */
+/** The first version of the log's rules and of the store's format. */
 export const FIRST_VERSION = 1;
 
 /**
- * What a release of rfs knows of the log. One version covers all rows, their keys, and the rules by which commands are
- * applied. An entry of the log raises it, so all replicas switch at the same entry, whenever each of them was upgraded.
- * The leader proposes this entry when all members know the version. Earlier entries are applied by their old rules.
+ * The log versions that a release of rfs supports. One version covers all rows, their keys, and the rules by which
+ * commands are applied. An entry of the log raises the version, so all namenodes switch at the same entry, regardless
+ * of when each was upgraded. The leader proposes this entry when all members support the version. Earlier entries are
+ * applied by their old rules.
  */
 export interface Release {
   /** A log or a store of a higher version is refused with `NewerRelease`. */
@@ -17,5 +18,5 @@ export interface Release {
 
 export const NEWEST_VERSION = 1;
 
-/** This release. Tests and the simulator also make up the next one, to run rolling upgrades. */
+/** This release. Tests and the simulator also simulate the next release, to run rolling upgrades. */
 export const RELEASE: Release = { newestVersion: NEWEST_VERSION, since: {} };

@@ -23,21 +23,21 @@ class Copies {
   run(harness: Harness, one: Step, capture: boolean): void {
     const status = 'path' in one ? getFileInfo(harness.machine.tree, callerOf('root'), one.path) : undefined;
     const id = status === undefined || isFailure(status) ? 0 : status.id;
-    const answer = run(harness, one, capture);
+    const response = run(harness, one, capture);
     const { tree } = harness.machine;
     const isOpen = (id: number): boolean => openFileRow(tree, id) !== undefined;
     for (const copy of this.all.values()) {
       const followed = this.followed.get(copy);
       if (!followed?.has(id)) continue;
       if (one.op === 'continue' || one.op === 'recover') replaceFile(copy, id, copyOf(tree, one.path, [], ' '));
-      if (!isOpen(id) || one.op === 'attributes' || (one.op === 'rename' && answer === true)) followed.delete(id);
+      if (!isOpen(id) || one.op === 'attributes' || (one.op === 'rename' && response === true)) followed.delete(id);
     }
-    if (one.op === 'snapshot' && typeof answer === 'string' && answer.startsWith('/')) {
+    if (one.op === 'snapshot' && typeof response === 'string' && response.startsWith('/')) {
       const copy = copyOf(tree, one.path);
-      this.all.set(answer, copy);
+      this.all.set(response, copy);
       if (!capture) this.followed.set(copy, new Set(copy.map(idIn).filter(isOpen)));
     }
-    if (answer !== true) return;
+    if (response !== true) return;
     if (one.op === 'unsnapshot') this.all.delete(`${one.path}/.snapshot/${one.name}`);
     if (one.op === 'resnapshot') {
       const copy = this.all.get(`${one.path}/.snapshot/${one.name}`) as string[];
@@ -158,7 +158,7 @@ test('a block that was sent but not complete yet when its file was deleted is co
   assert.equal(findSnapshotBlock(harness.store, new Keys(), id)?.state, BlockState.COMPLETE);
 });
 
-test('a block that was ordered before a snapshot, but came into the file after it, is truncated without a copy', () => {
+test('a block that was scheduled before a snapshot, but came into the file after it, is truncated without a copy', () => {
   const harness = Harness.made();
   run(harness, { op: 'mkdirs', path: '/a' });
   run(harness, { op: 'allow', path: '/a' });

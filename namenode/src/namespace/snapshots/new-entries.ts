@@ -44,7 +44,7 @@ export function* findNewEntries(
   }
 }
 
-/** Checks the places of the inodes that were created in that time. Returns false when there are more than `most`. */
+/** Checks the entries of the inodes that were created in that time. Returns false when there are more than `most`. */
 function* scanInodes(
   store: StoreReader,
   most: number,
@@ -59,13 +59,13 @@ function* scanInodes(
     reader.reset(row);
     add(reader.id64(), reader.utf8(reader.remaining));
   };
-  let looked = 0;
+  let examined = 0;
   const steps = inSteps(store, from, to, (_key, row) => {
-    looked++;
+    examined++;
     addLocation(row);
   });
   for (const _ of steps) {
-    if (looked > most) return false;
+    if (examined > most) return false;
     yield;
   }
   yield* inSteps(store, versionKey(from), versionKey(to), (_key, kept) => {

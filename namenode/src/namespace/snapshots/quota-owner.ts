@@ -7,21 +7,21 @@ import { type Keys, Table } from '../rows/keys.js';
 import { newestRowVersion, putVersion } from './row-versions.js';
 
 /**
- * Which directory counts something that only snapshots still have, for its own quota and for those above it. If that
- * directory was deleted too, a row version of the table QUOTA_OWNERS names the next one.
+ * The directory whose quota, and whose ancestors' quotas, are charged for snapshot-only data. If that directory was
+ * deleted too, a row version in the table QUOTA_OWNERS specifies the next one.
  */
 export interface QuotaOwner {
-  /** The inode of the directory; 0 if no quota counts it. */
+  /** The directory's inode id; 0 if no quota is charged. */
   readonly directory: number;
-  /** The storage policy by which its bytes are counted; 0: none. */
+  /** The storage policy under which the bytes are counted; 0 for none. */
   readonly policy: number;
-  /** What an open block of the file counts at least: the preferred block size. 0 for a directory. */
+  /** The minimum size charged for an open block of the file: the preferred block size. 0 for a directory. */
   readonly blockBytes: number;
 }
 
 export const NO_QUOTA_OWNER: QuotaOwner = { directory: 0, policy: 0, blockBytes: 0 };
 
-/** What a row version says about the entry in it: see docs/reference/formats/store.md. */
+/** How quotas count the entry in a row version; see docs/reference/formats/store.md. */
 export const QuotaMark = {
   /** The entry is not counted: it still exists, or no snapshot that quotas count has it. */
   NONE: 0,
@@ -40,8 +40,8 @@ export function markOf(inode: Inode, moved: boolean): number {
 const row = new ByteWriter(16);
 
 /**
- * Remembers the quota owner of everything in a deleted directory, or of the blocks of a deleted file, as long as the snapshots
- * in `seen` exist. `newest` is the newest of them. Quotas count it for the snapshots in `counted`.
+ * Records the quota owner of everything in a deleted directory, or of the blocks of a deleted file, as long as the
+ * snapshots in `seen` exist. `newest` is the newest of them. Quotas count the data for the snapshots in `counted`.
  */
 export function putQuotaOwner(
   writer: StoreWriter,
@@ -64,7 +64,9 @@ export function putQuotaOwner(
   });
 }
 
-/** A quota owner, and the snapshots that had the deleted inode at its last location. Quotas count its content for these. */
+/**
+ * A quota owner, and the snapshots that had the deleted inode at its last location. Quotas count its content for these.
+ */
 export interface FoundQuotaOwner {
   readonly quotaOwner: QuotaOwner;
   readonly counted: readonly Span[];

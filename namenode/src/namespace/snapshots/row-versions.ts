@@ -9,7 +9,7 @@ export interface RowVersion {
   readonly seen: readonly Span[];
   /** Undefined means that there was no row. */
   readonly value: Uint8Array | undefined;
-  /** Whether quotas count the entry in the row; see Mark. */
+  /** Whether quotas count the entry in the row; see QuotaMark. */
   readonly mark: number;
 }
 
@@ -56,8 +56,8 @@ export function rowKeyOfVersion(kept: Uint8Array): Uint8Array {
 }
 
 /**
- * Adds to each byte of the name in the key of an entry. Row versions must sort as their own keys do, so the byte 0 after a
- * name must be less than all bytes of a longer name or bound. UTF-8 has no byte 255 that would overflow.
+ * Adds to each byte of the name in the key of an entry. Row versions must sort as their own keys do, so the byte 0
+ * after a name must be less than all bytes of a longer name or bound. UTF-8 has no byte 255 that would overflow.
  */
 function shiftName(bytes: Uint8Array, keyStart: number, keyLength: number, by: 1 | -1): void {
   if (bytes[keyStart] !== Table.ENTRIES) return;
@@ -80,7 +80,7 @@ export function bySnapshotKey(number: number, key: Uint8Array = new Uint8Array(0
   return made.subarray(0, 5 + key.length);
 }
 
-/** The number of the snapshot in a key of that table. */
+/** The number of the snapshot in a key of the VERSIONS_BY_SNAPSHOT table. */
 export function snapshotInKey(key: Uint8Array): number {
   return Buffer.from(key.buffer, key.byteOffset, key.length).readUInt32BE(1);
 }
@@ -154,7 +154,7 @@ export function blockIdIn(value: Uint8Array | undefined): number | undefined {
   return reader.id64();
 }
 
-/** True when a row version for the place `key` contains the block. The block was there until now. */
+/** True if the newest row version of `key` contains the block. */
 export function isBlockInVersion(store: StoreReader, key: Uint8Array, block: number): boolean {
   return blockIdIn(newestRowVersion(store, key)?.value) === block;
 }

@@ -59,7 +59,7 @@ export function findSnapshotBlock(store: StoreReader, keys: Keys, block: number)
   return value && mapped(decodeSnapshotBlock(value));
 }
 
-/** Which quotas count a block that only snapshots have; NOWHERE for all other blocks. */
+/** The quota owner of a block that only snapshots have; NO_QUOTA_OWNER for all other blocks. */
 export function quotaOwnerOfBlock(store: StoreReader, keys: Keys, block: number): QuotaOwner {
   const value = store.get(keys.ofInode(Table.SNAPSHOT_BLOCKS, block));
   return value === undefined ? NO_QUOTA_OWNER : decodeSnapshotBlock(value).quotaOwner;

@@ -10,32 +10,33 @@ export interface Snapshot {
   /** The id of the directory. */
   readonly root: number;
   readonly name: string;
-  /** The highest id that existed at that time. Inodes with higher ids are not in the snapshot. */
+  /** The highest inode id when the snapshot was taken. Inodes with higher ids are not in the snapshot. */
   readonly lastInodeId: number;
-  /** Whether it has open files as they were at that time; see `BatchRows.frozenUpTo`. */
+  /** Whether the snapshot captures open files as they were when it was taken; see `BatchView.frozenUpTo`. */
   readonly capturesOpenFiles: boolean;
   /** The row of the directory's own inode at that time. */
   readonly row: Uint8Array;
 }
 
 /**
- * The most snapshots that can ever be created, because their ids have 28 bits (SnapshotManager.SNAPSHOT_ID_BIT_WIDTH).
+ * The maximum number of snapshots that can ever be created, because their ids have 28 bits
+ * (SnapshotManager.SNAPSHOT_ID_BIT_WIDTH).
  */
 export const MAX_SNAPSHOTS = 2 ** 28 - 1;
-/** The key of the row with the highest number that was given out. Each new snapshot changes it. */
+/** The key of the row with the highest snapshot number issued. Each new snapshot changes it. */
 const COUNTER = 0;
 /** The value of rows that only have to exist. In the row of a snapshot, it means that the snapshot was deleted. */
 const MARK = Uint8Array.of(1);
 
 /** The existing snapshots, and the snapshottable directories. */
 export class SnapshotManager {
-  /** The highest number that was given out. */
+  /** The highest snapshot number issued. */
   last = 0;
   /** Changes when the snapshots that see an inode may have changed. */
   epoch = 0;
   /** Deleted snapshots whose rows the purge still has to remove. */
   readonly deleted = new Set<number>();
-  /** Sorted by number, and so also by their highest ids. */
+  /** All snapshots, sorted by number, and therefore also by `lastInodeId`. */
   private readonly all: Snapshot[] = [];
   private readonly byRoot = new Map<number, Snapshot[]>();
 
@@ -137,7 +138,7 @@ export class SnapshotManager {
     this.byRoot.delete(root);
   }
 
-  /** No number up to `last` is given out any more. */
+  /** Advances the counter, so that no snapshot number up to `last` is issued. */
   skipTo(writer: StoreWriter, keys: Keys, last: number): void {
     if (last <= this.last) return;
     this.last = last;
@@ -173,7 +174,7 @@ export class SnapshotManager {
     writer.put(keys.small(Table.SNAPSHOTS, snapshot.number), MARK);
   }
 
-  /** All rows that were kept for the deleted snapshot are removed. */
+  /** Removes the record of a deleted snapshot, after the purge has removed all its preserved rows. */
   forget(writer: StoreWriter, keys: Keys, number: number): void {
     this.deleted.delete(number);
     writer.delete(keys.small(Table.SNAPSHOTS, number));

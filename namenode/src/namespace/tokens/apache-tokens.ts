@@ -1,5 +1,6 @@
-// Delegation tokens that are valid under Apache HDFS too, because one of its master keys signs them: those that have moved
-// in with a cluster, and those that are issued during its trial. Such a key is good only for the identifiers in the rows.
+// Delegation tokens that are also valid under Apache HDFS, because one of its master keys signs them: the tokens that
+// were migrated with a cluster, and those issued during its trial. Such a key is accepted only for the identifiers
+// stored in the rows.
 import { encoded } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { MasterKeyRecord, type TokenRecord } from '../../generated/command.js';
@@ -25,7 +26,7 @@ export interface ApacheToken extends TokenName {
   readonly masterKeyId: number;
 }
 
-/** What the section SECRET_MANAGER of an image has. */
+/** The content of an fsimage's SECRET_MANAGER section. */
 export interface ApacheSecrets {
   readonly currentKeyId: number;
   readonly lastSequenceNumber: number;
@@ -42,21 +43,22 @@ export function masterKey(store: StoreReader, id: number): MasterKeyRecord | und
   return readRow(store, keyOf(id), MasterKeyRecord);
 }
 
-/** In the order of their ids. Apache keeps about ten. */
+/** All master keys, in id order. Apache keeps about ten. */
 export function masterKeys(store: StoreReader): MasterKeyRecord[] {
   const ids: number[] = [];
   store.range(...tableBounds(Table.MASTER_KEYS), (key) => ids.push(Buffer.from(key).readInt32BE(1)) > 0);
   return ids.map((id) => masterKey(store, id) as MasterKeyRecord);
 }
 
-/** Removes the keys whose tokens have all ended before `timeMs`. */
+/** Removes the keys whose tokens have all expired before `timeMs`. */
 export function removeExpiredKeys(writer: StoreWriter, timeMs: number): void {
   for (const { id, expiryMs } of masterKeys(writer)) if (expiryMs < timeMs) writer.delete(keyOf(id));
 }
 
 /**
- * Adds a token of Apache, or gives it a new expiry (OP_GET_DELEGATION_TOKEN, OP_RENEW_DELEGATION_TOKEN). Its key must be
- * there before. Returns false, and the token is invalid, if its key is missing or a name is too long for rfs.
+ * Adds a token of Apache, or gives it a new expiry (OP_GET_DELEGATION_TOKEN, OP_RENEW_DELEGATION_TOKEN). The token's
+ * master key must already be stored. Returns false, and the token is invalid, if its key is missing or a name is too
+ * long for rfs.
  * @param shortName the user name of a principal (hadoop.security.auth_to_local)
  */
 export function putApacheToken(
@@ -85,7 +87,7 @@ export function cancelApacheToken(writer: StoreWriter, { sequenceNumber }: Token
   if (row !== undefined) removeToken(writer, sequenceNumber, row);
 }
 
-/** Apache renews a token only while it has its key. */
+/** Retains a master key until at least `timeMs`, because Apache renews a token only while it has the token's key. */
 export function keepKeyUntil(writer: StoreWriter, key: MasterKeyRecord, timeMs: number): void {
   if (key.expiryMs < timeMs) putMasterKey(writer, { ...key, expiryMs: timeMs });
 }
@@ -97,7 +99,10 @@ export function apacheTokenOf(sequenceNumber: number, row: TokenRecord | undefin
   return { ...apache, renewer, issueDateMs, maxDateMs, sequenceNumber };
 }
 
-/** For the export: the keys, and the tokens that are neither cancelled nor revoked and that Apache can verify. */
+/**
+ * For the export to Apache HDFS: the keys, and the tokens that are neither cancelled nor revoked and that Apache can
+ * verify.
+ */
 export function apacheSecrets(store: StoreReader): ApacheSecrets {
   const keys = masterKeys(store);
   const tokens = listTokens(store, 0, Number.POSITIVE_INFINITY).found.flatMap((row) => {

@@ -6,7 +6,10 @@ import { Table } from '../rows/keys.js';
 /** The longest name of a token's owner, renewer or real user, in UTF-16 units. As UTF-8 it fits into a key. */
 export const MAX_TOKEN_NAME_LENGTH = 160;
 
-/** What identifies a delegation token in the table. A restored backup may use a number again, but not with this time. */
+/**
+ * What identifies a delegation token in the table. A restored backup may reuse a sequence number, but not with the same
+ * issue date.
+ */
 export interface TokenName {
   readonly sequenceNumber: number;
   readonly issueDateMs: number;
@@ -26,7 +29,9 @@ export function findToken(store: StoreReader, { sequenceNumber, issueDateMs }: T
     : row;
 }
 
-/** True when one of the users was revoked at or after `issueDateMs`, or when nobody can have one of the names. */
+/**
+ * True when one of the users was revoked at or after `issueDateMs`, or when one of the names is too long to be valid.
+ */
 export function isRevoked(store: StoreReader, users: readonly string[], issueDateMs: number): boolean {
   return users.some((user) => user.length > MAX_TOKEN_NAME_LENGTH) || issueDateMs <= lastRevocationMs(store, users);
 }
@@ -36,7 +41,7 @@ export function lastRevocationMs(store: StoreReader, users: readonly string[]): 
   return users.reduce((last, user) => Math.max(last, ownerRow(store, user).revokedAtMs), 0);
 }
 
-/** Makes everything invalid that came from the user's credentials up to `timeMs`. */
+/** Invalidates all tokens and keys that were obtained with the user's credentials up to `timeMs`. */
 export function revokeUser(writer: StoreWriter, user: string, timeMs: number): void {
   const row = ownerRow(writer, user);
   const revokedAtMs = Math.max(row.revokedAtMs + 1, timeMs);
@@ -94,7 +99,10 @@ function putOwner(writer: StoreWriter, owner: string, row: TokenOwnerRecord): vo
   else writer.put(ownerKey(owner), encoded(TokenOwnerRecord, row));
 }
 
-/** The number for a new token. As in HDFS they count from 1. After the highest, those still in use are left out. */
+/**
+ * The number for a new token. As in HDFS, numbers start at 1. After a wraparound, numbers that are still in use are
+ * skipped.
+ */
 export function takeSequenceNumber(writer: StoreWriter, issueDateMs: number): number {
   let number = lastSequenceNumber(writer);
   do number = 1 + (number % MAX_SEQUENCE_NUMBER);
@@ -108,7 +116,7 @@ export function lastSequenceNumber(store: StoreReader): number {
   return row === undefined ? 0 : new ByteReader(row).uint32();
 }
 
-/** New tokens get numbers after that of a token which has come from elsewhere. */
+/** Advances the counter past the sequence number of an imported token. */
 export function raiseSequenceNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
   putLastNumber(writer, Math.max(number, lastSequenceNumber(writer)), issueDateMs);
 }
@@ -120,7 +128,7 @@ function putLastNumber(writer: StoreWriter, number: number, issueDateMs: number)
   writer.put(LAST_NUMBER_KEY, value);
 }
 
-/** No token in the table has a later issue date. It may be in the future, if the clock of an earlier leader was ahead. */
+/** The latest issue date of any token. It may be in the future, if the clock of an earlier leader was ahead. */
 export function latestIssueDateMs(store: StoreReader): number {
   const row = store.get(LAST_NUMBER_KEY);
   return row === undefined ? 0 : new ByteReader(row, 4).int64();

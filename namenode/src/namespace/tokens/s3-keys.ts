@@ -4,20 +4,23 @@ import { S3KeyRecord } from '../../generated/command.js';
 import { Table } from '../rows/keys.js';
 import { isRevoked, MAX_TOKEN_NAME_LENGTH, readRow } from './delegation-tokens.js';
 
-/** As at AWS. */
+/** The length of an access key id, as in AWS. */
 export const ACCESS_KEY_ID_LENGTH = 20;
 export const MAX_S3_KEYS_PER_USER = 100;
 
 const ALL_KEYS = Buffer.of(Table.S3_KEYS);
 
-/** The row of a key that was created, and neither revoked itself nor with its issuer. `accessKeyId` may be any text. */
+/**
+ * The row of a key that was created, and neither revoked itself nor with its issuer. `accessKeyId` need not be
+ * validated.
+ */
 export function findS3Key(store: StoreReader, accessKeyId: string): S3KeyRecord | undefined {
   if (accessKeyId.length > ACCESS_KEY_ID_LENGTH) return undefined;
   const row = readRow(store, keyIn(ALL_KEYS, accessKeyId), S3KeyRecord);
   return row === undefined || isRevoked(store, row.issuers, row.createdMs) ? undefined : row;
 }
 
-/** The same, unless the key has expired at this time, in ms since 1970. */
+/** Like `findS3Key`, but undefined if the key has expired at `nowMs`, in ms since 1970. */
 export function findValidS3Key(store: StoreReader, accessKeyId: string, nowMs: number): S3KeyRecord | undefined {
   const row = findS3Key(store, accessKeyId);
   return (row?.expiresMs ?? nowMs) < nowMs ? undefined : row;
@@ -28,7 +31,7 @@ export function s3KeyIds(store: StoreReader, startAfter: string, limit: number):
   return idsIn(store, ALL_KEYS, startAfter, limit);
 }
 
-/** All access key ids of a user, sorted. `user` may be any text. */
+/** All access key ids of a user, sorted. `user` need not be validated. */
 export function s3KeyIdsOf(store: StoreReader, user: string): string[] {
   return user.length > MAX_TOKEN_NAME_LENGTH ? [] : idsIn(store, keysOf(user), '', MAX_S3_KEYS_PER_USER);
 }

@@ -4,14 +4,17 @@ import { inRange } from '../mounts/hash-ranges.js';
 import type { Tree } from '../tree/tree.js';
 import { inodeOfRow } from './inode-records.js';
 
-/** Why a group has the rows of an inode that it does not own. */
+/** Why a nameservice stores the rows of an inode that it does not own. */
 export type Hiding = Import | 'EVICTION';
 
-/** Undefined for an inode that this group owns, or that is deleted. `store` is that of `tree`, with the hidden rows. */
+/**
+ * Undefined for an inode that this nameservice owns, or that is deleted. `store` is the store of `tree`, including
+ * hidden rows.
+ */
 export function hidingOf(tree: Tree, store: StoreReader, inodeId: number): Hiding | undefined {
   const { federation } = tree;
   if (federation === undefined) return undefined;
-  const { imports, evictions } = federation.part;
+  const { imports, evictions } = federation.participation;
   for (let id = inodeId; imports.length + evictions.length > 0; ) {
     const place = tree.entryOf(id);
     const row = place && store.get(tree.keys.entry(place.parent, place.name));

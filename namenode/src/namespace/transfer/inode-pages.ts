@@ -6,7 +6,10 @@ import { decodeBlock } from '../rows/records.js';
 import type { Tree } from '../tree/tree.js';
 import { inodeOfRow } from './inode-records.js';
 
-/** Up to `limit` entries in the order of their keys, from the key `from` on, without the roots. Some may be below a deleted or a foreign directory. */
+/**
+ * Up to `limit` entries in the order of their keys, from the key `from` on, without the roots. Some may be below a
+ * deleted or a foreign directory.
+ */
 export function inodePage({ store, keys }: Tree, from: Uint8Array | undefined, limit: number): InodePageProto {
   const [first, end] = tableBounds(Table.ENTRIES);
   const inodes: ListedInode[] = [];

@@ -9,7 +9,7 @@ import type { Tree } from '../tree/tree.js';
 
 const scratch = new ByteWriter(256);
 
-/** The row of an inode's entry, in memory of its own. */
+/** The row of an inode's entry, in a newly allocated buffer. */
 export function rowOfInode(inode: Inode): Uint8Array {
   scratch.reset();
   encodeInode(scratch, inode);
@@ -21,7 +21,7 @@ export function inodeOfRow(row: Uint8Array, name = ''): Inode {
   return decodeInode(new ByteReader(row), null, name);
 }
 
-/** An inode and its attributes as another group can read them, without blocks. */
+/** An inode and its attributes in a form that another nameservice can read, without blocks. */
 export function inodeRecord({ store, keys, names }: Tree, inode: Inode): InodeRecord {
   const rowIn = (table: number, flag: number): Uint8Array | undefined => {
     const row = (inode.flags & flag) === 0 ? undefined : store.get(keys.ofInode(table, inode.id));
@@ -40,7 +40,7 @@ export function inodeRecord({ store, keys, names }: Tree, inode: Inode): InodeRe
   };
 }
 
-/** A directory of the tree, with its place. */
+/** The record of a directory, with its parent and name. */
 export function directoryRecord(tree: Tree, directory: Directory): EntryRecord {
   return { parent: directory.parent?.id ?? 0, name: directory.name, inode: inodeRecord(tree, directory) };
 }
@@ -50,10 +50,10 @@ export function idOfRecord({ inode }: EntryRecord): number {
   return inodeOfRow((inode as InodeRecord).row).id;
 }
 
-/** What the other groups copy from the root group, whose tree this is. */
-export function sharedAttributes(tree: Tree, { table, part }: Federation): SharedAttributes {
+/** The attributes that the other nameservices copy from the root group. `tree` is the root group's tree. */
+export function sharedAttributes(tree: Tree, { table, participation }: Federation): SharedAttributes {
   return {
-    version: part.attributesVersion,
+    version: participation.attributesVersion,
     directories: table.directories.map(({ id }) => directoryRecord(tree, tree.byId(id) as Directory)),
     ecPolicies: valuesOf(tree.store, Table.EC_POLICIES),
   };

@@ -9,12 +9,15 @@ import type { Refusal } from '../refusal.js';
 import { isBeingReencrypted, zoneAt } from '../tree/encryption.js';
 import type { Tree } from '../tree/tree.js';
 
-/** The refusal of something that needs one nameservice. `why` ends with the next step. */
+/** The refusal of an operation that requires a single nameservice. `why` ends with advice on what to do. */
 export function needsOneNameservice(why: string): Refusal {
   return failure('IOException', `This is not supported across nameservices: ${why}`, 'NEEDS_ONE_NAMESERVICE');
 }
 
-/** Refuses to divide a directory whose quotas, snapshots or key need all that is below it. */
+/**
+ * Refuses to divide a directory whose quotas, snapshots or encryption zone require its whole subtree in one
+ * nameservice.
+ */
 export function checkDivisible(directory: Directory): Refusal | undefined {
   const { flags } = directory;
   const because = (what: string, step: string): Refusal =>
@@ -29,14 +32,18 @@ export function checkRangeMovable(tree: Tree, directory: Directory, range: Owned
   return (isWhole(range) ? checkMovable(tree, directory) : checkDivisible(directory)) ?? checkUnseen(tree, directory);
 }
 
-/** Refuses to give an inode to another group while work of this group depends on it. */
+/**
+ * Refuses to move an inode to another nameservice while snapshots or a re-encryption in this nameservice depend on it.
+ */
 export function checkMovable(tree: Tree, inode: Inode): Refusal | undefined {
   const kept = checkNotKept(tree, inode);
   if (kept !== undefined || inode.kind !== InodeKind.DIRECTORY) return kept;
   if ((inode.flags & InodeFlag.SNAPSHOTTABLE) !== 0) return snapshottable(describe(tree, inode));
   const zone = zoneAt(tree, inode);
   if (zone === undefined || !isBeingReencrypted(zone)) return undefined;
-  return needsOneNameservice(`${describe(tree, inode)} is being re-encrypted. Wait until that has ended`);
+  return needsOneNameservice(
+    `${describe(tree, inode)} is being re-encrypted. Wait until the re-encryption has finished`,
+  );
 }
 
 /** Refuses an inode whose rows a snapshot sees. It may have been renamed out of the snapshottable directory since. */

@@ -1,16 +1,16 @@
 import type { AccessRequest, Verdict } from '../../policy-engine/index.js';
 
 /**
- * Rules that are asked before modes and ACLs (INodeAttributeProvider.AccessControlEnforcer). This is the one seam of
- * authorization. `permissions/permissions.ts` says which questions a call asks.
+ * An authorizer that is consulted before modes and ACLs (INodeAttributeProvider.AccessControlEnforcer). This is the
+ * only extension point for authorization. `permissions/permissions.ts` defines the requests that each call makes.
  */
 export interface Authorizer {
-  /** The index of the log entry since which it gives its present answers. */
+  /** The index of the log entry that installed the current rules. */
   readonly sinceIndex: number;
-  /** Identifies the rules. It is the same in all nameservices that have these rules. */
+  /** Identifies the rules. The digest is the same in all nameservices that have these rules. */
   readonly digest: string;
-  /** Whether modes and ACLs decide what it leaves undecided. Otherwise that is denied. */
+  /** Whether undecided requests fall back to modes and ACLs. Otherwise they are denied. */
   readonly fallsBack: boolean;
-  /** Undefined means undecided. The answer may depend only on the request. */
+  /** Undefined means undecided. The verdict may depend only on the request. */
   decide(request: AccessRequest): Verdict | undefined;
 }

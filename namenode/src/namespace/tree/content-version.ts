@@ -8,7 +8,10 @@ import { blockFromEnd } from './last-blocks.js';
 import type { ResolvedPath } from './resolved-path.js';
 import type { Tree } from './tree.js';
 
-/** The content version that an inode has now. A conversion gives a file other blocks with the same bytes, so it keeps it. */
+/**
+ * The current content version of an inode. A conversion replaces a file's blocks but not its bytes, so it keeps the
+ * version.
+ */
 export function contentVersion(tree: Tree, inode: Inode): string {
   if (inode.kind !== InodeKind.FILE) return contentVersionOf(inode.id, 0, undefined);
   const version = contentVersionOf(inode.id, inode.lengthBytes, blockFromEnd(tree, inode, 1));
@@ -24,8 +27,9 @@ export function checkVersion(tree: Tree, path: ResolvedPath, expected: string | 
 }
 
 /**
- * True if a file has this content version, or has only been appended to since: it still has the last block of that version,
- * and no fewer bytes. A truncate within that block is not detected once the file has grown to its former length again.
+ * True if a file has this content version, or has only been appended to since: it still has the last block of that
+ * version, and no fewer bytes. A truncate within that block is not detected once the file has grown to its former
+ * length again.
  */
 export function extendsVersion(tree: Tree, file: File, version: string): boolean {
   const conversion = conversionOf(tree, file);
@@ -43,7 +47,9 @@ export function extendsVersion(tree: Tree, file: File, version: string): boolean
   return false;
 }
 
-/** Refuses a conditional removal if the path was replaced, written, touched or opened since its caller has looked at it. */
+/**
+ * Refuses a conditional removal if the path was replaced, written, touched or opened since the caller read its status.
+ */
 export function checkUnchanged(tree: Tree, path: ResolvedPath, seen: Unchanged | undefined): Refusal | undefined {
   if (seen === undefined) return undefined;
   const { last } = path;

@@ -13,11 +13,13 @@ const MARK = { namespace: XAttrNamespace.SYSTEM, name: 'rfs.converted' };
 interface Conversion {
   readonly formerBlockSizeBytes: number;
   readonly formerVersion: string;
-  /** The content version that the new blocks would give. As long as they do, the file keeps its former one. */
+  /**
+   * The content version that the new blocks would yield. As long as they yield it, the file reports its former version.
+   */
   readonly newVersion: string;
 }
 
-/** The extended attributes of a file that is about to be converted, with a mark that has its present block size. */
+/** The extended attributes of a file that is about to be converted, with a mark that has its current block size. */
 export function markedAsConverted(tree: Tree, file: File, formerVersion: string, newVersion: string): XAttr[] {
   const others = xattrsOf(tree, file).filter((xattr) => !isSameXAttr(xattr, MARK));
   return [{ ...MARK, value: Buffer.from(`${file.blockSizeBytes} ${formerVersion} ${newVersion}`) }, ...others];
@@ -37,8 +39,8 @@ export function formerBlockSizeOf(tree: Tree, file: File): number | undefined {
 }
 
 /**
- * A name for the copy of a file, which this nameservice owns: a swap needs both in one. Undefined if it has no part of the
- * directory with the copies.
+ * A name for a file's conversion copy that this nameservice owns, because a block swap needs both files in one
+ * nameservice. Undefined if this nameservice owns no range of the conversions directory.
  */
 export function nameForCopy({ federation }: Tree, fileId: number, timeMs: number): string | undefined {
   const nameOf = (number: number): string => `${fileId}.${Math.floor(timeMs) + number}`;

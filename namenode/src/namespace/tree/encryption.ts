@@ -18,7 +18,7 @@ export type Edek = PerFileEncryptionInfoProto;
 
 /** The attribute of a file that holds its EDEK (HdfsServerConstants). */
 export const EDEK_XATTR: XAttrId = { namespace: XAttrNamespace.RAW, name: 'hdfs.crypto.file.encryption.info' };
-/** The attribute as which clients see the row of an encryption zone. */
+/** The extended attribute through which clients see the row of an encryption zone. */
 export const ZONE_XATTR: XAttrId = { namespace: XAttrNamespace.RAW, name: 'hdfs.crypto.encryption.zone' };
 
 /** A directory below which every new file is encrypted. */
@@ -40,7 +40,7 @@ export function zoneAt(tree: Tree, inode: Inode | undefined): EncryptionZone | u
   return { root: inode as Directory, info: decodeZoneEncryptionInfoProto(new ByteReader(row), row.length) };
 }
 
-/** The innermost zone that has the inode, or whose root it is (EncryptionZoneManager.getEncryptionZoneForPath). */
+/** The innermost zone that contains the inode, or whose root it is (EncryptionZoneManager.getEncryptionZoneForPath). */
 export function zoneOf(tree: Tree, inode: Inode | null | undefined): EncryptionZone | undefined {
   for (let at = inode; at; at = at.parent) {
     // In a snapshot, a directory above may have become a zone later. Then it has the flag, but no row.

@@ -21,7 +21,7 @@ export interface FileStatus {
   readonly replication: number;
   readonly blockSizeBytes: number;
   readonly childCount: number;
-  /** The id of the valid policy, which may come from a directory above; 0 when none is set. */
+  /** The id of the effective storage policy, which may be inherited; 0 when none is set. */
   readonly storagePolicy: number;
   /** InodeFlag bits. */
   readonly flags: number;
@@ -59,7 +59,10 @@ export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
   };
 }
 
-/** The status for a client that gave this path. Below `/.reserved/raw` it gets no EDEK, so it reads the stored bytes. */
+/**
+ * The status for a client that gave this path. Below `/.reserved/raw` the client gets no EDEK, and so reads the
+ * encrypted bytes.
+ */
 export function statusAt(path: string, status: FileStatus): FileStatus {
   return status.encryption !== undefined && isRawText(path) ? { ...status, encryption: undefined } : status;
 }

@@ -207,10 +207,10 @@ describe('many entries', () => {
     assert.ok(!(summary instanceof Failure) && 'fileCount' in summary);
     assert.deepEqual([summary.fileCount, summary.directoryCount], [10, 3]);
     harness.run('alice', CommandKind.SET_PERMISSION, { path: '/big/deep/er', mode: 0o700 });
-    const asked = getContentSummary(tree, harness.store, callerOf('bob'), '/big');
-    assert.ok(!(asked instanceof Failure) && 'scan' in asked);
-    assert.equal(asked.scan.step(100), true);
-    assert.match(text(asked.scan.refusal), /user=bob, access=READ_EXECUTE, inode="\/big\/deep\/er":alice/);
+    const requested = getContentSummary(tree, harness.store, callerOf('bob'), '/big');
+    assert.ok(!(requested instanceof Failure) && 'scan' in requested);
+    assert.equal(requested.scan.step(100), true);
+    assert.match(text(requested.scan.refusal), /user=bob, access=READ_EXECUTE, inode="\/big\/deep\/er":alice/);
   });
 
   test('provide all their blocks for the block map, slice by slice', () => {

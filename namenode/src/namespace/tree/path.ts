@@ -40,7 +40,10 @@ export function isValidName(path: string): boolean {
   return true;
 }
 
-/** Whether a name is valid as one component of a new path. It has no slash, and otherwise the same rule applies. */
+/**
+ * Whether a name is valid as one component of a new path. The name must not contain a slash; the other rules are those
+ * of `isValidName`.
+ */
 export function isValidComponent(name: string): boolean {
   return name !== '.' && name !== '..' && !name.includes(':');
 }
@@ -132,7 +135,7 @@ function resolveInode(tree: Tree, components: string[]): string[] | Failure<Exce
   if (inode === undefined) {
     return failure('FileNotFoundException', `File for given inode path does not exist: ${joinPath(components)}`);
   }
-  // One ".." is supported, for NFS look-ups.
+  // One ".." is supported, for NFS lookups.
   if (components[3] === '..') return inode.parent === null ? [] : splitPath(pathOf(inode.parent));
   return [...splitPath(pathOf(inode)), ...components.slice(3)];
 }

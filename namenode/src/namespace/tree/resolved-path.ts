@@ -8,7 +8,7 @@ export class ResolvedPath {
   /** The existing directories among the ancestors, starting with the root. Empty for the root itself. */
   readonly dirs: readonly Directory[];
   readonly last: Inode | undefined;
-  /** The ancestor that is not a directory, where the path ends. */
+  /** The first ancestor that is not a directory, at which resolution stops. */
   readonly obstacle: Exclude<Inode, Directory> | undefined;
   /** The number of components. */
   readonly depth: number;

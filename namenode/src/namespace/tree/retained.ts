@@ -1,6 +1,6 @@
-// With rfs.delete.retention, a deleted inode is moved below a second root, to which no path leads. So its blocks, attributes and
-// snapshots are treated as after a rename, and the totals of that root are the space of all that is retained. Its entries are
-// named by the log index of their deletion, so the oldest comes first.
+// With rfs.delete.retention, a deleted inode is moved below a second root, which no path resolves to. So its blocks,
+// attributes and snapshots are treated as after a rename, and the totals of that root are the space of all retained
+// entries. Its entries are named by the log index of their deletion, so the oldest comes first.
 
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { blake3 } from '@rfs/base/checksum';
@@ -11,13 +11,13 @@ import { nameInKey, Table } from '../rows/keys.js';
 import { aclOf } from './attributes.js';
 import type { Tree } from './tree.js';
 
-/** An entry of the second root. */
+/** An entry of the root of retained inodes. */
 export interface Retained {
   readonly inode: Inode;
   readonly record: DeletionRecord;
 }
 
-/** The name of an entry of the second root. */
+/** The name of an entry in the root of retained inodes. */
 export function retainedName({ index }: DeletionRecord): string {
   return index.toString(16).padStart(14, '0');
 }
@@ -33,8 +33,8 @@ export function cursorOf(record: DeletionRecord): string {
 }
 
 /**
- * A digest of all that decides who may access, list and change a directory. Policies match paths, so under an authorizer it
- * covers the policies and the directory's path as well.
+ * A digest of everything that determines who may access, list and change a directory. Policies match paths, so under an
+ * authorizer it covers the policies and the directory's path as well.
  */
 export function permissionsDigestOf(tree: Tree, directory: Directory): Uint8Array {
   const levels: unknown[] = [];

@@ -4,7 +4,9 @@ import type { Refusal } from '../refusal.js';
 import type { ResolvedPath } from './resolved-path.js';
 import type { Tree } from './tree.js';
 
-/** The most snapshots of a snapshottable directory (DirectorySnapshottableFeature.SNAPSHOT_QUOTA_DEFAULT). */
+/**
+ * The maximum number of snapshots of a snapshottable directory (DirectorySnapshottableFeature.SNAPSHOT_QUOTA_DEFAULT).
+ */
 export const SNAPSHOT_QUOTA = 65_536;
 
 export function noDirectory(path: string): Refusal {

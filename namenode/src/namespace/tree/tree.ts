@@ -40,11 +40,11 @@ export class Tree {
   store: StoreReader;
   /** Undefined for a filesystem with one nameservice. */
   federation: Federation | undefined;
-  /** Undefined while only modes and ACLs decide. */
+  /** Undefined while only modes and ACLs control access. */
   authorizer: Authorizer | undefined;
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly directories = new Map<number, Directory>();
-  /** The same directories in a circle. `hand` goes through it when the cache must become smaller. */
+  /** The cached directories as a ring for clock eviction, which `hand` sweeps when the cache is too large. */
   private readonly clock: (Directory | undefined)[] = [];
   private readonly freeSlots: number[] = [];
   private hand = 0;
@@ -72,7 +72,7 @@ export class Tree {
     return this.cachedRoot ?? this.readRoot('');
   }
 
-  /** The root of the retained inodes; undefined before the first one. */
+  /** The root of the retained inodes; undefined until the first inode is retained. */
   retainedRoot(): Directory | undefined {
     return this.directories.get(RETAINED_ROOT_ID) ?? this.readRoot(RETAINED_ROOT_NAME);
   }
@@ -106,7 +106,9 @@ export class Tree {
     return inode;
   }
 
-  /** The same without adding directories to the cache, for scans over more directories than should be in memory. */
+  /**
+   * Like `decode`, but does not add directories to the cache. For scans over more directories than should be in memory.
+   */
   peek(parent: Directory, name: string, value: Uint8Array): Inode {
     const cached = parent.children.get(name);
     if (cached !== undefined) return cached;
@@ -127,7 +129,7 @@ export class Tree {
     return inode && this.directories.has(RETAINED_ROOT_ID) && isRetained(inode) ? undefined : inode;
   }
 
-  /** The same, but also an inode that is retained. No client may reach it, but its blocks are looked after. */
+  /** Like `byId`, but also finds retained inodes, which no client can access but whose blocks are still managed. */
   byIdOrRetained(id: number): Inode | undefined {
     const cached = this.knownDirectory(id);
     if (cached !== undefined) {
@@ -149,7 +151,7 @@ export class Tree {
     return false;
   }
 
-  /** The id of the storage policy that is valid for an inode of this tree; 0 when there is none. */
+  /** The id of the storage policy in effect for an inode of this tree; 0 when there is none. */
   policyOf(inode: Inode): number {
     return storagePolicyOf(inode);
   }
@@ -232,7 +234,7 @@ export class Tree {
   trim(): void {
     let excess = this.directories.size - this.maxDirectories;
     if (excess <= 0) return;
-    for (let looks = excess * 4 + 64; excess > 0 && looks > 0; looks--) {
+    for (let maxExamined = excess * 4 + 64; excess > 0 && maxExamined > 0; maxExamined--) {
       this.hand = this.hand + 1 < this.clock.length ? this.hand + 1 : 0;
       const directory = this.clock[this.hand];
       if (directory === undefined) continue;

@@ -1,4 +1,4 @@
-// The program of the data process. `launcher.ts` starts it.
+// The entry point of the data process, which `launcher.ts` starts.
 
 import { clientOptions, loadConfig, namenodeOptions as options } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
@@ -17,7 +17,7 @@ const logAt = (level: 'info' | 'warn' | 'error') => (message: string, facts?: Lo
   namenode.notify(level, message, facts);
 const log: Logger = { ...silentLogger, info: logAt('info'), warn: logAt('warn'), error: logAt('error') };
 
-/** Logs in as the namenode. Returns the function that carries out a job. */
+/** Logs in as the namenode. Returns the function that executes a job. */
 function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, stop: AbortSignal) => Promise<boolean> {
   const config = loadConfig({ ...clientOptions, ...options }, { properties: settings });
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
@@ -26,7 +26,7 @@ function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, 
   const connector = new NamenodeConnector(authority, { config, user, credentials }, clock, systemRandom());
   return async (job, stop) => {
     if (job.kind === 'convert') {
-      // Conversions know this policy by its identity, which a message does not keep.
+      // Conversions compare this policy by object identity, which a message does not preserve.
       const policy = job.policy.id === REPLICATION_POLICY.id ? REPLICATION_POLICY : job.policy;
       throttle ??= new Throttle(clock, job.bytesPerSecond);
       const advance = throttle.wait.bind(throttle);
@@ -34,8 +34,8 @@ function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, 
       return true;
     }
     const ofUser = { user: job.user, credentials: job.token ? credentials.withToken(job.token) : credentials };
-    const clientOf = (asked?: string): DfsClient => {
-      const login = asked === undefined ? { user, credentials } : ofUser;
+    const clientOf = (requested?: string): DfsClient => {
+      const login = requested === undefined ? { user, credentials } : ofUser;
       return new DfsClient({ ...login, authority, config, clock, random: systemRandom() });
     };
     const [superuser, caller] = [clientOf(), clientOf(job.user)];
@@ -47,15 +47,15 @@ function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, 
 }
 
 const running = new Map<number, AbortController>();
-let carryOut: ReturnType<typeof openJobs>;
+let execute: ReturnType<typeof openJobs>;
 const namenode = serveParent<Logger>({
   start(start) {
-    carryOut = openJobs(start);
+    execute = openJobs(start);
   },
   run(id, job) {
     const controller = new AbortController();
     running.set(id, controller);
-    return carryOut(job, controller.signal).finally(() => running.delete(id));
+    return execute(job, controller.signal).finally(() => running.delete(id));
   },
   cancel: (id) => running.get(id)?.abort(),
 } satisfies DataProcessMethods);

@@ -9,9 +9,9 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { NamenodeEnv } from '../env.js';
 import type { DataProcessMethods, Job, Start } from './messages.js';
 
-/** The build puts the program next to this code, bundled or not. */
+/** The entry point of the data process. The build places it next to this module, whether bundled or not. */
 const PROGRAM = new URL('./data-process.js', import.meta.url);
-/** The process ends after so long without a job. */
+/** The process exits after being idle for this long. */
 const IDLE_MS = 10_000;
 
 /**
@@ -35,12 +35,12 @@ export class DataProcess {
   }
 
   /**
-   * Resolves to false if the job has left out some bytes. Throws FailureError, also when the process dies.
+   * Resolves to false if the job has skipped unreadable bytes. Throws FailureError, also when the process dies.
    * @param stop cancels a conversion, which then throws the signal's reason
    */
   async run(job: Job, stop?: AbortSignal): Promise<boolean> {
     stop?.throwIfAborted();
-    if (this.isClosed) throw exitError('the namenode stops');
+    if (this.isClosed) throw exitError('the namenode is stopping');
     this.idle?.cancel();
     this.child ??= this.launch();
     const { channel } = this.child;
@@ -61,14 +61,14 @@ export class DataProcess {
   /** Kills the process. The leader deletes the unfinished copy of a conversion later. */
   close(): void {
     this.isClosed = true;
-    this.end('the namenode stops');
+    this.end('the namenode is stopping');
   }
 
   private launch(): Child<DataProcessMethods> {
     const child = startProcess<DataProcessMethods>(PROGRAM, this.log);
     void child.exited.then((cause) => {
       if (this.child !== child) return;
-      this.log.error('the data process has failed; the next job starts another one', { cause });
+      this.log.error('the data process failed; the next job starts a new one', { cause });
       this.end(cause);
     });
     this.log.info('started the data process', { pid: child.pid });
@@ -85,7 +85,7 @@ export class DataProcess {
 }
 
 function exitError(cause: string): FailureError {
-  return new FailureError(failure('IOException', `the data process has ended: ${cause}`));
+  return new FailureError(failure('IOException', `the data process exited: ${cause}`));
 }
 
 /** A data process for the namenode at `rpcAddress` (host:port), which `lifecycle` closes. */

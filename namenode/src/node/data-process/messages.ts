@@ -4,7 +4,7 @@ import type { TokenProto } from '@rfs/protocol/messages';
 
 /** How the data process connects to its namenode. */
 export interface Start {
-  /** All settings of the namenode, as texts. The process logs in with the same keytab or certificate. */
+  /** All settings of the namenode, as strings. The process logs in with the same keytab or certificate. */
   readonly settings: Readonly<Record<string, string>>;
   readonly user: string;
   /** host:port of the namenode's RPC port. */
@@ -23,14 +23,14 @@ export type Job =
       readonly kind: 'rescue';
       readonly file: LossyFile;
       readonly user: string;
-      /** The user's delegation token, if the namenode's own credentials cannot act for them. */
+      /** The user's delegation token, if the namenode's own credentials cannot act for the user. */
       readonly token: TokenProto | undefined;
     };
 
 /** The methods of the data process. */
 export interface DataProcessMethods {
   start(start: Start): void;
-  /** Resolves to false if the job has left out some bytes. */
+  /** Resolves to false if the job has skipped unreadable bytes. */
   run(id: number, job: Job): Promise<boolean>;
   cancel(id: number): void;
 }

@@ -56,13 +56,14 @@ test('a backup keeps the epoch of its beginning while directories move and leade
 test('a backup names the nameservice that is down, and leaves no state pinned', () => {
   const federation = settled();
   federation.down.add(federation.groups[1] as TestGroup);
-  for (let attempt = 0; attempt < 5; attempt++) assert.match(begin(federation).finish(), /No leader answers in .* ns2/);
+  for (let attempt = 0; attempt < 5; attempt++)
+    assert.match(begin(federation).finish(), /No leader responds in .* ns2/);
 });
 
 test('four backups run at once, and a reader that hangs loses its state after two minutes', () => {
   const federation = settled();
   const hanging = [1, 2, 3, 4].map(() => begin(federation));
-  assert.match(begin(federation).finish(), /4 backups are being taken already/);
+  assert.match(begin(federation).finish(), /4 backups are already in progress/);
   federation.clock.advance(120_000);
   assert.match(hanging[0]?.finish() ?? '', /no longer has the state/);
   assert.match(begin(federation).finish(), /^ns1 \d+,ns2 \d+$/);

@@ -72,7 +72,7 @@ test('an orphan is deleted when all nameservices deny it, and a moved block neve
   assert.deepEqual([...cluster.datanode.replicas.keys()], [moved.id]);
 });
 
-test('a block that moves between the answers about it is no orphan', () => {
+test('a block that moves between the responses about it is no orphan', () => {
   const cluster = new Cluster();
   const block = cluster.write('/d/f');
   cluster.move('/d', 'ns2');
@@ -82,7 +82,7 @@ test('a block that moves between the answers about it is no orphan', () => {
   const held: (() => void)[] = [];
   participant.call = (method, request, sink) => {
     if (method !== 'findBlocks' || held.length > 0) return call(method, request, sink);
-    const reply = (answer: unknown): void => void held.push(() => sink.reply(answer as never));
+    const reply = (response: unknown): void => void held.push(() => sink.reply(response as never));
     held.push(() => call(method, request, { reply, fail: (refusal) => sink.fail(refusal) }));
   };
   // Each group denies the block while the other one has it.
@@ -128,16 +128,16 @@ test('a balancer gets the blocks of all nameservices that are up', () => {
   const ids = ['/f', '/d/f'].map((path) => cluster.write(path).id);
   const datanode = cluster.must('getDatanodeReport', { type: 1 }).di[0]?.id as never;
   const listed = (): unknown => {
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     cluster.root.node(2).services.federation.blockListings.getBlocks(
       { datanode, size: 1000, minBlockSize: 0 },
       {
-        reply: ({ blocks }) => answers.push(blocks.blocks.map(({ block }) => block.blockId)),
-        fail: (refusal) => answers.push(refusal),
+        reply: ({ blocks }) => responses.push(blocks.blocks.map(({ block }) => block.blockId)),
+        fail: (refusal) => responses.push(refusal),
       },
     );
-    cluster.until(() => answers.length > 0);
-    return answers[0];
+    cluster.until(() => responses.length > 0);
+    return responses[0];
   };
   assert.deepEqual(listed(), ids);
   cluster.down.add(cluster.second);

@@ -81,7 +81,7 @@ export class SharedDatanode {
   }
 
   private tell(block: BlockRef, status: IncrementalEntry['status']): void {
-    const entry = { block, status, deleteHint: '', print: undefined, verified: false };
+    const entry = { block, status, deleteHint: '', fingerprint: undefined, verified: false };
     for (const [{ blocks, cluster }, { storage }] of this.links)
       blocks.datanodeHandler.incrementalReport(this.uuid, storage, [entry], cluster.clock.monotonicMs());
   }

@@ -19,11 +19,11 @@ async function countsOfCreate(cluster: TestFederation): Promise<Map<string, numb
   session.connect();
   await session.post('Profiler.enable');
   await session.post('Profiler.startPreciseCoverage', { callCount: true });
-  const answer = cluster.root.leader?.call('create', { ...CREATE, src: '/d/file' }, { user: 'root' });
+  const response = cluster.root.leader?.call('create', { ...CREATE, src: '/d/file' }, { user: 'root' });
   const { result } = await session.post('Profiler.takePreciseCoverage');
   await session.post('Profiler.stopPreciseCoverage');
   session.disconnect();
-  assert.notEqual(answer?.response, undefined);
+  assert.notEqual(response?.response, undefined);
   const counts = new Map<string, number>();
   for (const { url, functions } of result) {
     const file = url.split('/namenode/dist/')[1];

@@ -139,13 +139,13 @@ test('a long count is exact, and is not begun again for renames between nameserv
       held.push(() => add(...all)),
     );
   }
-  const answer = count();
+  const response = count();
   office.until(() => held.length === 2);
   held[0]?.();
   assert.ok(office.must('rename', { src: '/d/x', dst: '/e/x' }).result);
   held[1]?.();
-  office.until(() => answer.response !== undefined || held.length > 2);
-  assert.equal(answer.response?.summary.directoryCount, 7);
+  office.until(() => response.response !== undefined || held.length > 2);
+  assert.equal(response.response?.summary.directoryCount, 7);
 });
 
 test('a rename changes the epoch only of the directories above its two sides', () => {

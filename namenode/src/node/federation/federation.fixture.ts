@@ -22,7 +22,7 @@ export class TestFederation {
   readonly groups: TestGroup[] = [];
   /** The nameservices that no message reaches. */
   readonly down = new Set<TestGroup>();
-  /** Called before a message is delivered. If it returns false, the answer is lost. */
+  /** Called before a message is delivered. If it returns false, the response is lost. */
   onMessage: (method: string, target: TestGroup) => boolean | undefined = () => true;
   private readonly random = seededRandom(1);
   private readonly config: typeof SERVICE_CONFIG;
@@ -77,7 +77,7 @@ export class TestFederation {
     return find();
   }
 
-  /** A call at any namenode, by the superuser unless the context says otherwise. Waits for the answer. */
+  /** A call at any namenode, by the superuser unless the context says otherwise. Waits for the response. */
   call<M extends ClientMethod>(
     method: M,
     request: RequestOf<M>,
@@ -85,11 +85,11 @@ export class TestFederation {
     at?: TestGroup,
   ): Answer<ResponseOf<M>> {
     const group = at ?? (this.groups[this.random.below(this.groups.length)] as TestGroup);
-    const answer = group
+    const response = group
       .node(1 + this.random.below(3))
       .call(method, request, { user: 'root', callId: ++this.lastCall, ...context });
-    this.until(() => answer.response !== undefined || answer.refusal !== undefined);
-    return answer;
+    this.until(() => response.response !== undefined || response.refusal !== undefined);
+    return response;
   }
 
   /** Waits until nothing is moved, prepared or left over in any group. */
@@ -97,7 +97,7 @@ export class TestFederation {
     this.until(() =>
       this.groups.every((group) => {
         const { federation, needsPurge } = group.node(1).machine;
-        const { epoch, part, table } = federation as Federation;
+        const { epoch, participation: part, table } = federation as Federation;
         const isIdle = part.prepared === undefined && part.imports.length === 0 && !needsPurge;
         return isIdle && epoch === this.table.epoch && table.moves.every(({ state }) => state !== MoveState.PENDING);
       }),
@@ -113,7 +113,7 @@ export class TestFederation {
 
   private describe(): string {
     const { migrator, groups } = this.root.leader?.services.federation.coordinator ?? {};
-    const parts = this.groups.map((group) => group.node(1).machine.federation?.part);
+    const parts = this.groups.map((group) => group.node(1).machine.federation?.participation);
     return JSON.stringify([migrator?.progress?.problem, groups?.states.map(({ problem }) => problem), parts]);
   }
 
@@ -137,11 +137,11 @@ export class TestFederation {
       this.clock.setTimer(1, () => {
         if (node === undefined || this.down.has(node.cluster)) return done(failure('ConnectException', 'it is down'));
         const isLost = this.onMessage(method, node.cluster) === false;
-        const answer = (result: never): void =>
+        const respond = (result: never): void =>
           void this.clock.setTimer(1, () => done(isLost ? failure('EOFException', 'lost') : result));
         node.services.federation.participant.call(method, sent as never, {
-          reply: (response) => answer(copyOf(codecs.response as Codec<unknown>, response) as never),
-          fail: (refusal) => answer(refusal as never),
+          reply: (response) => respond(copyOf(codecs.response as Codec<unknown>, response) as never),
+          fail: (refusal) => respond(refusal as never),
         });
       });
     },

@@ -32,7 +32,7 @@ function lose(federation: TestFederation, group: TestGroup): void {
   group.loseLeader();
 }
 
-test('a nameservice is emptied and removed, is told so, and its blocks are deleted with their files', () => {
+test('a nameservice is emptied and removed, is notified, and its blocks are deleted with their files', () => {
   const cluster = new Cluster();
   cluster.move('/d', 'ns2');
   const [kept, deleted] = [cluster.write('/d/kept'), cluster.write('/d/deleted')];
@@ -69,7 +69,7 @@ test('a nameservice that is given up keeps its blocks also if it owns nothing, b
   const federation = new TestFederation(2);
   lose(federation, federation.groups[1] as TestGroup);
   orThrow(remove(federation, { name: 'ns2', isLost: true, isConfirmed: true }));
-  assert.deepEqual(federation.table.givenUp, ['ns2']);
+  assert.deepEqual(federation.table.abandoned, ['ns2']);
 });
 
 test('giving a nameservice up says first what is lost, and its blocks stay until the operator says otherwise', () => {
@@ -145,7 +145,7 @@ for (const [old, present] of [
   });
 }
 
-test('a recovery names each entry whose only copy is below a doubled directory, also in further responses', () => {
+test('a recovery names each entry whose only copy is below a doubled directory, also in additional responses', () => {
   const cluster = new Cluster();
   // The deepest directory is the oldest, so its entries come before the directories above it.
   for (const path of ['/d/old/f', '/d/in/kept', '/d/in/sub/g']) cluster.write(path);
@@ -204,7 +204,7 @@ test('a group is not recovered while another one is absent that may have its fil
   federation.down.add(third);
   assert.deepEqual(recover(federation, false).absent, ['ns3']);
   const refusal = federation.coordinate((coordinator) => coordinator.recover(true));
-  assert.match(isFailure(refusal) ? refusal.message : 'it was done', /ns3 does not answer.*remove ns3 --lost/);
+  assert.match(isFailure(refusal) ? refusal.message : 'it was done', /ns3 does not respond.*remove ns3 --lost/);
 
   federation.down.clear();
   assert.deepEqual(
@@ -228,7 +228,7 @@ test('a recovery that would take a file from a snapshot is refused, and names th
   cluster.settle();
   restore(cluster.second, backup);
   const refusal = cluster.coordinate((coordinator) => coordinator.recover(true));
-  assert.match(isFailure(refusal) ? refusal.message : 'it was done', /cannot give up \/d\/f.*--lost/);
+  assert.match(isFailure(refusal) ? refusal.message : 'it was done', /cannot discard \/d\/f.*--lost/);
 });
 
 test('in safe mode, moves and purges wait, and no mount point is made', () => {

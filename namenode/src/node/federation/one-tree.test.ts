@@ -43,18 +43,18 @@ function randomCall(random: Random): [ClientMethod, object] {
 }
 
 /** Everything about a tree that does not depend on ids and times. */
-function describe(ask: Ask, path: string): unknown {
-  const { dirList } = ask('getListing', { src: path, startAfter: new Uint8Array(0), needLocation: false })
+function describe(request: Ask, path: string): unknown {
+  const { dirList } = request('getListing', { src: path, startAfter: new Uint8Array(0), needLocation: false })
     .response as never as {
     dirList: { partialListing: Record<string, unknown>[] };
   };
-  const { summary } = ask('getContentSummary', { path }).response as { summary: Record<string, unknown> };
+  const { summary } = request('getContentSummary', { path }).response as { summary: Record<string, unknown> };
   const { fileCount, directoryCount, spaceConsumed } = summary;
   const entries = dirList.partialListing.map(
     ({ path: name, fileType, permission, owner, childrenNum, storagePolicy }) => {
       const src = `${path === '/' ? '' : path}/${Buffer.from(name as Uint8Array)}`;
       const xattrs = JSON.stringify(
-        ask('getXAttrs', { src, xAttrs: [] }).response,
+        request('getXAttrs', { src, xAttrs: [] }).response,
         (_key, value) => value?.data ?? (value instanceof Uint8Array ? [...value] : value),
       );
       return {
@@ -64,7 +64,7 @@ function describe(ask: Ask, path: string): unknown {
         childrenNum,
         storagePolicy,
         xattrs,
-        below: fileType === InodeKind.DIRECTORY && describe(ask, src),
+        below: fileType === InodeKind.DIRECTORY && describe(request, src),
       };
     },
   );
@@ -119,9 +119,9 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 2); seed++) {
     const single = new TestGroup();
     const askAll: Ask = (method, request) => federation.call(method, request as never);
     const askOne: Ask = (method, request) => {
-      const answer = (single.leader as TestNode).call(method, request as never, { user: 'root' });
+      const response = (single.leader as TestNode).call(method, request as never, { user: 'root' });
       single.clock.advance(1);
-      return answer;
+      return response;
     };
     const both = (method: ClientMethod, request: object): void => {
       const { refusal } = askAll(method, request);
@@ -136,10 +136,10 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 2); seed++) {
       federation.move(src, `ns${at + 1}`);
       both('allowSnapshot', { snapshotRoot: src });
     }
-    const view = (ask: Ask, snapshotRoot: string, fromSnapshot: string): unknown => {
-      const diff = ask('getSnapshotDiffReport', { snapshotRoot, fromSnapshot, toSnapshot: '' }).response;
-      const { usage } = ask('getQuotaUsage', { path: snapshotRoot }).response as { usage: unknown };
-      return [usage, diff && [changesIn(diff), describe(ask, `${snapshotRoot}/.snapshot/${fromSnapshot}`)]];
+    const view = (request: Ask, snapshotRoot: string, fromSnapshot: string): unknown => {
+      const diff = request('getSnapshotDiffReport', { snapshotRoot, fromSnapshot, toSnapshot: '' }).response;
+      const { usage } = request('getQuotaUsage', { path: snapshotRoot }).response as { usage: unknown };
+      return [usage, diff && [changesIn(diff), describe(request, `${snapshotRoot}/.snapshot/${fromSnapshot}`)]];
     };
     for (let step = 1; step <= 300; step++) {
       const snapshot = { snapshotRoot: one(tops), snapshotName: one(['s', 't']) };

@@ -44,5 +44,5 @@ test('a repeated move or cancel does nothing more', () => {
     moves.map(({ state }) => state),
     [RfsMoveStateProto.DONE, RfsMoveStateProto.CANCELLED],
   );
-  assert.match(nameservices[1]?.problem ?? '', /No leader answers/);
+  assert.match(nameservices[1]?.problem ?? '', /No leader responds/);
 });

@@ -46,7 +46,7 @@ test('a move and a rename keep the ids, and the former owner keeps no rows', () 
   assert.equal(idOf(federation, '/near/back'), id);
 });
 
-test('a read that ends after its directory has moved away is refused, in whichever form it answers', () => {
+test('a read that ends after its directory has moved away is refused, in whichever form it responds', () => {
   const federation = twoGroups();
   const leader = federation.root.leader as TestNode;
   const handlers: ReplySink<unknown>[] = [];
@@ -63,18 +63,18 @@ test('a read that ends after its directory has moved away is refused, in whichev
     whenPublished: () => assert.fail('it is a read'),
     count: () => undefined,
   });
-  const answers: unknown[] = [];
-  const take = (answer: unknown): number => answers.push(answer);
+  const responses: unknown[] = [];
+  const take = (response: unknown): number => responses.push(response);
   const request = { src: '/near', startAfter: new Uint8Array(0), needLocation: false };
   for (let i = 0; i < 2; i++)
     gate.serve('getListing', request, { retryCount: 0 } as CallContext, { reply: take, replyBytes: take, fail: take });
   federation.move('/near', 'ns2');
   handlers[0]?.reply({});
   handlers[1]?.replyBytes?.(new Uint8Array(0), 0);
-  assert.deepEqual(answers, [NOT_HERE, NOT_HERE]);
+  assert.deepEqual(responses, [NOT_HERE, NOT_HERE]);
 });
 
-test('a call that is repeated after a move gets its first answer, and is not done again', () => {
+test('a call that is repeated after a move gets its first response, and is not done again', () => {
   const federation = twoGroups();
   const remove = (retryCount: number) =>
     federation.call('delete', { src: '/far/d1', recursive: true }, { callId: 9999, retryCount }).response;
@@ -121,7 +121,7 @@ test('nor is a change of attributes, after its directory has become shared or is
   }
 });
 
-test('a repeated call gets its first answer at every nameservice when its inode is gone', () => {
+test('a repeated call gets its first response at every nameservice when its inode is gone', () => {
   const federation = twoGroups();
   for (const top of ['near', 'far']) {
     federation.clock.advance(RETRY_EXPIRY_MS);
@@ -141,9 +141,9 @@ test('nor is it done again through a namenode that has no mount table yet', () =
   const leader = federation.root.node(1);
   const at = (node: TestNode, method: 'mkdirs' | 'delete', callId: number, retryCount = 0) => {
     const request = { src: '/far/d', recursive: true, masked: { perm: 0o777 }, createParent: true };
-    const answer = node.call(method, request, { user: 'root', callId, retryCount });
-    federation.until(() => answer.response !== undefined || answer.refusal !== undefined);
-    return answer;
+    const response = node.call(method, request, { user: 'root', callId, retryCount });
+    federation.until(() => response.response !== undefined || response.refusal !== undefined);
+    return response;
   };
   at(leader, 'mkdirs', 1);
   federation.move('/far', 'ns2');
@@ -157,7 +157,7 @@ test('nor is it done again through a namenode that has no mount table yet', () =
   assert.notEqual(idOf(federation, '/far/d'), undefined);
 });
 
-test('nor by the group that is asked for an earlier answer, and owns the path again', () => {
+test('nor by the group that is requested an earlier response, and owns the path again', () => {
   const federation = twoGroups();
   const request = { src: '/far/d1', recursive: true };
   federation.move('/far', 'ns1');
@@ -250,14 +250,14 @@ test('the permissions above a mount point hold in its nameservice as soon as the
   assert.equal(mkdirs(federation, '/far/d1/b', 'alice').refusal?.code, 'AccessControlException');
 });
 
-test('while one nameservice is down the others go on, and calls about it say which one it is', () => {
+test('while one nameservice is down the others continue, and calls about it say which one it is', () => {
   const federation = twoGroups();
   const { root } = federation;
   federation.down.add(federation.groups[1] as TestGroup);
   const list = (src: string) =>
     federation.call('getListing', { src, startAfter: new Uint8Array(0), needLocation: false }, {}, root);
   assert.equal(list('/').response?.dirList?.partialListing.length, 2);
-  assert.match(list('/far').refusal?.message ?? '', /No leader answers in the nameservice ns2/);
+  assert.match(list('/far').refusal?.message ?? '', /No leader responds in the nameservice ns2/);
   assert.equal(
     federation.call('rename', { src: '/near/d1', dst: '/far' }, {}, root).refusal?.code,
     'RetriableException',
@@ -356,12 +356,12 @@ test('a refresh of rights reaches every namenode of the other nameservices, or n
   const federation = twoGroups();
   const far = federation.groups[1] as TestGroup;
   const refresh = (): string | undefined => {
-    const answers: (string | undefined)[] = [];
+    const responses: (string | undefined)[] = [];
     federation.root
       .node(2)
-      .services.federation.refreshAll(Refreshed.PROXY_USERS, (refusal) => answers.push(refusal?.message));
-    federation.until(() => answers.length > 0);
-    return answers[0];
+      .services.federation.refreshAll(Refreshed.PROXY_USERS, (refusal) => responses.push(refusal?.message));
+    federation.until(() => responses.length > 0);
+    return responses[0];
   };
   assert.equal(refresh(), undefined);
   for (const { refreshed } of far.nodes) assert.deepEqual(refreshed, [Refreshed.PROXY_USERS]);

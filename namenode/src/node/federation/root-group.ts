@@ -7,22 +7,22 @@ import type { IntroductionProto } from '../../generated/federation.js';
 import type { NamenodeEnv } from '../env.js';
 import { rpcAddress } from '../ports/addresses.js';
 
-/** The root group may be starting too. */
+/** How long startup waits for the root group, which may be starting too. */
 const WAIT_MS = 60_000;
 const RETRY_MS = 100;
 const NAME = /^[A-Za-z0-9][\w-]{0,62}$/;
 
 /** What the configuration says about a group that is not the root group of its federation. */
-export interface FurtherGroup {
+export interface AdditionalGroup {
   readonly name: string;
   /** The RPC addresses of the root group. */
   readonly root: readonly string[];
 }
 
 /** Undefined for a node of the root group, or of no federation. Throws StartRefused. */
-export function furtherGroupOf(config: Config, members: readonly string[]): FurtherGroup | undefined {
+export function additionalGroupOf(config: Config, members: readonly string[]): AdditionalGroup | undefined {
   const root = config.get(options.federationRoot)?.map(formatAddress) ?? [];
-  // All nodes may have the same configuration.
+  // All nodes may share one configuration, so the root group may be this node's own group.
   const own = [formatAddress(rpcAddress(config)), ...members];
   if (root.length === 0 || root.some((address) => own.includes(address))) return undefined;
   const name = config.get(options.nameserviceId) ?? '';
@@ -33,9 +33,9 @@ export function furtherGroupOf(config: Config, members: readonly string[]): Furt
   );
 }
 
-/** Asks the root group for the identity of the filesystem. Throws StartRefused. */
+/** Requests the identity of the file system from the root group. Throws StartRefused. */
 export async function fetchIdentity(
-  { name, root }: FurtherGroup,
+  { name, root }: AdditionalGroup,
   secret: ClusterSecret,
   { clock, random, user, log }: NamenodeEnv,
 ): Promise<IntroductionProto> {
@@ -44,21 +44,21 @@ export async function fetchIdentity(
   try {
     for (let attempt = 0; ; attempt++) {
       const address = root[attempt % root.length] as string;
-      const answer = await new Promise<IntroductionProto | Failure>((done) =>
+      const response = await new Promise<IntroductionProto | Failure>((done) =>
         links.call(memberAt(address), 'introduce', {}, done),
       );
-      if (!isFailure(answer)) return checked(answer, name, address);
-      if (answer.code === NOT_A_MEMBER) {
+      if (!isFailure(response)) return checked(response, name, address);
+      if (response.code === NOT_A_MEMBER) {
         throw new StartRefused(
-          `${answer.message}. Copy the cluster secret of the root group (${address}) to this node`,
+          `${response.message}. Copy the cluster secret of the root group (${address}) to this node`,
         );
       }
       if (clock.monotonicMs() >= deadlineMs) {
         throw new StartRefused(
-          `the root group at ${root.join(', ')} does not answer: ${answer.message}. Start it, or correct ${options.federationRoot.key}`,
+          `the root group at ${root.join(', ')} does not respond: ${response.message}. Start it, or correct ${options.federationRoot.key}`,
         );
       }
-      if (attempt === root.length - 1) log.warn('waiting for the root group', { root, reason: answer.message });
+      if (attempt === root.length - 1) log.warn('waiting for the root group', { root, reason: response.message });
       await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
     }
   } finally {
@@ -74,8 +74,8 @@ function checked(root: IntroductionProto, name: string, address: string): Introd
   }
   if (!root.nameservices.includes(name)) return root;
   throw new StartRefused(
-    `the filesystem has a nameservice ${name} already, or has had one, and an empty one cannot replace it. Start this node with ` +
-      `that group's directory or as one of its members, or choose another ${options.nameserviceId.key}. If ${name} is lost, ` +
-      `restore it with "rfs restore FILE", or give it up with "rfs federation remove ${name} --lost"`,
+    `the file system has or had a nameservice ${name}, and an empty one cannot replace it. Start this node with ` +
+      `that group's directory or as one of its members, or choose another ${options.nameserviceId.key}. If ${name} ` +
+      `is lost, restore it with "rfs restore FILE", or remove it with "rfs federation remove ${name} --lost"`,
   );
 }

@@ -14,11 +14,14 @@ import type { NamenodeEnv } from '../env.js';
 import { NODE_FILES, removeDurably } from '../storage/directories/files.js';
 import { lockNameDirectories } from '../storage/directories/name-directories.js';
 
-/** Has the spare's assignment as JSON. It is written before the spare joins, so that its Raft id never meets another group. */
+/**
+ * The file with the spare's assignment as JSON. It is written before the spare joins, so that its Raft id is never used
+ * in another group.
+ */
 const ASSIGNMENT_FILE = NODE_FILES.assignment;
-/** The content of that file from the removal until the state is deleted. */
+/** The content of the assignment file between the spare's removal and the deletion of its state. */
 const REMOVED = 'removed';
-/** What a member has of its group. */
+/** The directory entries that hold a member's state of its group. */
 const GROUP_ENTRIES = /^(journal|copies|store|state-.*|installed-state.*|monitoring\.json)$/;
 const ANNOUNCE_MS = 1000;
 const ATTEMPTS_PER_LINE = 60;
@@ -75,8 +78,8 @@ async function prepareDirectory(config: Config, env: NamenodeEnv, isRemoved: boo
 }
 
 /**
- * Calls `join` with the group that this spare was given to: at once after a restart, or else when the controller says so.
- * Throws StartRefused.
+ * Calls `join` with the group that this spare was assigned to: at once after a restart, or else when the controller
+ * assigns one. Throws StartRefused.
  */
 export function awaitAssignment(
   config: Config,
@@ -93,7 +96,7 @@ export function awaitAssignment(
   }
   if (!core.replicator.mustJoin) {
     throw new StartRefused(
-      `${core.directories.first} belongs to a member that is no spare. Give the spare an empty directory`,
+      `${core.directories.first} belongs to a member that is not a spare. Give the spare an empty directory`,
     );
   }
   const stop = new AbortController();
@@ -111,7 +114,7 @@ export function awaitAssignment(
   announce(config, env, core, stop.signal).then(assigned).catch(env.fatal);
 }
 
-/** Undefined when it is stopped. */
+/** Announces the spare to the root group until it gets an assignment. Returns undefined if it is stopped. */
 async function announce(
   config: Config,
   { clock, random, user, log }: NamenodeEnv,
@@ -124,23 +127,23 @@ async function announce(
   let members = configured;
   stop.addEventListener('abort', () => links.close());
   for (let refusals = 0; !stop.aborted; await pause(clock, ANNOUNCE_MS, stop)) {
-    const answer = await new Promise<AnnounceSpareResponseProto | Failure>((done) =>
+    const response = await new Promise<AnnounceSpareResponseProto | Failure>((done) =>
       run<AnnounceSpareResponseProto | Failure>(
         leaders.call({ name: 'root', members }, 'announceSpare', { name: nodeConfig.node.name }),
         done,
       ),
     );
     if (stop.aborted) break;
-    if (isFailure(answer)) {
+    if (isFailure(response)) {
       if (++refusals % ATTEMPTS_PER_LINE === 5)
-        log.warn('this spare cannot reach the controller', { reason: answer.message });
-    } else if (answer.assignment === undefined) {
+        log.warn('this spare cannot reach the controller', { reason: response.message });
+    } else if (response.assignment === undefined) {
       refusals = 0;
-      // Spares may have replaced the configured ones.
-      members = [...configured, ...answer.root.filter(({ rpc }) => !configured.some((each) => each.rpc === rpc))];
+      // Spares may have replaced the configured members.
+      members = [...configured, ...response.root.filter(({ rpc }) => !configured.some((each) => each.rpc === rpc))];
     } else {
       links.close();
-      return answer.assignment;
+      return response.assignment;
     }
   }
   return undefined;

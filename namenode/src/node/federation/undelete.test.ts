@@ -11,9 +11,9 @@ function setUp() {
     services.active.services.setLimits({ ...machine.limits, deleteRetentionMs: 3_600_000 }, () => undefined);
   }
   const call = <M extends ClientMethod>(method: M, request: RequestOf<M>, user = 'alice') => {
-    const answer = federation.root.node(1).call(method, request, { user });
-    federation.until(() => answer.response !== undefined || answer.refusal !== undefined);
-    return answer;
+    const response = federation.root.node(1).call(method, request, { user });
+    federation.until(() => response.response !== undefined || response.refusal !== undefined);
+    return response;
   };
   const mkdirs = (src: string) => call('mkdirs', { src, masked: { perm: 0o755 }, createParent: true });
   const listed = (src: string) =>

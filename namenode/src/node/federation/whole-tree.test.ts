@@ -20,25 +20,25 @@ const masked = { perm: 0o777 };
 /** `/s` is spread and has open files, and the directory `a`. `/s/m` and `/m` belong to ns2, and have one file each. */
 function divided() {
   const federation = new TestFederation(3, CONFIG);
-  const ask = <M extends ClientMethod>(method: M, request: RequestOf<M>): ResponseOf<M> => {
+  const send = <M extends ClientMethod>(method: M, request: RequestOf<M>): ResponseOf<M> => {
     const { response, refusal } = federation.call(method, request);
     assert.equal(refusal, undefined);
     return response as ResponseOf<M>;
   };
   const file = { masked, clientName: 'c', createFlag: 1, createParent: true, replication: 1, blockSize: 1 << 20 };
-  ask('mkdirs', { src: '/s/a', masked, createParent: true });
+  send('mkdirs', { src: '/s/a', masked, createParent: true });
   for (const src of ['/m/f', '/s/m/f', ...NAMES.slice(1).map((name) => `/s/${name}`)]) {
-    ask('create', { ...file, src, cryptoProtocolVersion: [] });
+    send('create', { ...file, src, cryptoProtocolVersion: [] });
   }
   federation.move('/s', 'spread');
   federation.move('/s/m', 'ns2');
   federation.move('/m', 'ns2');
   federation.settle();
   const [root, second, third] = federation.groups as [TestGroup, TestGroup, TestGroup];
-  return { federation, ask, root, second, third };
+  return { federation, request: send, root, second, third };
 }
 
-test('only these calls are answered by whichever nameservice gets them', () => {
+test('only these calls are served by whichever nameservice gets them', () => {
   const local = (Object.keys(calls) as ClientMethod[]).filter((method) => calls[method].target === 'ANY');
   const expected = `getServerDefaults getDataEncryptionKey getHAServiceState msync
     getStoragePolicies getErasureCodingPolicies getErasureCodingCodecs getECTopologyResultForPolicies
@@ -49,12 +49,12 @@ test('only these calls are answered by whichever nameservice gets them', () => {
 });
 
 test('a spread directory is listed in the order of S3, page by page, with the entries of its mount points', () => {
-  const { ask } = divided();
+  const { request } = divided();
   const query = { xattrNames: [] };
   const keys: string[] = [];
   for (let from = '', hasMore = true; hasMore; ) {
     const range = { query, prefix: '', from, limit: 2 };
-    const { page } = ask('rfsListEntries', { src: '/s', range });
+    const { page } = request('rfsListEntries', { src: '/s', range });
     assert.ok(page !== undefined && page.entries.length <= 2);
     for (const { name, fileType, childCount } of page.entries)
       keys.push(fileType === 1 ? `${name}/${childCount}` : name);
@@ -62,14 +62,14 @@ test('a spread directory is listed in the order of S3, page by page, with the en
     hasMore = page.hasMore;
   }
   assert.deepEqual(keys, ['a.b', 'a/0', ...NAMES.slice(2), 'm/1']);
-  assert.equal(ask('rfsGetEntry', { src: '/s', query }).entry?.childCount, NAMES.length + 1);
+  assert.equal(request('rfsGetEntry', { src: '/s', query }).entry?.childCount, NAMES.length + 1);
 });
 
 test('a batched listing has the paths of all nameservices, and a refusal for each missing one', () => {
-  const { ask } = divided();
+  const { request } = divided();
   const found: string[] = [];
   for (let page = { hasMore: true, startAfter: new Uint8Array(0) as Uint8Array }; page.hasMore; ) {
-    const next = ask('getBatchedListing', {
+    const next = request('getBatchedListing', {
       paths: ['/m', '/no', '/s'],
       startAfter: page.startAfter,
       needLocation: false,
@@ -83,18 +83,18 @@ test('a batched listing has the paths of all nameservices, and a refusal for eac
 });
 
 test('the lists of open files and of snapshottable directories have all nameservices', () => {
-  const { ask } = divided();
+  const { request } = divided();
   const open: string[] = [];
   for (let id = 0, hasMore = true; hasMore; ) {
-    const page = ask('listOpenFiles', { id, types: [OpenFilesTypeProto.ALL_OPEN_FILES], path: '/' });
+    const page = request('listOpenFiles', { id, types: [OpenFilesTypeProto.ALL_OPEN_FILES], path: '/' });
     open.push(...page.entries.map(({ path }) => path));
     id = page.entries.at(-1)?.id ?? 0;
     hasMore = page.hasMore;
   }
   assert.deepEqual(open, ['/m/f', '/s/m/f', ...NAMES.slice(1).map((name) => `/s/${name}`)]);
-  ask('mkdirs', { src: '/z', masked, createParent: true });
-  for (const snapshotRoot of ['/z', '/m']) ask('allowSnapshot', { snapshotRoot });
-  const listed = ask('getSnapshottableDirListing', {}).snapshottableDirList?.snapshottableDirListing;
+  request('mkdirs', { src: '/z', masked, createParent: true });
+  for (const snapshotRoot of ['/z', '/m']) request('allowSnapshot', { snapshotRoot });
+  const listed = request('getSnapshottableDirListing', {}).snapshottableDirList?.snapshottableDirListing;
   assert.deepEqual(
     listed?.map(({ dirStatus }) => Buffer.from(dirStatus.path).toString()),
     ['m', 'z'],
@@ -102,30 +102,30 @@ test('the lists of open files and of snapshottable directories have all nameserv
 });
 
 test('a spread directory can get an earlier time', () => {
-  const { ask } = divided();
-  ask('setTimes', { src: '/s', mtime: 1, atime: -1 });
-  assert.equal(ask('getFileInfo', { src: '/s' }).fs?.modification_time, 1);
+  const { request } = divided();
+  request('setTimes', { src: '/s', mtime: 1, atime: -1 });
+  assert.equal(request('getFileInfo', { src: '/s' }).fs?.modification_time, 1);
 });
 
-test('safe mode is entered and left in all nameservices, and is reported while one is away', () => {
-  const { federation, ask, root, third } = divided();
+test('safe mode is entered and left in all nameservices, and is reported while one is unavailable', () => {
+  const { federation, request, root, third } = divided();
   const states = () => federation.groups.map((group) => group.node(1).machine.state.safeMode);
-  assert.equal(ask('setSafeMode', { action: SafeModeActionProto.SAFEMODE_ENTER }).result, true);
+  assert.equal(request('setSafeMode', { action: SafeModeActionProto.SAFEMODE_ENTER }).result, true);
   assert.deepEqual(states(), [true, true, true]);
-  ask('saveNamespace', {});
-  ask('setSafeMode', { action: SafeModeActionProto.SAFEMODE_LEAVE });
+  request('saveNamespace', {});
+  request('setSafeMode', { action: SafeModeActionProto.SAFEMODE_LEAVE });
   assert.deepEqual(states(), [false, false, false]);
   federation.down.add(third);
   const call = (action: SafeModeActionProto) => federation.call('setSafeMode', { action }, {}, root);
   assert.equal(call(SafeModeActionProto.SAFEMODE_GET).response?.result, false);
   const { refusal } = call(SafeModeActionProto.SAFEMODE_ENTER);
-  assert.match(refusal?.message ?? '', /No leader answers in the nameservice ns3/);
+  assert.match(refusal?.message ?? '', /No leader responds in the nameservice ns3/);
 });
 
 test('renewLease waits for no other nameservice, a gathered call counts once, and inotify is refused', () => {
-  const { federation, ask, root } = divided();
+  const { federation, request, root } = divided();
   assert.deepEqual(root.node(1).call('renewLease', { clientName: 'c', namespaces: [] }).response, {});
-  ask('getContentSummary', { path: '/' });
+  request('getContentSummary', { path: '/' });
   const counts = federation.groups
     .flatMap(({ nodes }) => nodes.flatMap(({ services }) => services.activity.calls.of(5).operations))
     .filter(({ name }) => name === 'getContentSummary');
@@ -134,7 +134,7 @@ test('renewLease waits for no other nameservice, a gathered call counts once, an
 });
 
 test('another nameservice verifies tokens at the root group, and notices their end', () => {
-  const { federation, ask, root, second } = divided();
+  const { federation, request, root, second } = divided();
   const { tokens } = second.node(2).services;
   const answerOf = (start: (done: (result: unknown) => void) => void): unknown => {
     const results: unknown[] = [];
@@ -152,16 +152,16 @@ test('another nameservice verifies tokens at the root group, and notices their e
   federation.down.add(root);
   assert.deepEqual([verified(), revoked()], ['RetriableException', 'RetriableException']);
   federation.down.clear();
-  ask('cancelDelegationToken', { token, rfsOwner: 'alice' });
+  request('cancelDelegationToken', { token, rfsOwner: 'alice' });
   assert.deepEqual([verified(), revoked()], ['InvalidToken', true]);
   federation.until(() => tokens.hasEnded(token.identifier));
 });
 
 test('the fingerprint of a path changes with its owners, and not with other decisions', () => {
-  const { federation, ask } = divided();
+  const { federation, request } = divided();
   const fingerprints = () => ['/', '/s', '/m/f'].map((path) => scopeOf(federation.table, path).fingerprint);
   const before = fingerprints();
-  ask('rename', { src: '/m/f', dst: '/f' });
+  request('rename', { src: '/m/f', dst: '/f' });
   assert.deepEqual(fingerprints(), before);
   federation.move('/m', 'ns3');
   assert.deepEqual(
@@ -170,39 +170,39 @@ test('the fingerprint of a path changes with its owners, and not with other deci
   );
 });
 
-test('a rename between groups is an event in each, and users are told of events that have lost their directory', () => {
-  const { federation, ask, root, second } = divided();
+test('a rename between groups is an event in each, and users are notified of events that have lost their directory', () => {
+  const { federation, request, root, second } = divided();
   const from = federation.groups.map((group) => group.node(1).machine.appliedIndex + 1);
   const eventsOf = (group: TestGroup): string[] => {
     const { machine, services } = group.node(1);
-    const question = {
+    const query = {
       caller: new Caller('alice', [], false),
       below: '',
       from: from[federation.groups.indexOf(group)] ?? 0,
     };
-    const reader = new EventReader(services.clients.events, machine, question);
+    const reader = new EventReader(services.clients.events, machine, query);
     let text = '';
     while (!reader.isAtEnd) text += reader.read();
     return (text.match(/{.*}/g) ?? [])
       .map((line) => JSON.parse(line))
       .map(({ type, path, destination = '' }) => `${type} ${path} ${destination}`.trim());
   };
-  ask('rename', { src: '/m/f', dst: '/f' });
-  ask('mkdirs', { src: '/m/a/b', masked, createParent: true });
+  request('rename', { src: '/m/f', dst: '/f' });
+  request('mkdirs', { src: '/m/a/b', masked, createParent: true });
   federation.move('/m', 'ns3');
   assert.deepEqual(eventsOf(root), ['rename null /f']);
   assert.deepEqual(eventsOf(second), ['delete /m/f', 'mkdir /m/a', 'missed /m']);
 });
 
 test('a nameservice that has prepared a rename, and has missed its decision, begins no scan of the affected paths', () => {
-  const { federation, ask, second } = divided();
-  ask('mkdirs', { src: '/d', masked, createParent: true });
+  const { federation, request, second } = divided();
+  request('mkdirs', { src: '/d', masked, createParent: true });
   const leader = second.leader ?? assert.fail('no leader');
   const begin = (path: string) =>
     leader.services.federation.gatherer.beginPart({ path, ...scopeOf(federation.table, path) })?.code;
   const { epoch } = federation.table;
   federation.root.node(1).call('rename', { src: '/d', dst: '/m/d' }, { user: 'root', callId: 9000 });
-  federation.until(() => leader.machine.federation?.part.prepared !== undefined);
+  federation.until(() => leader.machine.federation?.participation.prepared !== undefined);
   federation.down.add(second);
   federation.until(() => federation.table.epoch > epoch);
   assert.deepEqual(['/', '/m', '/s/m'].map(begin), ['RetriableException', 'RetriableException', undefined]);

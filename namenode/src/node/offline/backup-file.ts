@@ -9,8 +9,9 @@ import type { Target } from './state-ends.js';
 const READ_BYTES = 1 << 20;
 
 /**
- * Checks the bytes of a backup, and gives each piece to `take` before it reads the next one. Throws like `BackupDecoder`.
- * @param name stands for the backup in messages
+ * Checks the bytes of a backup, and passes each chunk to `take` before it reads the next one. Throws like
+ * `BackupDecoder`.
+ * @param name identifies the backup in messages
  */
 export async function checkBackup(
   name: string,

@@ -26,7 +26,7 @@ async function copy(from: MemoryEngine, to: MemoryEngine, meanwhile: (phase: str
 test('an interrupted migration leaves a store that nobody uses, and the next one replaces its rows', async () => {
   const [first, second, target] = [await storeWith('a'), await storeWith('b'), new MemoryEngine()];
   await assert.rejects(copy(first, target, () => assert.fail('killed')));
-  await assert.rejects(remoteSource(target), /has not ended/);
+  await assert.rejects(remoteSource(target), /has not finished/);
   assert.deepEqual(await copy(second, target), { index: 7, rows: ROWS, hash: stateHash(second.rows) });
   assert.equal(stateHash(target.rows), stateHash(second.rows));
   assert.equal(target.rows.get(Uint8Array.of(0xff, 1)), undefined);
@@ -46,8 +46,8 @@ test('a namenode that still writes to the old store ends the migration', async (
 test('a new store that loses a row is not finished', async () => {
   const target = new MemoryEngine();
   const lose = () => target.rows.write((writer) => writer.delete(Buffer.from('a1')));
-  await assert.rejects(copy(await storeWith('a'), target, lose), /other rows than were written \(4999 of 5000\)/);
-  await assert.rejects(remoteSource(target), /has not ended/);
+  await assert.rejects(copy(await storeWith('a'), target, lose), /differ from those written \(4999 of 5000\)/);
+  await assert.rejects(remoteSource(target), /has not finished/);
 });
 
 test('rows that somebody else has put into the new store are not removed', async () => {

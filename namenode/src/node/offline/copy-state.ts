@@ -23,10 +23,10 @@ import {
   type Target,
 } from './state-ends.js';
 
-/** In place of a URL: LMDB in the name directory. */
+/** The value that selects LMDB in the name directory, used in place of a store URL. */
 export const LOCAL_STORE = 'local';
 
-/** Is told after each page how many rows have been copied, and then how many have been read back. */
+/** Called after each page with the number of rows copied, and later with the number read back. */
 export type MigrationProgress = (phase: 'copied' | 'checked', rows: number) => void;
 
 export interface Migrated {
@@ -133,14 +133,14 @@ export async function copyState(source: Source, target: Target, progress: Migrat
   const checked = await scan('checked', target.page);
   if (checked.hash !== copied.hash) {
     throw new Error(
-      `the new store returns other rows than were written (${checked.rows} of ${copied.rows}). Do not use it`,
+      `the rows read from the new store differ from those written (${checked.rows} of ${copied.rows}). Do not use the new store`,
     );
   }
   await target.finish(source.position);
   return { index: source.position.index, ...copied };
 }
 
-/** The journal must go on from the state. Otherwise the old store is a stale one, or that of another cluster. */
+/** The journal must continue from the state. Otherwise the old store is stale or belongs to another cluster. */
 function checkJournal(journal: Journal, directory: string, state: Position): void {
   const { firstIndex, lastIndex } = journal;
   const clusterId = rosterIn(journal)?.clusterId;

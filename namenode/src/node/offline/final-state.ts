@@ -15,13 +15,14 @@ import { settled } from '../storage/storage.js';
 import { copyState, openSource, withJournal } from './copy-state.js';
 import { localTarget, type Source } from './state-ends.js';
 
-/** In the first name directory, while `lifecycle` is open. */
+/** The name of the temporary copy in the first name directory. It exists while `lifecycle` is open. */
 const COPY = 'final-state';
 const BATCH_BYTES = 1 << 20;
 
 /**
- * The namespace of a stopped namenode with all entries of its journal, which after a crash are more than the store has. They
- * are applied to a copy, because a group may yet drop the last ones. A remote store is copied too. Throws StartRefused.
+ * Opens the namespace of a stopped namenode with all journal entries applied; after a crash, the journal is ahead of
+ * the store. The entries are applied to a copy of the store, because the group may still discard the last ones. A
+ * remote store is copied too. Throws StartRefused.
  */
 export async function openFinalState(
   config: Config,
@@ -38,7 +39,7 @@ export async function openFinalState(
     }
     const namespace = openStored(store);
     if (namespace === undefined)
-      throw new StartRefused(`${directories.first} has no file system of rfs. Check the configuration`);
+      throw new StartRefused(`${directories.first} does not contain an rfs file system. Check the configuration`);
     return { namespace, isSoleVoter: isSoleVoterIn(journal) };
   });
 }

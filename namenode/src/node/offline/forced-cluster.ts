@@ -10,7 +10,10 @@ import { JOURNAL } from '../storage/directories/files.js';
 
 /** A stopped namenode that has become the only member of its group. */
 export interface SoleMember extends ForcedCluster {
-  /** The file of the cluster secret. A missing one is made anew in the root group, and must be copied to the others. */
+  /**
+   * The file of the cluster secret. A missing secret is regenerated in the root group, and must be copied to the
+   * others.
+   */
   readonly secret: { readonly path: string; readonly is: 'kept' | 'new' | 'missing' };
 }
 
@@ -20,17 +23,19 @@ export interface NewLog {
   /** The first name directory. */
   readonly directory: string;
   readonly checkpoint: StoredCheckpoint | undefined;
-  /** Its first command. */
+  /** The first command of the new log. */
   readonly safeMode: CommandMessage<typeof CommandKind.SET_SAFE_MODE>;
 }
 
-/** Writes the journal with which the namenode of this configuration goes on alone; see `forceNewCluster`. */
+/**
+ * Writes the journal with which the namenode of this configuration continues as the only member; see `forceNewCluster`.
+ */
 export async function becomeSoleMember(
   config: Config,
   { clock, random }: OfflineEnv,
   { disk, directory, checkpoint, safeMode }: NewLog,
 ): Promise<SoleMember> {
-  const { node, further } = nodeConfigOf(config);
+  const { node, additional } = nodeConfigOf(config);
   const header = { timeMs: clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
   const command = new CommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, safeMode);
   const journal = { disk, directory: join(directory, JOURNAL), clock, random: random.fork('restore') };
@@ -40,7 +45,7 @@ export async function becomeSoleMember(
     );
   });
   const path = secretPath(config, directory);
-  const is = disk.exists(path) ? 'kept' : further === undefined ? 'new' : 'missing';
+  const is = disk.exists(path) ? 'kept' : additional === undefined ? 'new' : 'missing';
   if (is === 'new') openSecret(config, directory, true);
   return { ...forced, secret: { path, is } };
 }

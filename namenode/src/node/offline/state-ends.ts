@@ -25,7 +25,7 @@ import { settled } from '../storage/storage.js';
 /** The state that a store holds. */
 export type Position = Omit<Head, 'text' | 'undoEnd'>;
 
-/** Reads some rows of the namespace from this key on, in order; none at the end. */
+/** Reads a page of namespace rows in key order, starting at `from`. The page is empty at the end. */
 export type ReadPage = (from: Uint8Array) => Promise<readonly Row[]>;
 
 export interface Source {
@@ -33,7 +33,7 @@ export interface Source {
   readonly page: ReadPage;
 }
 
-/** The target begins empty, and no namenode uses it before `finish`. */
+/** The store that a state is copied to. It starts empty, and no namenode uses it before `finish`. */
 export interface Target {
   readonly page: ReadPage;
   /** Writes the rows that `fill` gives to `put`, which copies them. */
@@ -42,9 +42,9 @@ export interface Target {
 }
 
 const PAGE = { to: Uint8Array.of(0xff), reverse: false, maxRows: 4096, maxBytes: 2 << 20 };
-/** After the rows of the namespace come the undo rows and the heartbeat. */
+/** A key above all rows, including the undo rows and the heartbeat, which sort after the namespace. */
 const END_OF_ALL = Uint8Array.of(0xff, 0xff);
-/** So many bytes of rows wait for LMDB at most. It is faster with large transactions. */
+/** The maximum bytes of rows queued for LMDB, which is faster with large transactions. */
 const MAX_BACKLOG_BYTES = 16 << 20;
 
 export async function* pagesOf(page: ReadPage): AsyncGenerator<readonly Row[]> {
@@ -95,13 +95,13 @@ export async function localTarget(disk: Disk, directory: string): Promise<Target
   };
 }
 
-const changedMeanwhile = () =>
-  new StartRefused('somebody else writes to the remote store. Stop all namenodes, and run this again');
+const changedConcurrently = () =>
+  new StartRefused('another process is writing to the remote store. Stop all namenodes, and run this command again');
 
 function remotePages(engine: RemoteEngine, expectedHead: () => string | undefined, to = PAGE.to): ReadPage {
   return async (from) => {
     const { head, ranges } = await engine.read({ keys: [], ranges: [{ ...PAGE, from, to }] });
-    if ((head && textOf(head)) !== expectedHead()) throw changedMeanwhile();
+    if ((head && textOf(head)) !== expectedHead()) throw changedConcurrently();
     return ranges[0]!.rows;
   };
 }
@@ -127,17 +127,18 @@ export async function checkRemoteTarget(engine: RemoteEngine, replaces: boolean)
 }
 
 /**
- * The target must be empty, or hold what an interrupted migration or restore has left. That is removed.
- * @param replaces a namespace that is there is removed too
+ * Opens a remote store as the target of a copy. The store must be empty, or hold only the leftovers of an interrupted
+ * migration or restore, which are deleted.
+ * @param replaces also deletes an existing namespace
  */
 export async function remoteTarget(engine: RemoteEngine, replaces = false): Promise<Target> {
   let head = await checkRemoteTarget(engine, replaces);
   const isInterrupted = head?.startsWith(MIGRATING_HEAD) === true;
-  // The count goes on, so that a late commit of the interrupted migration finds another head.
+  // The count continues, so that a late commit of the interrupted migration finds a different head.
   let count = isInterrupted ? Number(head?.slice(MIGRATING_HEAD.length)) : 0;
   const commit = async (writes: readonly Write[], next = `${MIGRATING_HEAD} ${++count}`): Promise<void> => {
     if (!(await engine.commit(head === undefined ? head : bytesOf(head), bytesOf(next), writes)))
-      throw changedMeanwhile();
+      throw changedConcurrently();
     head = next;
   };
   const page = remotePages(engine, () => head);

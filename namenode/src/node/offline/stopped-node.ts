@@ -1,4 +1,4 @@
-// What the procedures on the state of a stopped namenode share.
+// Helpers for the offline procedures, which work on the state of a stopped namenode.
 
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
@@ -28,7 +28,7 @@ export async function whileStopped<Result>(
   return work(lifecycle).finally(() => lifecycle.close());
 }
 
-/** Undefined without a remote store. Throws StartRefused for one that a running group uses. */
+/** Opens the remote store; undefined if none is configured. Throws StartRefused if a running group uses the store. */
 export async function openRemote(
   config: Config,
   env: OfflineEnv,
@@ -40,7 +40,10 @@ export async function openRemote(
   return engine;
 }
 
-/** The lock on the name directory shows only that this one namenode has stopped. */
+/**
+ * Checks that no running namenode uses the remote store. The name directory's lock shows only that this one namenode
+ * has stopped.
+ */
 async function checkUnused(engine: RemoteEngine, clock: Clock): Promise<void> {
   if (!(await isInUse(engine, clock))) return;
   throw new StartRefused(
@@ -49,7 +52,7 @@ async function checkUnused(engine: RemoteEngine, clock: Clock): Promise<void> {
   );
 }
 
-/** Undefined for a store that is empty, or has only a part of a namespace. */
+/** The cluster whose namespace a store holds; undefined if the store is empty or the namespace is incomplete. */
 export async function clusterOfStore(engine: RemoteEngine): Promise<string | undefined> {
   const head = await readHead(engine);
   return head === undefined || head.startsWith(MIGRATING_HEAD) ? undefined : parseHead(head).clusterId;

@@ -14,7 +14,7 @@ import { localTarget } from './state-ends.js';
 
 /** The namespace of a backup, without a cluster. Its rows are unpacked in the directory for temporary files. */
 export class UnpackedBackup {
-  /** Only this user may read it, and `close` removes it. */
+  /** The temporary directory. Only this process's user may read it, and `close` removes it. */
   readonly directory: string;
   readonly backup: BackupSummary;
   /** One for each nameservice. */
@@ -25,7 +25,7 @@ export class UnpackedBackup {
     this.directory = directory;
   }
 
-  /** Throws StartRefused or NewerRelease. The caller must close it. */
+  /** Unpacks a backup. The caller must close the result. Throws StartRefused or NewerRelease. */
   static async open(file: string): Promise<UnpackedBackup> {
     const tables = new UnpackedBackup(await readBackup(file), await mkdtemp(join(tmpdir(), 'rfs-backup-')));
     try {

@@ -24,7 +24,8 @@ test('the address is that of this node, or of the file system when there is no n
 test('a namenode that does not know which one it is says so, and does not look for a host named like the nameservice', () => {
   assert.throws(
     () => rpcAddress(configOf(GROUP)),
-    (error) => error instanceof StartRefused && /^which namenode is this\?.*nn1, nn2/.test(error.message),
+    (error) =>
+      error instanceof StartRefused && /^cannot determine which namenode this is:.*nn1, nn2/.test(error.message),
   );
   assert.throws(
     () => rpcAddress(configOf({ ...GROUP, 'dfs.ha.namenode.id': 'nn7' }, 'nn7')),

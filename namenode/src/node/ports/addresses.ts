@@ -3,7 +3,7 @@ import { type Address, type Config, ConfigError, httpSchemeOf, namenodeOptions a
 import { StartRefused } from '@rfs/base/failure';
 import { ownNameservice } from '@rfs/client/namenodes';
 
-/** Where the namenode listens, and the address that it tells others. */
+/** Where the namenode listens, and the address that it advertises. */
 export interface Listening {
   readonly bindHost: string;
   readonly port: number;
@@ -41,7 +41,7 @@ export function serviceAddress(config: Config): Address | undefined {
   return { host: config.get(options.serviceBindHost) ?? address.host, port: address.port };
 }
 
-/** The address of an HTTP port; by default of the one that this node tells others. */
+/** The address of an HTTP port; by default of the one that this node advertises. */
 export function httpAddress(config: Config, scheme = httpSchemeOf(config)): Listening {
   const { host, port } = config.get(scheme === 'http' ? options.namenodeHttpAddress : options.namenodeHttpsAddress);
   return { bindHost: config.get(scheme === 'http' ? options.httpBindHost : options.httpsBindHost) ?? host, port, host };
@@ -57,8 +57,8 @@ function addressWithoutOwnSetting(config: Config): Address {
   const id = config.get(options.namenodeId);
   if (id === undefined) {
     throw new StartRefused(
-      `which namenode is this? Either none of the addresses of ${ids.join(', ')} belongs to this machine, or several ` +
-        `do. Correct ${address}.${nameservice}.*, or name this node with --id (${key})`,
+      `cannot determine which namenode this is: either none of the addresses of ${ids.join(', ')} belongs to this ` +
+        `machine, or several do. Correct ${address}.${nameservice}.*, or specify this node with --id (${key})`,
     );
   }
   const expected = `one of ${ids.join(', ')} is expected, with an address in ${address}.${nameservice}.*`;

@@ -9,10 +9,10 @@ import { oldestEvent } from '../../namespace/index.js';
 import type { Namenode } from './namenode.js';
 
 /** What the API shares with the other services of the HTTP port. */
-type Shared = Required<Pick<AdminApiOptions, 'view' | 'askPeer' | 'nameservices'>>;
+type Shared = Required<Pick<AdminApiOptions, 'view' | 'requestPeer' | 'nameservices'>>;
 
 /** Connects the admin API to the namenode. */
-export function adminApiOf(namenode: Namenode, { view, askPeer, nameservices }: Shared) {
+export function adminApiOf(namenode: Namenode, { view, requestPeer, nameservices }: Shared) {
   const { config, env, core, running } = namenode;
   return openAdminApi({
     ...clusterOptions(namenode),
@@ -20,7 +20,7 @@ export function adminApiOf(namenode: Namenode, { view, askPeer, nameservices }: 
     misses: core.machine.misses,
     feed: feedOf(namenode),
     view,
-    askPeer,
+    requestPeer,
     nameservices,
     service: running.services.service,
     callers: {
@@ -36,7 +36,7 @@ export function adminApiOf(namenode: Namenode, { view, askPeer, nameservices }: 
   });
 }
 
-/** The state of namenodes and datanodes, and what an operator can do with them. */
+/** The API's dependencies for the state and the administration of namenodes and datanodes. */
 function clusterOptions({ env, core, running }: Namenode) {
   const { activity, adminStates, federation } = running.services;
   return {
@@ -49,7 +49,7 @@ function clusterOptions({ env, core, running }: Namenode) {
       const others = table?.nameservices.filter(({ isRemoved }, number) => !isRemoved && number !== self) ?? [];
       return others.flatMap(({ members }) => members.map(({ http }) => http));
     },
-    orders: core.membershipManager,
+    groupAdmin: core.membershipManager,
     federation: federation.view,
     datanodes: {
       addressesOf: (word) =>
@@ -64,7 +64,7 @@ function clusterOptions({ env, core, running }: Namenode) {
   } satisfies Partial<AdminApiOptions>;
 }
 
-/** The long reads of the namespace. */
+/** The API's dependencies for long reads of the namespace. */
 function treeOptions({ core: { machine, blocks }, running }: Namenode) {
   const { scheduler, scans } = running.services.runtime;
   return {
@@ -84,7 +84,7 @@ function feedOf({ core: { machine }, running }: Namenode): AdminApiOptions['feed
       const reply = (_response: unknown, stateId = machine.appliedIndex): void => done(stateId);
       service.call('msync', {}, internalContext(caller.user), { reply, fail: done });
     },
-    open: (question) => new EventReader(events, machine, question),
+    open: (query) => new EventReader(events, machine, query),
     watch: (listener) => running.services.watchApplied(listener),
   };
 }

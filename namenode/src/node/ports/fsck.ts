@@ -41,7 +41,9 @@ export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
   );
 }
 
-/** The namenode's Kerberos principal is no proxy user, so it needs a token to act for a user. Throws FailureError. */
+/**
+ * The namenode's Kerberos principal is not a proxy user, so it needs a token to act for a user. Throws FailureError.
+ */
 function tokenFor(user: string, { config, env, running }: Namenode): TokenProto | undefined {
   if (user === env.user || !isSecure(config) || env.credentials?.certificate !== undefined) return undefined;
   return orThrow(running.services.tokens.issueStateless({ user, realUser: undefined }, DELEGATION_TOKEN_KIND, ''));

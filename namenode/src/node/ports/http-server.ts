@@ -30,9 +30,13 @@ export async function openHttpServer(
     started.reduce<FeatureStatus>((all, each) => Object.assign(all, each.status?.()), {}),
   );
   const authenticator = authenticatorOf(namenode);
-  const askPeer = peerRequests(config, env, authenticator);
-  const nameservices = new Nameservices({ gatherer: running.services.federation.gatherer, clock: env.clock, askPeer });
-  const { api, readTopReport, complete } = adminApiOf(namenode, { view, askPeer, nameservices });
+  const requestPeer = peerRequests(config, env, authenticator);
+  const nameservices = new Nameservices({
+    gatherer: running.services.federation.gatherer,
+    clock: env.clock,
+    requestPeer,
+  });
+  const { api, readTopReport, complete } = adminApiOf(namenode, { view, requestPeer, nameservices });
   const serving = servingNamenode(namenode, api, lifecycle);
   for (const feature of features) started.push((await feature.start?.(serving)) ?? {});
   const { plugin, paths, overviewAt } = complete(started);
@@ -57,9 +61,12 @@ export async function openHttpServer(
       openHttp({
         ...httpPorts(config, env, lifecycle),
         authenticator,
-        awaitTurn: (identity) =>
+        awaitAdmission: (identity) =>
           new Promise((resolve) =>
-            running.services.routing.callQueue.awaitTurn({ ...internalContext(identity.user), ...identity }, resolve),
+            running.services.routing.callQueue.awaitAdmission(
+              { ...internalContext(identity.user), ...identity },
+              resolve,
+            ),
           ),
         view,
         beans: callQueueBeans(running.services.routing.callQueue, rpc.port),

@@ -4,7 +4,7 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { HttpClient, reasonOf } from '@rfs/client/http';
 import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
-import type { AskPeer } from '../../endpoints/index.js';
+import type { RequestPeer } from '../../endpoints/index.js';
 import type { NamenodeEnv } from '../env.js';
 import { httpAddress, rpcAddress } from './addresses.js';
 
@@ -17,7 +17,7 @@ export function httpPorts(config: Config, env: NamenodeEnv, lifecycle: Lifecycle
   return httpPortsOf(config, { http: bound('http'), https: bound('https') }, env, lifecycle);
 }
 
-/** The names that the settings give to these ports. The first is the one that clients are told. */
+/** The configured host names of the HTTP ports. The first is advertised to clients. */
 export function httpHosts(config: Config): [string, ...string[]] {
   const { host } = httpAddress(config);
   const all = [httpAddress(config, 'http'), httpAddress(config, 'https'), rpcAddress(config)];
@@ -29,7 +29,7 @@ export function peerRequests(
   config: Config,
   { user: owner, credentials, log }: NamenodeEnv,
   authenticator: HttpAuthenticator,
-): AskPeer {
+): RequestPeer {
   const client = new HttpClient({ config, user: owner, credentials });
   const identity = { user: owner, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '' } as const;
   let lastWarning = '';
@@ -39,7 +39,7 @@ export function peerRequests(
     if (isFailure(token)) throw new FailureError(token);
     const caller = client.as({ user: login.identity.user, bearer: token });
     return caller.fetch(caller.urlOf(requireAddress(address), path), init).catch((error: Error) => {
-      // The console takes every error for a namenode that is down. These do not end by themselves.
+      // The console treats every error as a namenode that is down, but certificate errors persist, so they are logged.
       const reason = reasonOf(error);
       if (reason !== lastWarning && /certificate|trust store/i.test(reason)) {
         lastWarning = reason;

@@ -13,9 +13,7 @@ export interface PeerServerExtras extends Pick<RpcServerOptions, 'stateId' | 'on
   readonly add?: (table: ProtocolTable) => void;
 }
 
-/**
- * Opens the port where the members of the group talk to this one. Every caller there must prove that it is a member.
- */
+/** Opens the member port, for communication within the group. Every caller must authenticate as a member. */
 export async function openPeerServer(
   config: Config,
   { clock, log, tracer }: NamenodeEnv,
@@ -36,8 +34,8 @@ export async function openPeerServer(
       clock,
       tracer,
       secret: deps.secret,
-      // One connection carries the forwarded calls of all users. If it were not read, all would wait behind one of them.
-      // The sender limits these calls, and so does the call queue.
+      // One connection carries the forwarded calls of all users, so pausing it would block all users behind one. The
+      // sender and the call queue limit these calls instead.
       limits: { ...rpcLimitsFrom(config), maxCallsPerConnection: Number.POSITIVE_INFINITY },
       onMalformed: (client, message) => log.warn('closed a connection to the member port', { client, message }),
       ...more,
@@ -58,7 +56,7 @@ export async function openPeerServer(
   return server.port;
 }
 
-/** True when nobody has asked for a certain port, and no other member looks for this node. */
+/** True if no particular port is configured and no other member needs to find this node. */
 function mayUseAnyPort(config: Config, { nodeConfig, group }: RaftMember): boolean {
   return config.get(options.memberAddress) === undefined && nodeConfig.isAlone && group.members.length === 1;
 }

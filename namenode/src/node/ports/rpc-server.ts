@@ -33,15 +33,20 @@ export interface ListenAddress {
 export interface RpcEndpoint extends ListenAddress {
   readonly stats: Readonly<RpcServerStats>;
   connectionsByUser(): Record<string, number>;
-  /** Sends clients to the other namenodes. Resolves when all clients have been told, or after a short time limit. */
+  /**
+   * Redirects clients to the other namenodes. Resolves when all clients have been notified, or after a short timeout.
+   */
   retire(): Promise<void>;
 }
 
-/** Clients that send nothing for this long are not waited for. The Go client renews its lease every second. */
+/**
+ * When clients are redirected, those that send nothing for this long are not waited for. The Go client renews its lease
+ * every second.
+ */
 const RETIRE_MS = 1200;
 const UNREAD_BYTES_PER_USER = 64 << 20;
-/** Decoding so many calls takes about a slice of the call queue. */
-const USER_CALLS_PER_TURN = 512;
+/** Decoding this many calls takes about one time slice of the call queue. */
+const USER_CALLS_PER_ITERATION = 512;
 
 /** Opens the RPC ports for every protocol that a namenode speaks. */
 export async function openRpcServer(
@@ -104,7 +109,7 @@ export async function openRpcServer(
         limits: {
           ...rpcLimitsFrom(config),
           maxCallsPerUser: config.get(options.rpcCallsPerUser),
-          maxUserCallsPerTurn: USER_CALLS_PER_TURN,
+          maxUserCallsPerIteration: USER_CALLS_PER_ITERATION,
           maxPendingBytesPerUser: UNREAD_BYTES_PER_USER,
         },
         onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
@@ -134,7 +139,7 @@ export async function openRpcServer(
   watchFederation(metrics, machine, blocks, running.services.federation);
   if (core.state.remote) watchRemoteStore(metrics, core.state.remote);
   nodeMetrics.timeClients(running.services.activity.latencies);
-  const leaving = failure('StandbyException', 'This namenode stops; ask another one');
+  const leaving = failure('StandbyException', 'This namenode is stopping; use another one');
   return {
     host: listening.host,
     port: server.port,

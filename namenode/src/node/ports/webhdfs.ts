@@ -11,7 +11,7 @@ interface WebHdfsDeps {
   readonly authenticator: HttpAuthenticator;
   /** The other paths that the HTTP port serves, described in OpenAPI's format. */
   readonly otherPaths: Readonly<Record<string, object>>;
-  /** host:port of the RPC port, for others. */
+  /** The advertised host:port of the RPC port. */
   readonly rpcAddress: string;
 }
 

@@ -8,7 +8,7 @@ import type { StoreLocation } from '../../store/index.js';
 import { openLmdbView, RemoteViews } from '../../store/index.js';
 import type { ReaderThread } from './thread-reader.js';
 
-/** Passing such a page on takes the event loop about a millisecond. */
+/** Forwarding a page of this size takes the event loop about a millisecond. */
 const PAGE_BYTES = 1 << 20;
 
 const location = workerData as StoreLocation;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as defer } from 'node:timers/promises';
 import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import { DiskReserve } from './disk-reserve.js';
@@ -14,7 +14,7 @@ test('ordinary users are refused within the reserve, until space is freed on the
   const refusalWith = async (availableBytes: number, reusableBytes: number) => {
     Object.assign(disk, { availableBytes, reusableBytes });
     clock.advance(1000);
-    await nextTurn();
+    await defer();
     return reserve.refusal?.message;
   };
   await reserve.start();

@@ -5,25 +5,25 @@ import type { Logger } from '@rfs/base/log';
 import { failure, retriable } from '@rfs/protocol/exceptions';
 
 const CHECK_MS = 1000;
-/** Below this multiple of the reserve, the disk is checked ten times as often. */
+/** When the free space is below this multiple of the reserve, the disk is checked ten times as often. */
 const NEAR = 4;
-/** On a small disk, the reserve is at most this share. */
+/** The reserve is at most this fraction of the disk, which matters on small disks. */
 const MAX_SHARE = 0.25;
 
 export interface DiskReserveDeps {
   readonly clock: Clock;
   readonly logger: Pick<Logger, 'warn' | 'info'>;
-  /** The disk with the store. */
+  /** Measures the disk that holds the store. */
   readonly measure: () => Promise<DiskSpace>;
   /** The free space inside the store's file, which never shrinks. */
   readonly reusableBytes: () => number;
-  /** Is called when the reserve is reached, and when it is free again. */
+  /** Called when the reserve is reached, and when it is free again. */
   readonly onChange: (isLow: boolean) => void;
 }
 
 /**
- * Keeps the end of a namenode's disk for superusers, because a deletion needs space in the journal and in the store too
- * (NameNodeResourceChecker). HDFS enters safe mode instead, in which nothing can be deleted.
+ * Reserves the last free space on a namenode's disk for superusers, because a deletion needs space in the journal and
+ * in the store too (NameNodeResourceChecker). HDFS enters safe mode instead, in which nothing can be deleted.
  */
 export class DiskReserve {
   totalBytes = Number.POSITIVE_INFINITY;
@@ -40,12 +40,14 @@ export class DiskReserve {
     this.wantedBytes = wantedBytes;
   }
 
-  /** Checks the disk now and from then on. Only one check runs at a time, so a disk that hangs holds one thread. */
+  /**
+   * Checks the disk now and then periodically. Only one check runs at a time, so a hung disk blocks only one thread.
+   */
   async start(): Promise<void> {
     const { clock, measure, logger } = this.deps;
     const space = await measure().catch((error) => logger.warn('the free space of the disk cannot be read', { error }));
     if (this.isClosed) return;
-    const isNear = space !== undefined && this.judge(space.totalBytes, space.availableBytes);
+    const isNear = space !== undefined && this.evaluate(space.totalBytes, space.availableBytes);
     this.timer = clock.setTimer(isNear ? CHECK_MS / 10 : CHECK_MS, () => void this.start());
   }
 
@@ -55,7 +57,7 @@ export class DiskReserve {
   }
 
   /** Returns true when the reserve may be reached soon. */
-  private judge(totalBytes: number, availableBytes: number): boolean {
+  private evaluate(totalBytes: number, availableBytes: number): boolean {
     const { reusableBytes, logger, onChange } = this.deps;
     this.totalBytes = totalBytes;
     const reserveBytes = Math.min(this.wantedBytes, totalBytes * MAX_SHARE);

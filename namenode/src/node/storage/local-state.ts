@@ -38,7 +38,10 @@ function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () 
   };
 }
 
-/** Throws StartRefused for a store of another cluster or log. The replicator refuses one that the journal does not reach. */
+/**
+ * Throws StartRefused for a store of another cluster or log. A gap between the store and the journal is detected by the
+ * replicator.
+ */
 function checkBelongsTo(journal: OpenedJournal, machine: StateMachine, directory: string): void {
   const { appliedIndex: index, appliedTerm: term, groupId } = machine;
   if (index === 0 || index < journal.firstIndex - 1 || index > journal.lastIndex) return;
@@ -50,7 +53,7 @@ function checkBelongsTo(journal: OpenedJournal, machine: StateMachine, directory
   );
 }
 
-/** The start does not wait for it, because a large store takes minutes. */
+/** Starts to read the store into the page cache. Startup does not wait for it, because a large store takes minutes. */
 function beginWarmUp(path: string, { env, lifecycle }: StateDeps): void {
   const stop = new AbortController();
   const ended = warmUp(path, stop.signal).then(

@@ -6,7 +6,8 @@ import type { RemoteStore } from '../../store/index.js';
 
 /**
  * Proposes a command only when its rows are in the cache. A command that is committed and then cannot get its rows
- * holds up all entries behind it, and with them all reads. So while the store is away, such commands are refused here.
+ * blocks all later entries, and with them all reads. So while the store is unavailable, such commands are refused
+ * before they are proposed.
  */
 export class PrefetchingLog implements ReplicatedLog {
   readonly loop: ReplicatedLog['loop'];
@@ -32,7 +33,7 @@ export class PrefetchingLog implements ReplicatedLog {
     const prefetch = (): void => {
       const isComplete = this.prefetcher.read(data);
       const mayStall = store.error !== undefined && (!isComplete || store.isHalfFull);
-      // The facts in a command are those of the leader that made it.
+      // The values that the leader put into a command are valid only in that leader's term.
       if (mayStall || replicator.term !== term) fail(storeUnavailable());
       else replicator.propose(data, sink);
     };

@@ -91,18 +91,18 @@ test('an entry and a call with hundreds of misses let the event loop run in betw
     assert.deepEqual(results, local.apply([next]));
 
     const reader = open();
-    let isAnswered = false;
+    let hasResponse = false;
     const call = (): void => {
       const before = reader.store.counters.reads;
       try {
-        isAnswered = getFileInfo(reader.machine.tree, callerOf('root'), DEEP_PATH) !== undefined;
+        hasResponse = getFileInfo(reader.machine.tree, callerOf('root'), DEEP_PATH) !== undefined;
       } finally {
         assert.ok(reader.store.counters.reads - before <= mostWaits);
       }
     };
     withRows(reader.store.misses, call, { fail: ({ message }) => assert.fail(message) });
     replicas.run();
-    assert.ok(isAnswered);
+    assert.ok(hasResponse);
   }
 });
 

@@ -7,8 +7,8 @@ import { hasEntry } from '../../consensus/journal/index.js';
 import type { LogEntry } from '../../consensus/raft/index.js';
 import {
   type Applier,
+  type Defer,
   isSoleVoterIn,
-  type NextTurn,
   type OpenedJournal,
   type Replicator,
   rosterIn,
@@ -17,9 +17,12 @@ import { COMMAND_ENTRY, Prefetcher, PreparedState, type StateMachine } from '../
 import type { RemoteStore } from '../../store/index.js';
 import type { StateListener } from './state.js';
 
-/** The pause after the store did not answer, and between two checks whether this replica was overtaken. */
+/**
+ * The retry delay after the store did not respond, and the interval between checks whether the remote checkpoint has
+ * overtaken this member.
+ */
 const PAUSE_MS = 500;
-/** The round trips that are spent on the rows of a whole batch before it is applied. */
+/** The number of round trips spent prefetching the rows of a batch before it is applied. */
 const PREFETCH_ROUNDS = 4;
 
 export interface RemoteApplierDeps {
@@ -29,15 +32,16 @@ export interface RemoteApplierDeps {
   /** No other member is configured. */
   readonly isAlone: boolean;
   readonly clock: Clock;
-  readonly defer: NextTurn;
+  readonly defer: Defer;
   readonly log: Pick<Logger, 'info' | 'warn'>;
   readonly fatal: (error: Error) => void;
 }
 
 /**
  * Applies the log to a state machine on a remote store. The store is shared, so its state can be ahead of this member's
- * log: after a start, and after a jump to the newest checkpoint. The entries that the state has already are skipped.
- * Until the log has reached the state of the start, that state may be of another log, and nothing may be answered from it.
+ * log after startup or after a jump to the newest remote checkpoint. Entries that the state already contains are
+ * skipped. Until the log has caught up with the state found at startup, that state may belong to another log, and no
+ * call may be served from it.
  */
 export class RemoteApplier implements Applier {
   /** The last entry that was applied or skipped. */
@@ -47,17 +51,17 @@ export class RemoteApplier implements Applier {
   /** The state is known to belong to the group's log. */
   isVerified = true;
   private member: Pick<Replicator, 'leading' | 'leader' | 'self' | 'term'> | undefined;
-  /** The last entry of the state at the start. */
+  /** The log index of the state at startup. */
   private openedIndex = 0;
   private clusterId: () => string = () => '';
-  /** After a batch could not get a row: when it is tried again at the latest, in monotonic ms. */
+  /** The latest time at which a batch that could not read a row is retried, in monotonic ms. */
   private retryMs = Number.NEGATIVE_INFINITY;
-  /** The last batch had misses, so the next one probably has too. */
+  /** True if the last batch had cache misses, so that the next one probably has too. */
   private isCold = false;
   /** How often the next batch has been rolled back because of a miss. */
   private attempts = 0;
   private isJumping = false;
-  /** The journal was reset to this index, and the replicator waits until the state has got there. */
+  /** The journal was reset to this index, and the replicator waits until the state has reached it. */
   private reset: { readonly index: LogIndex; readonly done: () => void } | undefined;
   private timer: Timer | undefined;
   private isClosed = false;
@@ -88,7 +92,7 @@ export class RemoteApplier implements Applier {
     this.isVerified = hasEntry(journal, { index, term });
   }
 
-  /** @param clusterId that of the log; empty while this member has no group */
+  /** @param clusterId the cluster id in the log; empty while this member has no group */
   start(replicator: Replicator, clusterId: () => string, pace: { intervalMs: number; undoRows: number }): void {
     const { store, machine } = this.deps;
     this.member = replicator;
@@ -130,26 +134,32 @@ export class RemoteApplier implements Applier {
     this.deps.listener.applied();
   }
 
-  /** All that a store holds was committed before it was opened. So a read index from after that must reach it. */
+  /**
+   * Everything in the store was committed before it was opened, so a later read index must be at least the store's
+   * index.
+   */
   private verifyWithLeader(replicator: Replicator): void {
-    let isAsking = false;
-    const ask = (): void => {
-      if (isAsking || this.isVerified || this.isClosed || replicator.leader === 0) return;
-      isAsking = true;
+    let isRequesting = false;
+    const request = (): void => {
+      if (isRequesting || this.isVerified || this.isClosed || replicator.leader === 0) return;
+      isRequesting = true;
       replicator.readIndex({
         readable: (index) => {
           if (index < this.openedIndex) this.deps.fatal(otherLog(this.openedIndex));
         },
         refused: () => {
-          isAsking = false;
-          this.deps.clock.setTimer(PAUSE_MS, ask);
+          isRequesting = false;
+          this.deps.clock.setTimer(PAUSE_MS, request);
         },
       });
     };
-    replicator.watch(ask);
+    replicator.watch(request);
   }
 
-  /** Another cluster may also get into the store later: when two begin with an empty one, or a host name is redirected. */
+  /**
+   * Checks that the store still belongs to this cluster. That can change after startup: if two clusters begin with the
+   * same empty store, or if a host name is redirected.
+   */
   private checkCluster(): StartRefused | undefined {
     const stored = this.deps.store.checkpoints.newest.clusterId;
     const ours = this.clusterId();
@@ -160,8 +170,8 @@ export class RemoteApplier implements Applier {
     const { appliedIndex, appliedTerm } = this.deps.machine;
     const { index, term } = entries.at(-1) as LogEntry;
     const { member } = this;
-    // What a leader proposes cannot be in the store before the leader has applied it. Nor can the first entry of its term
-    // have been there before it was elected.
+    // An entry that a leader proposes cannot be in the store before the leader has applied it. Nor can the first entry
+    // of the leader's term have been in the store before its election.
     const isOwnTerm = member !== undefined && member.leader === member.self && member.term === term;
     const isOwn = member?.leading === true || (isOwnTerm && index <= this.openedIndex);
     if (isOwn || term > appliedTerm || (index === appliedIndex && term !== appliedTerm)) {
@@ -212,7 +222,9 @@ export class RemoteApplier implements Applier {
     else fatal(refusal);
   }
 
-  /** Jumps if that is needed. A leader that is overtaken has been deposed, and first has to learn that. */
+  /**
+   * Jumps to the newest remote checkpoint if needed. An overtaken leader has been deposed, and must first step down.
+   */
   private catchUp(): void {
     const { store, machine } = this.deps;
     const { reset } = this;
@@ -246,10 +258,11 @@ export class RemoteApplier implements Applier {
       else if (!isReady) defer(step);
       else if (other.checkpoints.applied.index < minIndex) fatal(tooOld(other.checkpoints.applied.index, minIndex + 1));
       else {
-        // Both in one iteration of the event loop, so that no read sees the rows of one state with the memory of another.
+        // The store and the in-memory state are swapped in one event-loop iteration, so that no read sees a mix of two
+        // states.
         store.exchange(other);
         machine.reload(prepared as PreparedState);
-        log.info('went on from the newest checkpoint of the remote store', { index: machine.appliedIndex });
+        log.info('resumed from the newest checkpoint of the remote store', { index: machine.appliedIndex });
         listener.replaced(() => {
           this.isJumping = false;
           this.catchUp();
@@ -269,7 +282,7 @@ function otherCluster(stored: string, ours: string): StartRefused {
 function incomplete(index: number, headIndex: number): StartRefused {
   return new StartRefused(
     `the remote store is incomplete: its rows are those of log entry ${index}, and its head says ${headIndex}. ` +
-      'Wait until its restore has ended, or restore it again',
+      'Wait until its restore has finished, or restore it again',
   );
 }
 
@@ -284,7 +297,7 @@ function tooOld(index: number, firstIndex: number): StartRefused {
 function otherLog(index: number): StartRefused {
   return new StartRefused(
     `the remote store holds log entry ${index}, which is not in the log of this namenode: the store is a copy on ` +
-      'which another group has worked, or the name directory is new or was restored. Check rfs.store. If no other namenode uses the store any more, go on from its content with ' +
-      'rfs restore --in-place',
+      'which another group has worked, or the name directory is new or was restored. Check rfs.store. If no other ' +
+      'namenode uses the store any more, recover from its content with rfs restore --in-place',
   );
 }

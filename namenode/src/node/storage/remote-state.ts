@@ -12,14 +12,19 @@ import type { NamenodeState, StateDeps } from './state.js';
 import { markRemote } from './state-directory.js';
 import { settled } from './storage.js';
 
-/** With a checkpoint every 300 ms, they reach back 20 minutes. Under a heavy load they take up to 1 GB. */
+/**
+ * The number of undo rows. With a checkpoint every 300 ms, they cover 20 minutes, and under heavy load take up to 1 GB.
+ */
 const UNDO_ROWS = 4096;
-/** A checkpoint has whole batches, and one that takes longer than `rfs.store.timeout` is never written. */
+/**
+ * The size limit of a batch. A checkpoint consists of whole batches, and a checkpoint that takes longer than
+ * `rfs.store.timeout` is never written.
+ */
 const MAX_BATCH_BYTES = 1 << 20;
-/** An idle namenode does not ask the store for its head more often than this. */
+/** An idle namenode does not poll the store's head more often than this. */
 const MIN_INTERVAL_MS = 20;
 
-/** A start waits so long for a store that does not answer. */
+/** How long startup waits for an unresponsive store. */
 const START_WAIT_MS = 120_000;
 const START_RETRY_MS = 500;
 
@@ -27,7 +32,7 @@ export function engineSettings(config: Config): EngineSettings {
   return {
     url: config.get(options.store),
     timeoutMs: config.get(options.storeTimeoutMs),
-    nameservice: nodeConfigOf(config).further?.name,
+    nameservice: nodeConfigOf(config).additional?.name,
   };
 }
 
@@ -79,14 +84,14 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
   };
 }
 
-/** Unlike the blocking reads that follow, this lets the process hear signals and tell why it waits. */
+/** Unlike the blocking reads that follow, this wait lets the process handle signals and log why it is waiting. */
 async function awaitStore(connection: Connection, { clock, log }: NamenodeEnv): Promise<void> {
   const endMs = clock.monotonicMs() + START_WAIT_MS;
   for (let logged = ''; ; ) {
     const result = await new Promise((resolve) => connection.read({ keys: [], ranges: [] }, resolve));
     if (!(result instanceof Error)) return;
     if (clock.monotonicMs() >= endMs) {
-      throw new StartRefused(`the remote store does not answer: ${result.message}. Start it, or check rfs.store`);
+      throw new StartRefused(`the remote store does not respond: ${result.message}. Start it, or check rfs.store`);
     }
     if (result.message !== logged) log.warn('waiting for the remote store', { reason: result.message });
     logged = result.message;

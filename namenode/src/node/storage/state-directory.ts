@@ -13,13 +13,16 @@ import { makeLmdbStore, removeLmdbStore } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
 import { JOURNAL, NODE_FILES, removeDurably } from './directories/files.js';
 
-/** From now on, `openStateDirectory` refuses this directory. A forgotten `rfs.store` would leave the remote store behind. */
+/**
+ * Marks the directory so that `openStateDirectory` refuses it. Otherwise omitting `rfs.store` would abandon the remote
+ * store.
+ */
 export function markRemote(directory: string): void {
   const path = join(directory, NODE_FILES.remoteStore);
   if (readPrivateText(path) === undefined) writePrivateFile(path, 'This namenode does not start without rfs.store.\n');
 }
 
-/** The namespace is in this directory again. */
+/** Removes the marker of `markRemote`, because the namespace is in this directory again. */
 export function unmarkRemote(disk: Disk, directory: string): void {
   removeDurably(disk, directory, NODE_FILES.remoteStore);
 }

@@ -1,19 +1,19 @@
 import { basename, dirname, join } from 'node:path';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import type { NextTurn } from '../../consensus/replicator/index.js';
+import type { Defer } from '../../consensus/replicator/index.js';
 import { removedName, type StateEngine } from '../../consensus/state-transfer/index.js';
 import { appliedIn, PreparedState, type StateMachine } from '../../namespace/index.js';
 import { discardLmdbStore, type ExchangeableStore, LMDB_FILE, openLmdbStore } from '../../store/index.js';
-import { inMirrors, type Mirrors } from './directories/mirrored-disk.js';
+import { inRedundantDirectories, type RedundantDirectories } from './directories/redundant-disk.js';
 
 /** The LMDB store under the namespace, as the code that installs snapshots uses it. */
 export function lmdbEngine(
   store: ExchangeableStore,
-  directories: Mirrors,
+  directories: RedundantDirectories,
   machine: StateMachine,
   replaced: (done: () => void) => void,
-  defer: NextTurn,
+  defer: Defer,
   log: Pick<Logger, 'warn'>,
 ): StateEngine {
   let removed = 0;
@@ -52,7 +52,7 @@ export function lmdbEngine(
       discard(directory);
       // Snapshots for other members are only in the first directory.
       if (dirname(directory) !== directories.first) return;
-      inMirrors(directories, (mirror) => discard(join(mirror, basename(directory))));
+      inRedundantDirectories(directories, (mirror) => discard(join(mirror, basename(directory))));
     },
   };
 }

@@ -8,11 +8,14 @@ import type { NamenodeEnv } from '../env.js';
 import type { RaftMember, RaftMemberDeps } from '../group.js';
 import type { NameDirectories } from './directories/name-directories.js';
 
-/** Is notified of changes of the state. There are none before the replicator starts. */
+/** Receives notifications of changes of the state. There are none before the replicator starts. */
 export interface StateListener {
   /** A batch of the log was applied. */
   readonly applied: () => void;
-  /** The whole state was replaced, which no events report. `done` may be called later. */
+  /**
+   * Called when the whole state was replaced, for which there are no change events. `done` may be called
+   * asynchronously.
+   */
   readonly replaced: (done: () => void) => void;
 }
 
@@ -31,16 +34,16 @@ export interface StateDeps {
 export interface NamenodeState {
   readonly store: Store;
   readonly machine: StateMachine;
-  /** The same store, if it is a remote one. */
+  /** `store`, if it is a remote store. */
   readonly remote?: RemoteStore;
   /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
   readonly location: StoreLocation;
   /** The free space inside the file of a local store. */
   readonly reusableBytes?: () => number;
   readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
-  /** False while a remote store is ahead of the journal, and may be that of another log. */
+  /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;
-  /** The log index of the oldest copy of the store in a further name directory; infinite without one. */
+  /** The log index of the oldest copy of the store in a redundant name directory; infinite without one. */
   checkpointIndex(): number;
   /** Called when the journal is open. Returns the log that takes the proposals. */
   attach(member: RaftMember): ReplicatedLog;

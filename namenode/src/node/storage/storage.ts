@@ -5,9 +5,9 @@ import type { StateMachine } from '../../namespace/index.js';
 
 /** What the store holds durably. */
 export interface Stored {
-  /** The index of the last entry of the journal that it contains. */
+  /** The index of the last journal entry that the store contains. */
   readonly storedIndex: number;
-  /** When this was seen. Wall clock, ms since the epoch. */
+  /** When `storedIndex` was observed. Wall clock, ms since the epoch. */
   readonly storedMs: number;
 }
 
@@ -25,7 +25,7 @@ export class JournalTrimmer {
   private timer: Timer | null = null;
   private last: Stored;
 
-  /** @param intervalMs how often the store is asked to become durable, so that the journal can be cut */
+  /** @param intervalMs how often the store is made durable, so that the journal can be truncated */
   constructor(
     store: Store,
     machine: StateMachine,

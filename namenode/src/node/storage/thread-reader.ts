@@ -15,7 +15,7 @@ export interface ReaderThread {
 
 const THREAD = new URL('./backup-thread.js', import.meta.url);
 
-/** A reader with a thread of its own, which reads what is durable of the store. The event loop only passes pages on. */
+/** Reads the durable state of the store in a worker thread. The event loop only forwards the pages. */
 export class ThreadReader implements StateReader {
   private readonly whenDurable: (done: (error: Error | null) => void) => void;
   private readonly thread: Child<ReaderThread>;

@@ -1,12 +1,14 @@
 import { RingBuffer } from '@rfs/base/collections';
 import type { Throttle, Timer } from '@rfs/base/env';
 
-/** The estimate for a call of a user without a history. */
+/** The minimum estimated duration of a call, which also applies to a user without a history. */
 const MIN_CALL_MS = 0.005;
-/** The average cost of a call covers about this many calls, or this much time if that is reached first. */
+/**
+ * The average duration of a user's calls covers about this many calls, or RECENT_MS of work if that is reached first.
+ */
 const RECENT_CALLS = 1024;
 const RECENT_MS = 50;
-/** Creating a directory takes about this long, and each second character of a path can name a new one. */
+/** The estimated time to create one directory. A path can name a new directory with every second character. */
 const DIRECTORY_MS = 0.005;
 const LONG_PATH_LENGTH = 256;
 
@@ -16,22 +18,28 @@ export class Account<Call = unknown> {
   readonly waiting = new RingBuffer<Call>();
   /** The memory of the waiting calls. */
   waitingBytes = 0;
-  /** The cost so far, divided by the weight. Of all users who wait, the one with the lowest value is next. */
+  /**
+   * The user's virtual time: the cost so far, divided by the weight. The waiting user with the lowest value is served
+   * next.
+   */
   virtualMs = 0;
-  /** The cost since this account exists, and the same with decay. */
+  /** The user's total cost since the account was created, without and with decay. */
   totalMs = 0;
   decayedMs = 0;
   level = 0;
   weight = 1;
   /** True for a superuser or service user. */
   isPrivileged = false;
-  /** The estimated cost of the calls that have begun and have no answer. */
+  /** The estimated cost of the calls that have begun and have not completed. */
   reservedMs = 0;
-  /** Counts how often all reservations have expired. */
+  /**
+   * The generation of `reservedMs`, incremented whenever the `expiry` timer resets it to 0. A call that began in an
+   * earlier epoch does not subtract its reservation when it completes.
+   */
   epoch = 0;
-  /** Set while the user must wait for answers. It makes the reservations expire. */
+  /** Set while the user's calls in flight block the next call. The timer resets `reservedMs`. */
   expiry: Timer | undefined = undefined;
-  /** An operator's limit, in calls per second, and the timer that ends a pause for it. */
+  /** The rate limit set by an operator, in calls per second, and the timer that resumes the throttled user. */
   throttle: Throttle | undefined = undefined;
   pause: Timer | undefined = undefined;
   private recentMs = 0;
@@ -41,12 +49,12 @@ export class Account<Call = unknown> {
     this.user = user;
   }
 
-  /** True when nothing would be lost with this account, apart from its cost. */
+  /** True if the account has no waiting calls, throttle or expiry timer, so that discarding it loses only its cost. */
   get isIdle(): boolean {
     return this.waiting.length === 0 && this.throttle === undefined && this.expiry === undefined;
   }
 
-  /** The namenode has worked for `ms` for this user, which costs `costMs`. */
+  /** Charges the user for `ms` of work at a cost of `costMs`. */
   charge(ms: number, costMs: number): void {
     this.recentMs += ms;
     this.totalMs += costMs;
@@ -54,12 +62,15 @@ export class Account<Call = unknown> {
     this.virtualMs += costMs / this.weight;
   }
 
-  /** Users who have just begun to wait have the same virtual time. Then the weight decides, and then the recent cost. */
-  goesBefore(other: Account): boolean {
+  /**
+   * Whether this user is served before `other`. The lower virtual time goes first; ties go to the higher weight, and
+   * then to the lower recent cost.
+   */
+  precedes(other: Account): boolean {
     return (other.virtualMs - this.virtualMs || this.weight - other.weight || other.decayedMs - this.decayedMs) > 0;
   }
 
-  countAnswer(): void {
+  countResponse(): void {
     if (++this.recentCalls < RECENT_CALLS && this.recentMs < RECENT_MS) return;
     this.recentCalls /= 2;
     this.recentMs /= 2;

@@ -138,7 +138,7 @@ test('deep paths enter the log one at a time, so that the changes of others are 
   unanswered[0]?.reply({});
   turns(5);
   assert.equal(callsOf('deep'), 2);
-  // A call that never gets its answer does not stop its user.
+  // A call that never gets its response does not stop its user.
   clock.advance(50);
   turns(5);
   assert.equal(callsOf('deep'), 3);
@@ -177,7 +177,7 @@ test('a throttled user gets their rate until the throttle ends, and a superuser 
   assert.equal(queue.length, 0);
 });
 
-test('only the user with too many or too large waiting calls is told to try again', () => {
+test('only the user with too many or too large waiting calls gets a retriable error', () => {
   const { call, refused, queue } = namenode({ backoffAtCalls: 100 });
   call('many', { ms: 10, count: 102 });
   call('large', { count: 17, requestBytes: 4 << 20 });
@@ -193,7 +193,7 @@ test('the waiting HTTP requests of a throttled user count with the memory of the
   queue.setThrottles(new Map([['eve', 1]]));
   const refusals = new Set<string>();
   for (let i = 0; i < 2000; i++)
-    queue.awaitTurn(internalContext('eve'), (refusal) => refusal && refusals.add(refusal.code));
+    queue.awaitAdmission(internalContext('eve'), (refusal) => refusal && refusals.add(refusal.code));
   assert.deepEqual([...refusals], ['RetriableException']);
   assert.ok(queue.length > 1000 && queue.length <= 1024, `${queue.length} requests wait`);
 });

@@ -11,23 +11,26 @@ import type { CallQueueSettings } from './settings.js';
 import { mayEndThrottle } from './throttles.js';
 
 /**
- * `sliceMs`: the time for calls in one turn of the event loop. `windowMs`: the estimated cost of one user's calls that
- * may be unanswered. A user who is alone gets more of both, so that more calls share a write to a socket or the journal.
+ * `sliceMs`: the time for calls in one event-loop iteration. `windowMs`: the maximum estimated cost of one user's calls
+ * in flight. A user without competitors gets more of both, so that more calls share a write to a socket or the journal.
  */
 const SHARED = { sliceMs: 1, windowMs: 3 };
 const ALONE = { sliceMs: 5, windowMs: 20 };
-/** The namenode counts as shared for this long after it has gone from one user to another. */
+/** The namenode counts as shared for this long after it has switched from one user to another. */
 const SHARED_FOR_MS = 10_000;
-/** The user who is next keeps the turn for this long, so that the search for them is rare. */
+/** The selected user is served for this long, so that selections are infrequent. */
 const QUANTUM_MS = 0.1;
-/** A call that is unanswered for this long waits for something else than the CPU, such as a datanode. */
+/** A call that is in flight for this long is waiting for something other than the CPU, such as a datanode. */
 const RESERVATION_MS = 50;
 /**
- * The most cost that a user must make up for when they begin to wait. A pause of the whole process is charged to whoever
- * is being served, and would otherwise keep them behind the others for as long again.
+ * The maximum debt that a user carries when they begin to wait. A pause of the whole process is charged to the user
+ * being served, and would otherwise delay that user for as long again.
  */
 const MAX_DEBT_MS = 100;
-/** The memory of the waiting calls of one user, and of all. Beyond the second, only a user's first call may wait. */
+/**
+ * Memory limits for the waiting calls of one user and of all users. Beyond either limit, a call is queued only if its
+ * user has no waiting call.
+ */
 const MAX_USER_BYTES = 64 << 20;
 const MAX_BYTES = 512 << 20;
 
@@ -41,7 +44,7 @@ export interface CallQueueDeps {
   readonly isSuperuser: (user: string) => boolean;
 }
 
-/** What has happened at one priority level since the start. */
+/** The statistics of one priority level since startup. */
 export interface CallQueueCounts {
   /** The calls that have begun, the ms that they waited, and the ms that it took to begin them. */
   calls: number;
@@ -53,13 +56,13 @@ export interface CallQueueCounts {
 
 /**
  * Shares the namenode's time between users by weighted fair queueing on the measured cost of their calls
- * (docs/explanation/decisions/namenodes/fair-call-queue.md). A call begins at once while nobody waits and the turn has
- * time left.
+ * (docs/explanation/decisions/namenodes/fair-call-queue.md). A call begins at once if no call is waiting and the time
+ * slice is not used up.
  */
 export class FairCallQueue {
   /** The number of waiting calls. */
   length = 0;
-  /** Counts how often the settings were set. */
+  /** Incremented whenever the settings are applied. */
   revision = 1;
   /** The calls per second of the throttled users. */
   throttles: ReadonlyMap<string, number> = new Map();
@@ -69,13 +72,16 @@ export class FairCallQueue {
   /** The users who have a waiting call that may begin. */
   private readonly ready = new Set<Account>();
   private waitingBytes = 0;
-  /** The `virtualMs` of the user who was chosen last. A user who was idle has no credit from before it. */
+  /**
+   * The `virtualMs` of the user who was selected last. A user who was idle starts no lower, so idle time earns no
+   * credit.
+   */
   private virtualMs = 0;
-  /** The time that was charged in this turn. */
-  private turnMs = 0;
-  private isTurnEndDeferred = false;
-  /** Who pays for the time from `sinceMs` on, and how much for each ms. */
-  private payer: Account | undefined;
+  /** The time charged in this event-loop iteration. */
+  private iterationMs = 0;
+  private isIterationEndDeferred = false;
+  /** The account that is charged from `sinceMs` on, and the price per ms. */
+  private chargedAccount: Account | undefined;
   private price = 1;
   private sinceMs = 0;
   private lastCaller: Account | undefined;
@@ -97,9 +103,12 @@ export class FairCallQueue {
     return [...this.scheduler.accounts];
   }
 
-  /** Gives a call to `proceed`, now or when it is its turn. Refuses it with RetriableException if too many wait. */
+  /**
+   * Passes a call to `proceed`, now or when it is scheduled. Refuses it with RetriableException if too many calls wait.
+   */
   admit(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>, proceed: Proceed) {
-    // A renewal is the heartbeat of a client. It costs no more than queueing it would.
+    // A lease renewal is a client's heartbeat. It bypasses the queue, because serving it costs no more than queueing
+    // it.
     if (method === 'renewLease') return proceed(method, request, context, sink);
     const account = this.scheduler.accountOf(context.user);
     if (account.throttle !== undefined && mayEndThrottle(method, request) && this.deps.isSuperuser(account.user)) {
@@ -107,43 +116,49 @@ export class FairCallQueue {
     }
     const Kind = sink.replyBytes === undefined ? QueuedCall : QueuedBytesCall;
     const call = new Kind(account, method, request as object, context, sink, proceed, this.answered);
-    const isFree = this.ready.size === 0 && this.turnMs < this.limits.sliceMs;
+    const isFree = this.ready.size === 0 && this.iterationMs < this.limits.sliceMs;
     if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call);
     else if (this.hasRoomFor(account)) this.enqueue(call);
     else {
       this.countsOf(account.level).refused++;
-      sink.fail(failure('RetriableException', `Server too busy: ${account.waiting.length} calls of this user wait`));
+      sink.fail(failure('RetriableException', `Server too busy: this user has ${account.waiting.length} queued calls`));
     }
   }
 
-  /** The same function, whose time is charged to the caller. For the part of a call that may run after a wait. */
+  /** Wraps a function so that its time is charged to the caller. For the steps of a call that may run after a wait. */
   metered(serve: Proceed): Proceed {
     return (method, request, context, sink) => {
-      const { payer, price } = this;
+      const { chargedAccount, price } = this;
       // A call that has not waited since `begin` is being charged already.
-      if (payer?.user === context.user) return serve(method, request, context, sink);
+      if (chargedAccount?.user === context.user) return serve(method, request, context, sink);
       this.chargeTo(this.scheduler.accountOf(context.user), 1);
       try {
         serve(method, request, context, sink);
       } finally {
-        this.chargeTo(payer, price);
+        this.chargeTo(chargedAccount, price);
       }
     };
   }
 
-  /** Calls `done` when it is the caller's turn, for an HTTP request that is no call of ClientProtocol. It counts as one call. */
-  awaitTurn(context: CallContext, done: (refusal?: Failure) => void): void {
+  /**
+   * Calls `done` when the caller is scheduled, for an HTTP request outside ClientProtocol. The request counts as one
+   * call.
+   */
+  awaitAdmission(context: CallContext, done: (refusal?: Failure) => void): void {
     const sink = { reply: () => done(), fail: done };
     const sized = { ...context, requestBytes: HTTP_REQUEST_BYTES };
     this.admit('msync', {}, sized, sink, (_method, _request, _context, call) => call.reply({}));
   }
 
-  /** Charges a user for work beside the queue, such as a slice of a long read. */
+  /** Charges a user for work outside the queue, such as a slice of a long read. */
   charge(user: string, ms: number): void {
     this.scheduler.accountOf(user).charge(0, ms);
   }
 
-  /** From now on, changes of this user are being applied. Empty for those of the namenode itself, and at the end. */
+  /**
+   * Charges the following apply time to this user. `user` is empty for the namenode's own changes, and when applying
+   * ends.
+   */
   applying(user: string): void {
     this.chargeTo(user === '' ? undefined : this.scheduler.accountOf(user), this.settings.changeCost);
   }
@@ -155,7 +170,7 @@ export class FairCallQueue {
     this.revision++;
   }
 
-  /** Limits these users to so many calls per second, and no others. */
+  /** Sets the limits in calls per second of these users, and removes all other limits. */
   setThrottles(rates: ReadonlyMap<string, number>): void {
     if (rates.size === 0 && this.throttles.size === 0) return;
     this.throttles = rates;
@@ -187,7 +202,7 @@ export class FairCallQueue {
       account.pause?.cancel();
       account.expiry?.cancel();
       while (account.waiting.length > 0) {
-        this.dequeue(account).sink.fail(failure('StandbyException', 'This namenode stops; ask another one'));
+        this.dequeue(account).sink.fail(failure('StandbyException', 'This namenode is stopping; use another one'));
       }
     }
   }
@@ -223,14 +238,14 @@ export class FairCallQueue {
     return call;
   }
 
-  /** Adds a user to those who are ready, or removes them. */
+  /** Adds a user to the `ready` set or removes the user from it, depending on whether the next call may begin. */
   private review(account: Account): void {
     if (account.waiting.length > 0 && this.mayBegin(account)) {
       account.expiry?.cancel();
       account.expiry = undefined;
       account.virtualMs = Math.max(account.virtualMs, this.virtualMs);
       this.ready.add(account);
-      this.deferTurnEnd();
+      this.deferIterationEnd();
       return;
     }
     this.ready.delete(account);
@@ -245,7 +260,7 @@ export class FairCallQueue {
 
   private begin(call: QueuedCall): void {
     const { account } = call;
-    const { payer, price } = this;
+    const { chargedAccount, price } = this;
     call.reservedMs = account.estimateMs(call.request);
     call.epoch = account.epoch;
     account.reservedMs += call.reservedMs;
@@ -256,7 +271,7 @@ export class FairCallQueue {
     try {
       call.proceed(call.method, call.request, call.context, call);
     } finally {
-      this.chargeTo(payer, price);
+      this.chargeTo(chargedAccount, price);
       const counts = this.countsOf(account.level);
       counts.calls++;
       counts.ranMs += this.sinceMs - beganMs;
@@ -282,44 +297,47 @@ export class FairCallQueue {
   }
 
   private readonly answered = ({ account, epoch, reservedMs }: QueuedCall): void => {
-    account.countAnswer();
+    account.countResponse();
     if (epoch === account.epoch) account.reservedMs -= reservedMs;
     if (account.expiry !== undefined) this.review(account);
   };
 
-  /** Charges the time so far to the present payer, and makes `account` the next one. */
+  /** Charges the elapsed time to the currently charged account, and then switches charging to `account`. */
   private chargeTo(account: Account | undefined, price: number): void {
-    const { payer, sinceMs } = this;
-    if (account === payer) return;
+    const { chargedAccount, sinceMs } = this;
+    if (account === chargedAccount) return;
     this.sinceMs = this.deps.clock.monotonicMs();
     const ms = this.sinceMs - sinceMs;
-    payer?.charge(ms, ms * this.price);
-    this.payer = account;
+    chargedAccount?.charge(ms, ms * this.price);
+    this.chargedAccount = account;
     this.price = price;
-    if (payer === undefined || ms === 0) return;
-    this.turnMs += ms;
-    // Time that nobody else has wanted is no debt.
-    if (this.length === 0) this.virtualMs = Math.max(this.virtualMs, payer.virtualMs);
-    this.deferTurnEnd();
+    if (chargedAccount === undefined || ms === 0) return;
+    this.iterationMs += ms;
+    // Time that no other user competed for does not count as debt.
+    if (this.length === 0) this.virtualMs = Math.max(this.virtualMs, chargedAccount.virtualMs);
+    this.deferIterationEnd();
   }
 
-  private deferTurnEnd(): void {
-    if (this.isTurnEndDeferred) return;
-    this.isTurnEndDeferred = true;
-    this.deps.defer(this.endTurn);
+  private deferIterationEnd(): void {
+    if (this.isIterationEndDeferred) return;
+    this.isIterationEndDeferred = true;
+    this.deps.defer(this.endIteration);
   }
 
-  /** Runs after the input of a turn was read, so every user who has called by now competes. */
-  private readonly endTurn = (): void => {
-    this.turnMs = 0;
+  /** Runs after the input of an event-loop iteration was read, so all users who have called by then compete. */
+  private readonly endIteration = (): void => {
+    this.iterationMs = 0;
     this.scheduler.decay(this.sinceMs);
     if (this.sinceMs > this.sharedUntilMs) this.limits = ALONE;
     if (this.ready.size > 0) this.serveSlice();
-    this.isTurnEndDeferred = false;
-    if (this.ready.size > 0 || this.turnMs > 0) this.deferTurnEnd();
+    this.isIterationEndDeferred = false;
+    if (this.ready.size > 0 || this.iterationMs > 0) this.deferIterationEnd();
   };
 
-  /** The search for the next user is charged to nobody. It counts for the slice, because it is long if thousands wait. */
+  /**
+   * The search for the next user is charged to no user. It counts toward the time slice, because it is slow when
+   * thousands of users wait.
+   */
   private serveSlice(): void {
     const { clock } = this.deps;
     const beganMs = clock.monotonicMs();
@@ -329,14 +347,14 @@ export class FairCallQueue {
 
   private next(): Account {
     let best: Account | undefined;
-    for (const account of this.ready) if (best === undefined || account.goesBefore(best)) best = account;
+    for (const account of this.ready) if (best === undefined || account.precedes(best)) best = account;
     return best as Account;
   }
 
   private serveQuantum(account: Account): void {
     this.virtualMs = Math.max(this.virtualMs, account.virtualMs);
-    const endMs = this.turnMs + QUANTUM_MS;
-    while (account.waiting.length > 0 && this.mayBegin(account) && this.turnMs < endMs) {
+    const endMs = this.iterationMs + QUANTUM_MS;
+    while (account.waiting.length > 0 && this.mayBegin(account) && this.iterationMs < endMs) {
       const call = this.dequeue(account);
       if (call.sink.holdWhileUnread?.(() => this.enqueue(call)) === true) continue;
       try {
@@ -344,7 +362,7 @@ export class FairCallQueue {
       } catch (error) {
         if (!isDefect(error)) throw error;
         this.deps.logger.error('a call failed because of a bug in this program', { method: call.method, error });
-        if (!call.isAnswered) call.fail(defectRefusal(error));
+        if (!call.hasResponse) call.fail(defectRefusal(error));
       }
     }
     this.review(account);

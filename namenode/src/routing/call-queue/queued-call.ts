@@ -6,7 +6,7 @@ import type { Account } from './account.js';
 /** The memory of a waiting call without its request. */
 const CALL_BYTES = 400;
 
-/** A call from its arrival to its answer. It passes the answer on, and tells the queue. */
+/** A call from its arrival to its response. It forwards the response and notifies the queue. */
 export class QueuedCall implements ReplySink<unknown> {
   readonly account: Account<QueuedCall>;
   readonly method: ClientMethod;
@@ -14,13 +14,13 @@ export class QueuedCall implements ReplySink<unknown> {
   readonly context: CallContext;
   readonly sink: ReplySink<unknown>;
   readonly proceed: Proceed;
-  /** When it began to wait, in monotonic ms. NaN if it did not have to. */
+  /** When the call was queued, in monotonic ms; NaN if it was not queued. */
   queuedMs = Number.NaN;
-  /** What was reserved for it in its account, and in which epoch. */
+  /** The estimated cost reserved for the call in its account, and the account's epoch at that time. */
   reservedMs = 0;
   epoch = 0;
-  isAnswered = false;
-  private readonly onAnswer: (call: QueuedCall) => void;
+  hasResponse = false;
+  private readonly onResponse: (call: QueuedCall) => void;
 
   constructor(
     account: Account<QueuedCall>,
@@ -29,7 +29,7 @@ export class QueuedCall implements ReplySink<unknown> {
     context: CallContext,
     sink: ReplySink<unknown>,
     proceed: Proceed,
-    onAnswer: (call: QueuedCall) => void,
+    onResponse: (call: QueuedCall) => void,
   ) {
     this.account = account;
     this.method = method;
@@ -37,10 +37,10 @@ export class QueuedCall implements ReplySink<unknown> {
     this.context = context;
     this.sink = sink;
     this.proceed = proceed;
-    this.onAnswer = onAnswer;
+    this.onResponse = onResponse;
   }
 
-  /** About how much memory it holds. */
+  /** The approximate memory use of the call. */
   get bytes(): number {
     return CALL_BYTES + (this.context.requestBytes ?? 0);
   }
@@ -56,12 +56,12 @@ export class QueuedCall implements ReplySink<unknown> {
   }
 
   protected end(): void {
-    this.isAnswered = true;
-    this.onAnswer(this);
+    this.hasResponse = true;
+    this.onResponse(this);
   }
 }
 
-/** A call whose endpoint also takes an encoded answer. */
+/** A queued call whose endpoint also accepts an encoded response. */
 export class QueuedBytesCall extends QueuedCall {
   replyBytes(response: Uint8Array, stateId: number): void {
     this.end();

@@ -9,10 +9,13 @@ export interface CallQueueSettings {
   readonly decayFactor: number;
   /** These users always have level 0, and their cost does not count in the total. */
   readonly serviceUsers: readonly string[];
-  /** What a ms of applying changes costs, where a ms of any other work costs 1. */
+  /** The cost of 1 ms spent applying changes, relative to 1 ms of any other work. */
   readonly changeCost: number;
-  /** While so many calls of a user wait, further ones are refused. */
+  /**
+   * While a user has this many waiting calls, the user's additional calls are refused. Superusers and service users are
+   * exempt.
+   */
   readonly backoffAtCalls: number;
-  /** How many of the costliest users JMX names. */
+  /** The number of users with the highest cost that JMX lists. */
   readonly shownUsers: number;
 }

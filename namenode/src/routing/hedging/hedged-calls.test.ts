@@ -130,8 +130,8 @@ test('a stream of equal calls at one namenode does not keep a call from another 
   let callId = 0;
   const send = (receiver: number): void => {
     const context = { user: 'a', clientId: new Uint8Array(16), callId: callId++, retryCount: 0 } as CallContext;
-    const answer = (): void => void answered.push(receiver);
-    calls.admit(receiver, 'delete', REMOVAL, context, { reply: answer, fail: answer }, (...[, , , sink]) => {
+    const respond = (): void => void answered.push(receiver);
+    calls.admit(receiver, 'delete', REMOVAL, context, { reply: respond, fail: respond }, (...[, , , sink]) => {
       running.push(() => sink.reply({ result: true }));
     });
   };

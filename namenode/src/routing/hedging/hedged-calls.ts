@@ -7,31 +7,37 @@ import { callOf, isChange } from '../calls.js';
 import { type CallKey, callKeyOf, copyKeyOf } from './call-key.js';
 import { type RecentCall, RecentCalls } from './recent-calls.js';
 
-/** The receiver of the calls that this namenode got from their clients itself. */
+/** The receiver id of calls that this namenode received directly from their clients. */
 export const THIS_NAMENODE = 0;
 
-/** The receiver of a forwarded call. `nameservice` is undefined for a member of this group. Never `THIS_NAMENODE`. */
+/**
+ * The receiver id of a forwarded call, which identifies the namenode that got the call from its client. `nameservice`
+ * is undefined for a member of this group. Never `THIS_NAMENODE`.
+ */
 export function receiverOf(member: number, nameservice: number | undefined): number {
   return (member + Math.imul(nameservice === undefined ? 0 : nameservice + 1, 0x9e3779b1)) | 0;
 }
 
-/** The receiver of a call of which this namenode only knows that another copy has succeeded. */
+/** The receiver id recorded when this namenode knows only that another copy of the call has succeeded. */
 const UNKNOWN_NAMENODE = -1;
 
-/** The number of successes that are remembered at least. They take 64 MB. */
+/** The minimum number of successful calls that are remembered. They take 64 MB. */
 const REMEMBERED_CALLS = 1 << 20;
 
-/** The answer between namenodes. They would repeat a call after a StandbyException. */
+/** The refusal of a duplicate that is sent to another namenode, which would retry the call after a StandbyException. */
 const DUPLICATE = failure('DuplicateCallException', 'Another copy of this call has succeeded');
-/** The answer to clients. One that has not hedged repeats the call with a higher retry count, which makes it a new one. */
+/**
+ * The refusal of a duplicate that is sent to a client. A client that did not hedge retries with a higher retry count,
+ * which makes the retry a new call.
+ */
 const STANDBY = failure(
   'StandbyException',
   'Operation category WRITE is not supported in state standby: this client has made the same call at another namenode',
 );
 
 /**
- * True for a change from Hadoop RPC with a retry count, as Hadoop's client sends it. False for what a namenode asks
- * several nameservices, because two such calls could wait for each other.
+ * True for a change from Hadoop RPC with a retry count, as Hadoop's client sends it. False for calls that a namenode
+ * sends to several nameservices, because two such calls could wait for each other.
  */
 function mayBeHedged(method: ClientMethod, context: CallContext): boolean {
   return (
@@ -44,10 +50,10 @@ function mayBeHedged(method: ClientMethod, context: CallContext): boolean {
   );
 }
 
-/** Carries out a call, or sends it on its way. */
+/** Executes or forwards a call. */
 export type Proceed = (method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>) => void;
 
-/** The equal calls of one receiver that have no answer yet, and the calls that wait for them. */
+/** The equal calls of one receiver that are in flight, and the calls that wait for them. */
 interface Running {
   receiver: number;
   count: number;
@@ -55,9 +61,9 @@ interface Running {
 }
 
 /**
- * Lets one copy of a hedged call take effect (docs/explanation/decisions/namenodes/hedged-calls.md). Hadoop's
- * RequestHedgingProxyProvider sends a call to all namenodes and expects the standbys to refuse it. Here they forward it,
- * so the copies meet at the leader.
+ * Lets one copy of a hedged call take effect (docs/explanation/decisions/namenodes/request-routing.md#hedged-calls).
+ * Hadoop's RequestHedgingProxyProvider sends a call to all namenodes and expects the standbys to refuse it. rfs
+ * namenodes forward it, so the copies meet at the leader.
  *
  * Equal calls of a client that different namenodes have received run one after another. Once one has succeeded, the
  * next such call from each other namenode is refused. A call that has failed leaves no trace, because the client then
@@ -66,9 +72,13 @@ interface Running {
 export class HedgedCalls {
   /** The copies that were refused since the start. */
   refusedCount = 0;
-  /** By call key the last success, and by copy key the last success for which that receiver's copy has come. */
+  /**
+   * Maps a call key to the last success, and a copy key to the last success for which that receiver's copy has arrived.
+   */
   private readonly recent: RecentCalls;
-  /** By 30 bits of the call key. Calls that share these bits by chance only wait for each other. */
+  /**
+   * The calls in flight, keyed by 30 bits of the call key. A collision only makes unrelated calls wait for each other.
+   */
   private readonly running = new Map<number, Running>();
 
   private readonly seed: CallKey;
@@ -105,13 +115,13 @@ export class HedgedCalls {
       const ended = (refusal: Failure | undefined): void => {
         const { callId } = context;
         if (refusal === undefined) this.succeeded(key, { callId, receiver });
-        // A follower that becomes the leader must know this, because further copies may still come.
+        // A follower that becomes the leader must know of the success, because more copies may still arrive.
         else if (refusal.code === DUPLICATE.code) this.succeeded(key, { callId, receiver: UNKNOWN_NAMENODE }, receiver);
         if (--running.count === 0) this.startWaiting(slot, running);
       };
       proceed(method, request, context, new (sink.replyBytes ? WatchedBytesSink : WatchedSink)(sink, duplicate, ended));
     };
-    // No call passes those that wait, because they occupy the connection that all users of their namenode share.
+    // No call overtakes the waiting calls, because they occupy the connection that all users of their namenode share.
     if (running.receiver === receiver && !running.waiting?.length) start();
     else {
       running.waiting ??= new RingBuffer();
@@ -121,7 +131,7 @@ export class HedgedCalls {
 
   /** Starts the waiting calls in their order, up to one that must wait for another receiver. */
   private startWaiting(slot: number, running: Running): void {
-    // This loop counts as a call, so that one that ends at once does not begin another loop.
+    // This loop counts as a running call, so that a call that completes synchronously does not start a nested loop.
     running.count++;
     for (let next = running.waiting?.peek(); next !== undefined; next = running.waiting?.peek()) {
       if (running.count > 1 && next.receiver !== running.receiver) break;
@@ -132,15 +142,15 @@ export class HedgedCalls {
     if (--running.count === 0) this.running.delete(slot);
   }
 
-  /** True when the call may be a copy of one that has succeeded. Notes that the copy of this receiver has come. */
+  /** True when the call may be a copy of one that has succeeded. Records that this receiver's copy has arrived. */
   private isCopy(key: CallKey, receiver: number, { callId, resendCount }: CallContext): boolean {
     const success = this.recent.get(key);
     if (success === undefined || success.receiver === receiver) return false;
-    // A client numbers its calls upwards. So this is no later call, but it may be the copy of an even earlier one.
+    // A client's call ids increase. So this is not a later call, but it may be a copy of an even earlier one.
     if (callId < success.callId) return true;
     const copyKey = copyKeyOf(key, receiver);
-    const hasCome = this.recent.get(copyKey)?.callId === success.callId;
-    if (hasCome && callId > success.callId && !resendCount) return false;
+    const hasArrived = this.recent.get(copyKey)?.callId === success.callId;
+    if (hasArrived && callId > success.callId && !resendCount) return false;
     this.recent.set(copyKey, success);
     return true;
   }
@@ -151,7 +161,7 @@ export class HedgedCalls {
   }
 }
 
-/** Passes an answer on, and then tells `ended` about it. */
+/** Forwards a response, and then notifies `ended`. */
 class WatchedSink implements ReplySink<unknown> {
   protected readonly sink: ReplySink<unknown>;
   protected readonly ended: (refusal: Failure | undefined) => void;

@@ -2,7 +2,7 @@ import type { CallKey } from './call-key.js';
 
 /** A call that has succeeded. */
 export interface RecentCall {
-  /** Not negative. */
+  /** The RPC call id. It is not negative. */
   readonly callId: number;
   /** The namenode that got the call from its client, as a signed 32-bit number. */
   readonly receiver: number;

@@ -7,14 +7,14 @@ export interface AppliedEntry {
   readonly data: Uint8Array;
 }
 
-/** Compares the checkpoints that a replica sees in the store with the entries that it has applied. */
+/** Compares the checkpoints that a member sees in the remote store with the entries that it has applied. */
 export class Checkpoints {
-  /** The newest checkpoint that is known to be a state that this replica has been in. */
+  /** The newest checkpoint that is known to match a state that this member has been in. */
   base: Head;
   /** The newest checkpoint that was seen. */
   newest: Head;
   applied: LogPosition;
-  /** The base to come. A replica that is always a little behind would never reach `newest`. */
+  /** The checkpoint that becomes the next base. A member that is always slightly behind would never reach `newest`. */
   private next: Head;
   /** The checksum at each entry after the base. */
   private readonly checksums: number[] = [];
@@ -26,12 +26,12 @@ export class Checkpoints {
     this.applied = head;
   }
 
-  /** The store has a checkpoint that this replica has not reached. */
+  /** True if the store has a checkpoint that this member has not reached. */
   get isBehind(): boolean {
     return this.newest.index > this.applied.index;
   }
 
-  /** These entries follow those applied before. Throws if a checkpoint that they reach is of another log. */
+  /** Records the next applied entries. Throws if a checkpoint that they reach belongs to another log. */
   apply(entries: readonly AppliedEntry[]): void {
     let { index, term, checksum } = this.applied;
     for (const entry of entries) {
@@ -45,7 +45,7 @@ export class Checkpoints {
   }
 
   /**
-   * Takes note of the head that a read has returned. Throws if the store must not be used any more.
+   * Records the head that a read has returned. Throws if the store must not be used any more.
    * @param known `newest` when the read began
    */
   observe(text: string | undefined, known: Head): Head {

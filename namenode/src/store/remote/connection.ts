@@ -13,7 +13,7 @@ export interface FoundRows {
 
 export interface QueryResult {
   readonly head: string | undefined;
-  /** For the first keys. They are fewer than the keys only if they add up to many MB. */
+  /** The values of the requested keys, in order. The list is truncated only if the values add up to many MB. */
   readonly values: readonly (string | undefined)[];
   readonly ranges: readonly FoundRows[];
 }
@@ -26,9 +26,9 @@ export interface Commit {
 }
 
 /**
- * A `RemoteEngine` as the store uses it, with the same guarantees. All bytes are Latin-1 text, and a read can block.
- * Many keys may be read from several snapshots. The head is that of the last one.
- * `done` is called once, and never before the call has returned.
+ * A `RemoteEngine` as the store uses it, with the same guarantees. All bytes are Latin-1 text, and a read can block. A
+ * read of many keys may span several snapshots, and returns the head of the last one. `done` is called once, and never
+ * before the call has returned.
  */
 export interface Connection {
   read(query: Query, done: (result: QueryResult | Error) => void): void;

@@ -24,9 +24,9 @@ export interface RangeRequest {
 }
 
 export interface RangeResult {
-  /** The first rows of the range in the order asked for, without a gap. At least one if `hasMore`. */
+  /** The first rows of the range in the order requested, without a gap. At least one if `hasMore`. */
   readonly rows: readonly Row[];
-  /** False only if the range has no further row. */
+  /** False only if the range has no more rows. */
   readonly hasMore: boolean;
 }
 
@@ -53,8 +53,8 @@ export interface RemoteEngine {
   read(request: ReadRequest): Promise<ReadResult>;
   /**
    * Atomically writes the rows and the new head, if the head is `expectedHead` (undefined: there is none). Resolves to
-   * true once that is durable, and to false if the head was another. After a rejection the outcome is unknown, and the
-   * commit may even take effect later. `writes` has each key once, in any order, and usually a few MB at most.
+   * true once that is durable, and to false if the head did not match. After a rejection the outcome is unknown, and
+   * the commit may even take effect later. `writes` has each key once, in any order, and usually a few MB at most.
    */
   commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly Write[]): Promise<boolean>;
   close(): Promise<void>;
@@ -66,13 +66,15 @@ export interface EngineSettings {
   readonly url: string;
   /** The deadline of each call. */
   readonly timeoutMs: number;
-  /** A further nameservice of a federation has its namespace beside the one that the URL names. */
+  /**
+   * Set for an additional nameservice of a federation, whose namespace is stored next to the one that the URL names.
+   */
   readonly nameservice?: string | undefined;
 }
 
 /** Connects to remote stores. An optional feature supplies it. */
 export interface StoreDriver {
-  /** The URL of a thread's program that calls `serveEngine`. */
+  /** The URL of the worker thread's entry point, which calls `serveEngine`. */
   readonly thread: string;
   /** Opens the engine that the settings name, in the caller's thread. It does not connect yet. */
   open(settings: EngineSettings, log: Logger): Promise<RemoteEngine>;

@@ -6,17 +6,17 @@ import { rowBytes } from './overlay.js';
 export interface Generation {
   readonly rows: ReadonlyMap<string, string | null>;
   readonly bytes: number;
-  /** The last entry of its last batch. */
+  /** The last log entry of the generation's last batch. */
   readonly end: LogPosition;
 }
 
 interface BufferedRow {
   readonly value: string | null;
-  /** The rows of the generation that wrote it. */
+  /** The row map of the generation that wrote this row. */
   readonly owner: Generation['rows'];
 }
 
-/** The write buffer of a remote store: what was applied here after the last known checkpoint. */
+/** The write buffer of a remote store: the rows that this member has written since the last known checkpoint. */
 export class Generations {
   /** The newest value of each key in any generation. */
   readonly rows = new SortedMap<BufferedRow>();
@@ -25,7 +25,7 @@ export class Generations {
   activeBytes = 0;
   private sealedBytes = 0;
   private active = new Map<string, string | null>();
-  /** What the open transaction has replaced. */
+  /** The previous rows of the keys that the open transaction has written, for rollback. */
   private replaced: [key: string, row: BufferedRow | undefined][] = [];
   private committedBytes = 0;
 
@@ -69,7 +69,7 @@ export class Generations {
     this.committedBytes = 0;
   }
 
-  /** The first sealed generations that end after `index`, up to the one with which they reach `maxBytes`. */
+  /** The oldest sealed generations that end after `index`, until their total size reaches `maxBytes`. */
   after(index: number, maxBytes: number): Generation[] {
     const found: Generation[] = [];
     let bytes = 0;

@@ -6,7 +6,7 @@ const VERSION = 1;
 export interface LogPosition {
   readonly index: number;
   readonly term: number;
-  /** CRC32C over the terms and data of the entries up to here. It tells two logs with the same indexes apart. */
+  /** CRC32C over the terms and data of the entries up to `index`. It distinguishes two logs with the same indexes. */
   readonly checksum: number;
 }
 
@@ -21,7 +21,7 @@ export interface Head extends LogPosition {
 
 const EMPTY_HEAD: Head = { clusterId: '', index: 0, term: 0, checksum: 0, undoEnd: 0, text: undefined };
 
-/** While rows are copied into a store, its head begins with this. */
+/** The prefix of the head row while rows are being copied into a store. */
 export const MIGRATING_HEAD = 'migrating';
 
 export function headOf({ clusterId, index, term, checksum, undoEnd }: Omit<Head, 'text'>): Head & { text: string } {
@@ -33,7 +33,7 @@ export function headOf({ clusterId, index, term, checksum, undoEnd }: Omit<Head,
 export function parseHead(text: string | undefined): Head {
   if (text === undefined) return EMPTY_HEAD;
   if (text.startsWith(MIGRATING_HEAD)) {
-    throw new StartRefused('a migration or a restore into the remote store has not ended. Run it again');
+    throw new StartRefused('a migration or a restore into the remote store has not finished. Run it again');
   }
   const { version, clusterId, index, term, checksum, undoEnd } = fieldsOf(text);
   if (Number(version) > VERSION) throw new NewerRelease(`The remote store has version ${version}`, VERSION);

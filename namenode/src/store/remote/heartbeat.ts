@@ -7,15 +7,15 @@ import { END_OF_ROWS } from './undo-log.js';
 /** The heartbeat's key sorts after all undo rows. */
 const HEARTBEAT_KEY = `${END_OF_ROWS}heartbeat`;
 const INTERVAL_MS = 1000;
-/** A group may need an election between two heartbeats. */
+/** How long `isInUse` watches the store. It covers several heartbeats, because an election may come between two. */
 const WATCH_MS = 5 * INTERVAL_MS;
 const POLL_MS = 250;
 
 /**
- * Shows in a store that a group uses it: while the leader writes no checkpoints, it changes one row every second. The head
- * stays as it is.
+ * Marks a store as in use by a group: while the leader writes no checkpoints, it updates one row every second. The head
+ * is not changed.
  * @param leaderHead the newest head while this member leads, and otherwise undefined
- * @returns a function that ends it
+ * @returns a function that stops the heartbeat
  */
 export function startHeartbeat(connection: Connection, clock: Clock, leaderHead: () => string | undefined): () => void {
   let timer: Timer;
@@ -28,7 +28,7 @@ export function startHeartbeat(connection: Connection, clock: Clock, leaderHead:
     previous = head;
     if (head === undefined || !isIdle || isWriting) return;
     isWriting = true;
-    // The replica's own reads report a store that does not answer.
+    // Errors are ignored, because the member's own reads report an unresponsive store.
     connection.commit({ expectedHead: head, head, writes: new Map([[HEARTBEAT_KEY, `${clock.nowMs()}`]]) }, () => {
       isWriting = false;
     });
@@ -37,7 +37,9 @@ export function startHeartbeat(connection: Connection, clock: Clock, leaderHead:
   return () => timer.cancel();
 }
 
-/** True if a checkpoint or a heartbeat is written within some seconds. No two clocks are compared. */
+/**
+ * True if a checkpoint or a heartbeat is written within a few seconds. Clocks of different machines are not compared.
+ */
 export async function isInUse(engine: RemoteEngine, clock: Clock): Promise<boolean> {
   const read = () => readText(engine, { keys: [HEARTBEAT_KEY], ranges: [] });
   const before = await read();

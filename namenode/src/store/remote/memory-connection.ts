@@ -6,11 +6,11 @@ import type { Commit, Connection, FoundRows, Query, QueryResult } from './connec
 export class MemoryConnection implements Connection {
   readonly rows = new MemoryStore();
   head: string | undefined;
-  /** While it is set, every call fails with it. */
+  /** An injected error. While it is set, every call fails with it. */
   error: Error | undefined;
   private readonly defer: (action: () => void) => void;
 
-  /** @param defer delivers the answers */
+  /** @param defer delivers the results */
   constructor(defer: (action: () => void) => void) {
     this.defer = defer;
   }

@@ -6,7 +6,7 @@ import { RemoteStore } from './remote-store.js';
 import { ThreadConnection } from './thread-connection.js';
 
 const CACHE_BYTES = 32 << 20;
-/** Reads fail once later checkpoints have overwritten so much. */
+/** The memory limit of a view's undo log. Reads fail once later checkpoints have overwritten more than this. */
 const UNDO_BYTES = 256 << 20;
 
 function fatal(error: Error): never {

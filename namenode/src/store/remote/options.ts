@@ -9,8 +9,8 @@ export interface RemoteStoreOptions {
   readonly cacheBytes: number;
   /** The limit of the write buffer. The before-images of the undo log, and those of a snapshot, have the same limit. */
   readonly bufferBytes: number;
-  /** Rows that are read when the store is opened, and stay in memory. So a read of them never misses. */
+  /** The key ranges that are loaded when the store is opened and stay in memory, so that reading them never misses. */
   readonly resident: readonly (readonly [from: Uint8Array, to: Uint8Array])[];
-  /** Called when the store has gone back, or holds the state of another log. It is not used any more. */
+  /** Called if the store has lost commits or holds the state of another log. The store is not used afterwards. */
   readonly fatal: (error: Error) => void;
 }

@@ -13,7 +13,7 @@ export interface KeyRange {
   readonly reverse: boolean;
 }
 
-/** What V8 needs for a row besides its key and value: the heads of two strings, and the places that refer to them. */
+/** V8's memory overhead per row: two string headers and the references to the strings. */
 const ROW_OVERHEAD_BYTES = 64;
 
 /** An estimate of the memory of a row. */
@@ -21,7 +21,7 @@ export function rowBytes(key: string, value: string | null): number {
   return ROW_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
 }
 
-/** Visits the rows of a range, as `overlay` changes those that `below` visits in the same range. */
+/** Visits the rows of a range: those that `below` visits, with `overlay` applied on top. */
 export function visitThrough(overlay: Overlay, range: KeyRange, below: (visit: Visit) => void, visit: Visit): void {
   const { from, to, reverse } = range;
   let next = reverse ? overlay.before(to, false) : overlay.after(from, true);

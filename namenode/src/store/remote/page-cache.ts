@@ -2,15 +2,18 @@ import { lowerBound, SortedMap } from '../sorted-map.js';
 import { type KeyRange, rowBytes } from './overlay.js';
 import { END_OF_ROWS } from './undo-log.js';
 
-/** All rows from `from` (included) to `to` (excluded). So a page also knows which keys have no row. */
+/**
+ * A cached key range with all its rows, from `from` (inclusive) to `to` (exclusive). A page thus also proves that a key
+ * has no row.
+ */
 export interface Page {
   readonly from: string;
   to: string;
   readonly keys: string[];
   readonly values: string[];
-  /** How many rows the fetch asked for that brought this page. */
+  /** The number of rows requested by the fetch that loaded this page. */
   readonly fetchedRows: number;
-  /** It has rows of a resident range, and is never evicted. */
+  /** True if the page has rows of a resident range, so that it is never evicted. */
   readonly isPinned: boolean;
   isReferenced: boolean;
   bytes: number;
@@ -20,7 +23,7 @@ const FIRST_KEY = '\0';
 const PAGE_ROWS = 64;
 const PAGE_OVERHEAD_BYTES = 256;
 
-/** The parts of a remote store that are in memory: pages that do not overlap, evicted by the CLOCK algorithm. */
+/** The ranges of a remote store that are in memory: pages that do not overlap, evicted by the CLOCK algorithm. */
 export class PageCache {
   /** The memory of the pages that may be evicted. */
   bytes = 0;
@@ -40,12 +43,14 @@ export class PageCache {
     return page !== undefined && (reverse ? key <= page.to : key < page.to) ? page : undefined;
   }
 
-  /** The unknown keys around a key for which `find` has no page. */
+  /** The uncached key range around a key for which `find` has no page. */
   gapAt(key: string, reverse: boolean): { readonly from: string; readonly to: string } {
     return { from: this.pageBefore(key, !reverse)?.to ?? FIRST_KEY, to: this.pages.after(key, true) ?? END_OF_ROWS };
   }
 
-  /** Adds all rows of a range, except where there are pages already. They stay at least until the next `evict`. */
+  /**
+   * Caches all rows of a range, except where pages already exist. The new pages stay at least until the next `evict`.
+   */
   fill({ from, to, keys, values, fetchedRows }: Pick<Page, 'from' | 'to' | 'keys' | 'values' | 'fetchedRows'>): void {
     for (let at = from; at < to; at = (this.find(at, false) as Page).to) {
       if (this.find(at, false) !== undefined) continue;
@@ -56,7 +61,7 @@ export class PageCache {
     }
   }
 
-  /** The store has a new value for a key, or with null none. */
+  /** Records a key's new value in the store; null if the key was deleted. */
   update(key: string, value: string | null): void {
     const page = this.find(key, false);
     if (page === undefined) return;
@@ -99,7 +104,10 @@ export class PageCache {
     this.fill(page);
   }
 
-  /** Without this, a resident table whose keys keep growing would leave ever more empty pages behind. */
+  /**
+   * Merges an empty page with its neighbour. Otherwise a resident table with increasing keys would accumulate empty
+   * pages.
+   */
   private mergeEmpty(page: Page): void {
     const previous = this.find(page.from, true);
     if (previous?.isPinned !== page.isPinned) return;

@@ -9,17 +9,17 @@ import { type Page, PageCache } from './page-cache.js';
 import type { RemoteStoreCounters } from './status.js';
 import { END_OF_ROWS, UndoLog } from './undo-log.js';
 
-/** How long a read blocks with the policy WAIT_BRIEFLY. After a longer one, such reads throw at once. */
+/** How long a read blocks under the policy WAIT_BRIEFLY. After a read that took longer, such reads throw at once. */
 const BRIEF_WAIT_MS = 500;
-/** How long it blocks with the policy WAIT. Then it throws, which stops the namenode. */
+/** How long a read blocks under the policy WAIT. The read then throws, which stops the namenode. */
 const LONG_WAIT_MS = 120_000;
-/** A miss fetches so many rows from its key on, and a quarter of that before it. */
+/** A miss fetches this many rows starting at its key, and a quarter as many before the key. */
 const FETCH_ROWS = 32;
 /** A scan that runs off the end of a page fetches four times as many rows as last time, up to this number. */
 const MAX_FETCH_ROWS = 2048;
 const BYTES_PER_ROW = 512;
 const MISSES_PER_READ = 64;
-/** Further misses are not fetched. */
+/** The maximum number of pending misses. Additional misses are not fetched. */
 const MAX_PENDING = 10_000;
 
 const UNDO_LOST = new Error('too much has changed in it since the checkpoint that is being read');
@@ -31,18 +31,18 @@ interface Miss {
 }
 
 /**
- * Reads the rows of the remote store through the page cache. What it returns is right for every key that the replica
- * has not written since the base checkpoint, and the write buffer has all other keys. Rows of a checkpoint between the
- * base and the applied index are used as they are. Those of a later one are taken back to the base with the undo log.
+ * Reads the rows of the remote store through the page cache. The result is correct for every key that this member has
+ * not written since the base checkpoint; the write buffer has all other keys. Rows from a checkpoint between the base
+ * and the applied index are used unchanged. Rows from a later checkpoint are rolled back to the base with the undo log.
  */
 export class PageReader {
   readonly checkpoints: Checkpoints;
   readonly cache: PageCache;
-  /** Why the last read failed that did not block. */
+  /** Why the last non-blocking read failed. */
   error: Error | undefined;
-  /** The last read failed or took long, so no read blocks that need not. */
+  /** True if the last read failed or was slow. Reads then block only if they must. */
   isSlow = false;
-  /** The undo log no longer leads back to the base. Only cached pages can be read until the replica catches up. */
+  /** The undo log no longer leads back to the base. Only cached pages can be read until this member catches up. */
   isUndoLost = false;
   private readonly options: RemoteStoreOptions;
   private readonly counters: RemoteStoreCounters;
@@ -53,7 +53,7 @@ export class PageReader {
   private readonly unsent: Miss[] = [];
   private failure: Error | undefined;
 
-  /** Begins at the newest checkpoint. It reads, so it may throw a RowMiss; also what `parseHead` throws. */
+  /** Opens the newest checkpoint. May throw a RowMiss, or the errors of `parseHead`. */
   constructor(options: RemoteStoreOptions, counters: RemoteStoreCounters, misses: MissScope) {
     this.misses = misses;
     this.options = options;
@@ -98,7 +98,7 @@ export class PageReader {
     return this.follow(() => this.checkpoints.observe(text, known));
   }
 
-  /** Reads the head. That also finds out whether a failing store answers again. */
+  /** Reads the head. That also finds out whether a failing store has recovered. */
   poll(done: () => void): void {
     this.fetch([], done);
   }
@@ -165,7 +165,10 @@ export class PageReader {
     return receive(result);
   }
 
-  /** `receive` returns an error if reading again is useless for now. Without one, the pages may still be missing. */
+  /**
+   * Builds the query for some misses. `receive` returns an error if a retry is useless for now. Even without an error,
+   * the pages may still be missing.
+   */
   private prepare(misses: readonly Miss[]): { query: Query; receive(result: QueryResult | Error): Error | undefined } {
     const { checkpoints, counters, undo } = this;
     const { clock, bufferBytes } = this.options;
@@ -256,7 +259,7 @@ export class PageReader {
 
 type FetchedRows = Parameters<PageCache['fill']>[0];
 
-/** The results of the ranges of `around` as one range, as far as its rows are known. */
+/** Joins the results of the ranges from `around` into one range, limited to the keys whose rows are known. */
 function joined(ranges: Query['ranges'], results: readonly FoundRows[]): FetchedRows {
   let { from, to } = ranges[0] as KeyRange;
   let keys: string[] = [];

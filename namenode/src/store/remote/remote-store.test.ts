@@ -29,7 +29,7 @@ test('the head row is pinned, and a foreign, newer or unfinished one is refused'
     ['hello', /not written by rfs/],
     [text.replace('"index":7', '"index":-7'), /not written by rfs/],
     [text.replace('"version":1', '"version":2'), /has version 2/],
-    [MIGRATING_HEAD, /migration .* has not ended/],
+    [MIGRATING_HEAD, /migration .* has not finished/],
   ] as const) {
     replicas.connection.head = head;
     assert.throws(() => replicas.open(false), reason);
@@ -98,7 +98,7 @@ test('a fetch that is older than the rows that have left the buffer is not used'
   assert.equal(rowsOf(leader), 'a=1');
 });
 
-test('while the store is away, cached and resident rows are read, and the buffer is written when it is back', () => {
+test('while the store is unavailable, cached and resident rows are read, and the buffer is written when it is back', () => {
   const replicas = new Replicas();
   apply(replicas.open(true), { ...many('a', 100), ...many('m', 100), ...many('x', 100) });
   replicas.run();

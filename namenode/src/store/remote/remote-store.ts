@@ -18,18 +18,18 @@ import { RemoteStoreCounters, type RemoteStoreStatus } from './status.js';
 import { END_OF_ROWS } from './undo-log.js';
 import { type CheckpointOptions, writeCheckpoint } from './write-checkpoint.js';
 
-/** A generation is sealed after the batch that makes it so large. Dropping one takes about 10 ms. */
+/** A generation is sealed after the batch with which it reaches this size. Dropping a generation takes about 10 ms. */
 const GENERATION_BYTES = 1 << 20;
-/** A checkpoint has about the bytes of so many full generations at most. */
+/** The approximate size limit of a checkpoint, in full generations. */
 const GENERATIONS_PER_CHECKPOINT = 4;
-/** A replica with a full buffer writes a checkpoint itself when nobody else has for this long. */
+/** A member with a full buffer writes a checkpoint itself if no other member has done so for this long. */
 const TAKE_OVER_MS = 5000;
 
-/** How a running replica keeps up with the store. */
+/** How a running member keeps up with the store. */
 export interface Checkpointing extends CheckpointOptions {
-  /** How often it writes a checkpoint, or else reads the head. */
+  /** The interval at which the member writes a checkpoint or polls the head. */
   readonly intervalMs: number;
-  /** True for the replica that normally writes the checkpoints. */
+  /** True for the member that normally writes the checkpoints. */
   readonly isLeader: () => boolean;
 }
 
@@ -40,9 +40,9 @@ interface BeforeImages {
 }
 
 /**
- * The store of one replica whose rows are in a remote store that all replicas share. A read looks into the write buffer,
- * then into the page cache, and then it misses (see `MissPolicy`). Rows leave the buffer when the head shows that a
- * checkpoint has them, whoever wrote it.
+ * One member's view of a remote store that all members share. A read checks the write buffer, then the page cache, and
+ * then misses (see `MissPolicy`). Rows leave the buffer when the head shows that a checkpoint contains them, regardless
+ * of which member wrote it.
  */
 export class RemoteStore implements Store {
   private readonly options: RemoteStoreOptions;
@@ -63,7 +63,7 @@ export class RemoteStore implements Store {
   private droppedMs = 0;
   private waiting: { readonly index: number; readonly done: (error: Error | null) => void }[] = [];
 
-  /** Opens the newest checkpoint. It reads, so it may throw a RowMiss; also StartRefused or NewerRelease for its head. */
+  /** Opens the newest checkpoint. May throw a RowMiss, or StartRefused or NewerRelease for an unusable head. */
   constructor(options: RemoteStoreOptions, counters = new RemoteStoreCounters(), misses = new MissScope()) {
     this.misses = misses;
     this.options = options;
@@ -100,7 +100,7 @@ export class RemoteStore implements Store {
     return this.reader.checkpoints;
   }
 
-  /** This replica is so far behind the store that it can only go on from the newest checkpoint (`reopen`). */
+  /** True if this member is so far behind the store that it can only resume from the newest checkpoint (`reopen`). */
   get isOvertaken(): boolean {
     const { checkpoints, isUndoLost } = this.reader;
     return checkpoints.isBehind && (isUndoLost || (this.isFull && !this.canDrop));
@@ -157,7 +157,7 @@ export class RemoteStore implements Store {
     }
   }
 
-  /** The last transaction has applied these entries. */
+  /** Records the log entries that the last transaction has applied. */
   applied(entries: readonly AppliedEntry[]): void {
     this.reader.apply(entries);
     if (this.buffer.activeBytes < this.generationBytes) return;
@@ -166,8 +166,8 @@ export class RemoteStore implements Store {
   }
 
   /**
-   * Brings the rows that `reads` need into the cache, with one round trip for each step of the longest of them, up to
-   * `rounds`. Without it, each miss would have its own.
+   * Loads the rows that `reads` need into the cache. All reads share one round trip per step, for up to `rounds` steps.
+   * Without prefetching, each miss would need its own round trip.
    */
   prefetch(reads: readonly (() => void)[], rounds: number): void {
     let left = reads;
@@ -177,7 +177,7 @@ export class RemoteStore implements Store {
     }
   }
 
-  /** Its reads throw a RowMiss for good once its before-images are too many, or one of them could not be read. */
+  /** The snapshot's reads throw a RowMiss permanently once it has too many before-images, or one could not be read. */
   snapshot(): StoreSnapshot {
     assert(!this.isWriting, 'a snapshot inside a write transaction');
     const images: BeforeImages = { rows: new SortedMap(), bytes: 0 };
@@ -201,13 +201,16 @@ export class RemoteStore implements Store {
     };
   }
 
-  /** Calls `done` when a checkpoint has all that is applied now, or with the error while the store fails. */
+  /** Calls `done` when a checkpoint contains everything applied so far, or with the error if the store is failing. */
   whenDurable(done: (error: Error | null) => void): void {
     this.waiting.push({ index: this.checkpoints.applied.index, done });
     this.synchronize();
   }
 
-  /** The leader tries a last checkpoint. Nothing is lost without it, because the journal has the entries. */
+  /**
+   * Closes the store. The leader attempts a final checkpoint; if that fails, nothing is lost, because the journal has
+   * the entries.
+   */
   close(done: (error: Error | null) => void): void {
     const stop = (): void => {
       this.timer?.cancel();
@@ -259,7 +262,7 @@ export class RemoteStore implements Store {
     }
   }
 
-  /** The oldest generation is in a checkpoint. */
+  /** True if a checkpoint contains the oldest generation, so that it can leave the write buffer. */
   private get canDrop(): boolean {
     const oldest = this.buffer.sealed[0];
     return oldest !== undefined && oldest.end.index <= this.reader.checkpoints.base.index;
@@ -287,7 +290,8 @@ export class RemoteStore implements Store {
       counters.checkpointMs += clock.monotonicMs() - startMs;
       if (error !== undefined) counters.errors++;
       this.checkpointError = error;
-      // Only a read of the reader's own shows it that the store is fast again.
+      // `reader.isSlow` is cleared only by a fast read, not by a checkpoint write. So poll the head to detect that the
+      // remote store has recovered.
       if (reader.isSlow) reader.poll(() => this.dropGenerations());
       else this.dropGenerations();
     });

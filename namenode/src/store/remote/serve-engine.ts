@@ -22,7 +22,7 @@ async function readUntil(engine: RemoteEngine, query: Query, endMs: number): Pro
   }
 }
 
-/** Answers the `ThreadConnection` that has started this thread. */
+/** Serves the `ThreadConnection` that has started this thread. */
 export async function serveEngine(open: StoreDriver['open']): Promise<void> {
   const { port, answered, ...settings } = workerData as ThreadStart;
   const engine = await open(settings, { ...silentLogger, warn: (...warning) => parent.notify('warn', ...warning) });

@@ -1,6 +1,6 @@
 /** Totals since the start of the process. */
 export class RemoteStoreCounters {
-  /** Looks into the page cache that found their page, and those that did not. */
+  /** Page cache hits and misses. */
   hits = 0;
   misses = 0;
   /** Round trips for missed pages and for the head, and their total time. */

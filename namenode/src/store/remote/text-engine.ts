@@ -2,22 +2,25 @@ import { bytesOf, textOf } from '../sorted-map.js';
 import type { Commit, Query, QueryResult } from './connection.js';
 import type { RemoteEngine } from './engine.js';
 
-/** A row of extended attributes has up to 512 KB by default, and nothing tells the size of a row before it is read. */
+/**
+ * The batch size of a read. It is small because a row of extended attributes can have 512 KB by default, and a row's
+ * size is unknown until it is read.
+ */
 const KEYS_PER_READ = 256;
 const MAX_VALUE_BYTES = 16 << 20;
 
-/** `RemoteEngine.read` with Latin-1 texts. Many keys are read in parts, until their values reach a limit. */
+/** `RemoteEngine.read` with Latin-1 strings. Many keys are read in batches, until their values reach a limit. */
 export async function readText(engine: RemoteEngine, { keys, ranges }: Query): Promise<QueryResult> {
   const values: (string | undefined)[] = [];
   for (let bytes = 0; ; ) {
     const end = values.length + KEYS_PER_READ;
-    const part = await readOnce(engine, { keys: keys.slice(values.length, end), ranges });
-    for (const value of part.values) {
+    const chunk = await readOnce(engine, { keys: keys.slice(values.length, end), ranges });
+    for (const value of chunk.values) {
       bytes += value?.length ?? 0;
-      if (bytes > MAX_VALUE_BYTES) return { ...part, values };
+      if (bytes > MAX_VALUE_BYTES) return { ...chunk, values };
       values.push(value);
     }
-    if (end >= keys.length) return { ...part, values };
+    if (end >= keys.length) return { ...chunk, values };
   }
 }
 
@@ -42,7 +45,7 @@ async function readOnce(engine: RemoteEngine, { keys, ranges }: Query): Promise<
   };
 }
 
-/** `RemoteEngine.commit` with Latin-1 texts. */
+/** `RemoteEngine.commit` with Latin-1 strings. */
 export function commitText(engine: RemoteEngine, { expectedHead, head, writes }: Commit): Promise<boolean> {
   return engine.commit(
     expectedHead === undefined ? undefined : bytesOf(expectedHead),

@@ -5,7 +5,7 @@ import { startThread } from '@rfs/base/threads';
 import type { Commit, Connection, Query, QueryResult } from './connection.js';
 import type { EngineSettings, RemoteLocation } from './engine.js';
 
-/** What the thread is started with. It posts the answers to blocking reads to `port`, and counts them in `answered`. */
+/** What the thread is started with. It posts the results of blocking reads to `port`, and counts them in `answered`. */
 export interface ThreadStart extends EngineSettings {
   readonly port: MessagePort;
   readonly answered: Int32Array;
@@ -25,7 +25,10 @@ export interface BlockingResult {
   readonly result: QueryResult | string;
 }
 
-/** Runs the engine in a thread of its own. So this thread can block on a read, and does not parse the engine's protocol. */
+/**
+ * Runs the engine in a worker thread, so that the calling thread can block on a read and need not parse the engine's
+ * protocol.
+ */
 export class ThreadConnection implements Connection {
   private readonly thread: Child<EngineThread>;
   private readonly port: MessagePort;
@@ -33,7 +36,7 @@ export class ThreadConnection implements Connection {
   private isClosed = false;
   private lastId = 0;
 
-  /** @param fatal called if the thread ends by an error */
+  /** @param fatal called if the thread exits with an error */
   constructor({ thread, ...settings }: RemoteLocation, log: Pick<Logger, 'warn'>, fatal: (error: Error) => void) {
     const { port1, port2 } = new MessageChannel();
     const workerData: ThreadStart = { ...settings, port: port2, answered: this.answered };
@@ -57,18 +60,18 @@ export class ThreadConnection implements Connection {
     this.thread.channel.notify('readBlocking', id, query, waitMs);
     for (;;) {
       const count = Atomics.load(this.answered, 0);
-      // Answers to earlier reads, which came too late, are dropped.
-      const answer: BlockingResult | undefined = receiveMessageOnPort(this.port)?.message;
-      if (answer?.id === id) {
-        return typeof answer.result === 'string' ? new Error(answer.result) : answer.result;
+      // Results of earlier reads, which came too late, are dropped.
+      const response: BlockingResult | undefined = receiveMessageOnPort(this.port)?.message;
+      if (response?.id === id) {
+        return typeof response.result === 'string' ? new Error(response.result) : response.result;
       }
-      if (answer === undefined && Atomics.wait(this.answered, 0, count, waitMs) === 'timed-out') {
-        return new Error(`no answer within ${waitMs} ms`);
+      if (response === undefined && Atomics.wait(this.answered, 0, count, waitMs) === 'timed-out') {
+        return new Error(`no response within ${waitMs} ms`);
       }
     }
   }
 
-  /** Ends the thread and its sockets. Running calls are never answered. */
+  /** Terminates the thread and its sockets. Running calls never complete. */
   async close(): Promise<void> {
     this.isClosed = true;
     this.port.close();

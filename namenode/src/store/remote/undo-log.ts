@@ -4,9 +4,9 @@ import type { FoundRows, Query } from './connection.js';
 import type { Head, LogPosition } from './head.js';
 import { type Overlay, rowBytes } from './overlay.js';
 
-/** The keys of the namespace are below this one, and those of the undo rows begin with it. */
+/** All namespace keys sort below this key, and the keys of the undo rows begin with it. */
 export const END_OF_ROWS = '\xff';
-/** An undo row ends with the before-image that makes it so long. */
+/** An undo row is closed after the before-image with which it reaches this size. */
 const UNDO_ROW_BYTES = 256 << 10;
 const ROWS_PER_READ = 32;
 
@@ -15,8 +15,8 @@ export function undoKey(number: number): string {
 }
 
 /**
- * Packs the values that rows had before a checkpoint into undo rows. Undefined: there was no such row. With fewer values
- * than keys the result is one empty row, which says that the checkpoint cannot be undone.
+ * Packs the values that rows had before a checkpoint into undo rows. An undefined value means that the row did not
+ * exist. With fewer values than keys, the result is one empty row, which marks the checkpoint as not undoable.
  */
 export function encodeUndoRows(
   base: LogPosition,
@@ -44,13 +44,15 @@ export function encodeUndoRows(
   return rows;
 }
 
-/** What later checkpoints have overwritten of one checkpoint, as far as their undo rows have been read. */
+/** The before-images of the rows that were overwritten after one checkpoint, from the undo rows read so far. */
 export class UndoLog {
   readonly beforeImages: Overlay = new SortedMap();
   bytes = 0;
   /** The number of the next undo row to read. */
   end: number;
-  /** That row must begin with this. Otherwise it was written after another checkpoint than the one that was read. */
+  /**
+   * The checksum that the next undo row must begin with. A mismatch means that the row follows a different checkpoint.
+   */
   private checksum: number;
 
   constructor(base: Head) {
@@ -69,7 +71,10 @@ export class UndoLog {
     };
   }
 
-  /** Adds undo rows, of which some may be known already. Returns false if the next one is gone, empty or does not fit. */
+  /**
+   * Adds undo rows, some of which may already be known. Returns false if the next row is missing, is empty or does not
+   * match.
+   */
   add({ keys, values }: FoundRows): boolean {
     for (const [at, key] of keys.entries()) {
       if (key > undoKey(this.end)) return false;

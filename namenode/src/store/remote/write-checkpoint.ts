@@ -12,9 +12,9 @@ export interface CheckpointOptions {
 }
 
 /**
- * Writes the generations that follow the base in one commit, with their undo rows and the new head. Any replica
- * may do that at any time: it has applied only committed entries, and the commit needs the base to be the head still.
- * After a conflict or an error nothing has to be decided, because the next read of the head shows what has happened.
+ * Writes the generations that follow the base in one commit, with their undo rows and the new head. Any member may do
+ * this at any time, because it has applied only committed entries and the commit requires the base to still be the
+ * head. A conflict or an error needs no handling, because the next read of the head shows the outcome.
  */
 export function writeCheckpoint(
   connection: Connection,

@@ -1,7 +1,7 @@
 import { keyAfter, type RowView } from './first-rows.js';
 import type { WriteBuffer } from './write-buffer.js';
 
-/** A listing visits a thousand rows and looks at one more. */
+/** The number of rows that are sorted at first. A listing visits 1000 rows and peeks at one more. */
 const FIRST_ROWS = 1001;
 
 /** The rows of a range in a write buffer, in the order of the visit. Only as many as needed are sorted. */
@@ -25,7 +25,7 @@ export class OrderedRows {
     if (!buffer.isEmpty) this.load(from, to);
   }
 
-  /** Goes on to the row after `next`. */
+  /** Advances to the row after `next`. */
   pass(): void {
     const last = this.next as RowView;
     this.next = this.rows[++this.at];

@@ -37,8 +37,8 @@ export class PrefixIndex {
   }
 
   /**
-   * Rows of `set` that include all with keys from `from` (included) to `to` (excluded), oldest first. Undefined when such
-   * rows need not be near each other.
+   * A superset of the rows of `set` with keys from `from` (inclusive) to `to` (exclusive), oldest first. Undefined if
+   * the range is too wide for the index.
    */
   find(set: IndexedRows, from: Uint8Array, to: Uint8Array): readonly number[] | undefined {
     if (from.length >= PREFIX_BYTES && isOnePrefix(from, to)) {

@@ -14,8 +14,8 @@ const NEIGHBOURS = (1 << NEIGHBOUR_BITS) - 1;
  * A hash of 32 bits over the `length` bytes from `from` on. Its low bits are good too, so it suits tables whose size is
  * a power of two.
  *
- * PERF: inodes and names with consecutive numbers share a cache line of the processor, eight at a time. Most of the
- * cost of a row is waiting for its cache line.
+ * PERF: inodes and names with consecutive numbers share a CPU cache line, eight at a time. Most of the cost of a row is
+ * waiting for its cache line.
  */
 export function hashOf(bytes: Uint8Array, from: number, length: number): number {
   const end = from + length;
@@ -32,7 +32,7 @@ export function hashOf(bytes: Uint8Array, from: number, length: number): number 
     hash = Math.imul(hash ^ word, FACTOR);
     hash ^= hash >>> 15;
   }
-  // With any factor of the process, rows whose numbers differ by eight or more get slots in different places.
+  // Whatever the process's random factor is, this final mix spreads rows whose numbers differ by eight or more.
   hash = Math.imul(hash, GOLDEN_RATIO);
   hash ^= hash >>> 15;
   return (hash << NEIGHBOUR_BITS) | neighbour;

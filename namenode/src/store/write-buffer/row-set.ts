@@ -3,10 +3,10 @@ import type { FirstRows } from './first-rows.js';
 import { FIRST_ROW, PREFIX_BYTES, PrefixIndex } from './prefix-index.js';
 import { hashOf } from './row-hash.js';
 
-/** More than the usual load needs. Memory that was never used costs nothing. */
+/** The initial capacity. It exceeds the usual load, because untouched memory costs nothing. */
 const FIRST_BYTES = 2 << 20;
 const FIRST_SLOTS = 64 << 10;
-/** A set that once grew beyond this gives the additional memory back. */
+/** A set that has grown beyond this size releases the additional memory. */
 const KEPT_BYTES = 32 << 20;
 
 /** The size of a row's three numbers before its key: the instruction, the database, the length of the key. */
@@ -114,7 +114,7 @@ export class RowSet {
     if (this.values.length > KEPT_BYTES) this.useValues(new Uint8Array(FIRST_BYTES));
   }
 
-  /** Adds rows with keys from `from` (included) to `to` (excluded) to `found`, as far as it wants them. */
+  /** Adds the rows with keys from `from` (inclusive) to `to` (exclusive) to `found`, if `found.wants` them. */
   collect(from: Uint8Array, to: Uint8Array, found: FirstRows): void {
     if (this.size === 0) return;
     for (const row of this.prefixIndex.find(this, from, to) ?? this.all()) {
@@ -148,7 +148,7 @@ export class RowSet {
     for (let row = FIRST_ROW; row < this.end; row = this.after(row)) this.words[row >> 2]! &= INSTRUCTION_BITS;
   }
 
-  /** Takes over the rows of `other`, in place of its own. */
+  /** Replaces this set's rows with a copy of those of `other`. */
   copyFrom(other: RowSet): void {
     this.clear();
     const none = new UndoLog();
@@ -211,7 +211,7 @@ export class RowSet {
   }
 
   private valueAt(pointer: number): number {
-    // Makes it an integer again, because V8 creates views and arrays faster from integers.
+    // Converts the offset back to an integer, because V8 creates views and arrays faster from integers.
     return (this.numbers[pointer]! - this.valuesAddress) | 0;
   }
 
@@ -295,7 +295,7 @@ function pointerAt(row: number, keyBytes: number): number {
 function grown(bytes: Uint8Array, used: number, needed: number): Uint8Array<ArrayBuffer> {
   let length = bytes.length * 2;
   while (length < needed) length *= 2;
-  // Not an assertion, which would refuse the entry: this depends on the backlog of one replica. A restart begins without one.
+  // Not an assertion, which would refuse the entry: the limit depends on one member's backlog, and a restart clears it.
   if (length > MAX_BYTES) throw new Error('too many rows in memory');
   const larger = new Uint8Array(length);
   larger.set(bytes.subarray(0, used));

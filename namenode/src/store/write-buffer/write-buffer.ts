@@ -32,8 +32,8 @@ export class WriteBuffer {
   }
 
   /**
-   * The value of a key, valid until the next change. Null: the key was deleted. Undefined: the tree on disk has the
-   * answer.
+   * The value of a key, valid until the next change. Null: the key was deleted. Undefined: the key is not buffered, so
+   * the tree on disk must be read.
    */
   get(key: Uint8Array): Buffer | null | undefined {
     const { active, flushing } = this;

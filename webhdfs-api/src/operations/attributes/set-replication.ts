@@ -7,7 +7,7 @@ export const setReplication: MetadataOperation = {
   kind: 'metadata',
   name: 'SETREPLICATION',
   method: 'PUT',
-  summary: 'Sets the number of replicas of a file. Returns false for anything else than a file.',
+  summary: 'Sets the replication factor of a file. Returns false if the path is not a file.',
   parameters: [parameters.replication],
   reply: booleanReply.schema,
   async run({ path, query, defaults, ask }) {

@@ -35,7 +35,7 @@ function queryRange({ query }: Transfer, lengthBytes: number): Range {
 
 /**
  * Sends a range as fast as the client reads it. The next piece is requested when the socket has released the last one,
- * and reading stops when the client disconnects. After an error the connection is closed, because the answer cannot
+ * and reading stops when the client disconnects. After an error the connection is closed, because the response cannot
  * have its announced length any more.
  */
 async function send(response: ServerResponse, file: ReadableFile, range: Range): Promise<void> {

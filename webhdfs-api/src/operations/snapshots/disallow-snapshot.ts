@@ -5,7 +5,7 @@ export const disallowSnapshot: MetadataOperation = {
   kind: 'metadata',
   name: 'DISALLOWSNAPSHOT',
   method: 'PUT',
-  summary: 'Forbids snapshots of a directory. It must not have any.',
+  summary: 'Disallows snapshots of a directory. The directory must have no snapshots.',
   parameters: [],
   reply: undefined,
   async run({ path, ask }) {

@@ -9,7 +9,7 @@ import { listPage } from './list-status.js';
 
 const TRASH = '.Trash';
 
-/** When Apache gets a refusal during this operation, it logs it and answers with what it has found so far. */
+/** When Apache gets a refusal during this operation, it logs it and returns what it has found so far. */
 export const getTrashRoots: MetadataOperation = {
   kind: 'metadata',
   name: 'GETTRASHROOTS',
@@ -62,7 +62,7 @@ async function trashOfAll(question: Question, homes: string): Promise<TrashRootJ
   return roots;
 }
 
-/** The entries of a directory. They end at the first error. */
+/** The entries of a directory. The listing stops at the first error. */
 async function* entriesOf(
   question: Question,
   directory: string,

@@ -15,14 +15,14 @@ export interface MembershipChange {
 export type ChangeRefusal = 'notLeader' | 'earlierChangePending' | 'transferPending' | 'noVoters' | 'both';
 
 /**
- * Proposes a membership. A change of one voter is valid directly (thesis 4.1). A larger change uses joint consensus
+ * Proposes a membership. A change of one voter takes effect directly (thesis 4.1). A larger change uses joint consensus
  * (thesis 4.3), which the leader ends by itself. Returns undefined when the change has started.
  */
 export function changeMembership(member: RaftState, change: MembershipChange): ChangeRefusal | undefined {
   if (member.role !== 'leader') return 'notLeader';
   if (change.voters.length === 0) return 'noVoters';
   if (change.learners.some((peer) => change.voters.includes(peer))) return 'both';
-  // The target of a transfer has the whole log. With another entry it would no longer be elected.
+  // The transfer target must have the whole log. An additional entry would prevent its election.
   if (member.transferTarget !== NO_PEER) return 'transferPending';
   const { log, membership } = member;
   const pending = member.membershipIndex > log.committed || membership.outgoing.length > 0;

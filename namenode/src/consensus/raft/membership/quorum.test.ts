@@ -34,13 +34,13 @@ test('the agreed index is the highest one that a majority of each half has', () 
 });
 
 test('an election is won by a majority of each half, and lost when that is no longer possible', () => {
-  const answers = fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 });
+  const responses = fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 });
   fc.assert(
-    fc.property(joint, answers, (halves, answer) => {
+    fc.property(joint, responses, (halves, response) => {
       const all = [halves.voters, halves.outgoing].filter((half) => half.length > 0);
-      const won = all.every((half) => hasMajority(half, (peer) => answer[peer] === true));
-      const canWin = all.every((half) => hasMajority(half, (peer) => answer[peer] !== false));
-      const result = countVotes(membershipOf(halves), (peer) => answer[peer]);
+      const won = all.every((half) => hasMajority(half, (peer) => response[peer] === true));
+      const canWin = all.every((half) => hasMajority(half, (peer) => response[peer] !== false));
+      const result = countVotes(membershipOf(halves), (peer) => response[peer]);
       assert.equal(result, won ? 'won' : canWin ? 'pending' : 'lost');
     }),
   );

@@ -26,9 +26,7 @@ export function quorumIndex(membership: Membership, matchOf: (peer: PeerId) => n
   return membership.outgoing.length === 0 ? current : Math.min(current, majorityIndex(membership.outgoing, matchOf));
 }
 
-/**
- * Whether the answers so far decide an election. `answerOf` returns undefined for a member that has not answered yet.
- */
+/** Computes the result of an election. `answerOf` returns undefined for a member that has not responded yet. */
 export function countVotes(membership: Membership, answerOf: (peer: PeerId) => boolean | undefined): VoteResult {
   const current = majorityVote(membership.voters, answerOf);
   if (membership.outgoing.length === 0 || current === 'lost') return current;
@@ -49,9 +47,9 @@ function majorityVote(voters: readonly PeerId[], answerOf: (peer: PeerId) => boo
   let yes = 0;
   let no = 0;
   for (const voter of voters) {
-    const answer = answerOf(voter);
-    if (answer === true) yes++;
-    else if (answer === false) no++;
+    const response = answerOf(voter);
+    if (response === true) yes++;
+    else if (response === false) no++;
   }
   const needed = Math.floor(voters.length / 2) + 1;
   if (yes >= needed && voters.length > 0) return 'won';

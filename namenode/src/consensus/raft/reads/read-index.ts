@@ -3,7 +3,10 @@ import { quorumIndex } from '../membership/quorum.js';
 import type { RaftState } from '../state.js';
 import type { PeerId } from '../types.js';
 
-/** Handles the ReadIndex request of `from`: which index a linearizable read must wait for. Called on a leader (thesis 6.4). */
+/**
+ * Handles the ReadIndex request of `from`: which index a linearizable read must wait for. Called on a leader (thesis
+ * 6.4).
+ */
 export function onReadIndex(member: RaftState, context: number, from: PeerId): void {
   const { log, reads } = member;
   if (log.term(log.committed) !== member.term) {
@@ -11,7 +14,7 @@ export function onReadIndex(member: RaftState, context: number, from: PeerId): v
     return;
   }
   if (member.progress.size === 0) {
-    answer(member, context, from, log.committed);
+    respond(member, context, from, log.committed);
     return;
   }
   reads.add(context, from, log.committed, member.now);
@@ -19,22 +22,22 @@ export function onReadIndex(member: RaftState, context: number, from: PeerId): v
   confirmReads(member);
 }
 
-/** The first entry of the term is committed, so reads that waited for it continue. */
+/** Resumes the reads that waited for the first entry of the term to be committed. */
 export function releaseHeldReads(member: RaftState): void {
   for (const { context, from } of member.reads.takeHeld()) onReadIndex(member, context, from);
 }
 
-/** Answers reads whose round of heartbeats a quorum has answered. */
+/** Completes the reads whose heartbeat round a quorum has acknowledged. */
 export function confirmReads(member: RaftState): void {
   const { reads } = member;
   if (!reads.hasUnconfirmed) return;
   const round = quorumIndex(member.membership, (peer) =>
     peer === member.self ? reads.newestRound : (member.progress.get(peer)?.confirmedRound ?? 0),
   );
-  for (const { context, from, index } of reads.confirm(round)) answer(member, context, from, index);
+  for (const { context, from, index } of reads.confirm(round)) respond(member, context, from, index);
 }
 
-function answer(member: RaftState, context: number, from: PeerId, index: LogIndex): void {
+function respond(member: RaftState, context: number, from: PeerId, index: LogIndex): void {
   if (from === member.self) member.readStates.push({ context, index });
   else member.send({ type: 'readIndexReply', from: member.self, to: from, term: member.term, context, index });
 }

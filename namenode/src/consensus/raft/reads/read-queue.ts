@@ -3,7 +3,7 @@ import type { PeerId } from '../types.js';
 
 interface HeldRead {
   readonly context: number;
-  /** The member that asked: this one, or one that forwarded its read. */
+  /** The requesting member: this one, or a follower that forwarded the read. */
   readonly from: PeerId;
   /** The tick in which the read was requested. */
   readonly tick: number;
@@ -65,7 +65,7 @@ export class ReadQueue {
     this.pending.push({ context, from, index, tick, round: this.lastRound + 1 });
   }
 
-  /** Removes everything that was requested or sent before `tick`. The callers have been refused or have asked again. */
+  /** Removes everything that was requested or sent before `tick`. The callers have already failed or retried. */
   expireBefore(tick: number): void {
     if (this.rounds.length > 0 && this.rounds[0]!.tick < tick)
       this.rounds = this.rounds.filter((sent) => sent.tick >= tick);
@@ -73,7 +73,7 @@ export class ReadQueue {
     if (this.pending.length > 0) this.pending = this.pending.filter((read) => read.tick >= tick);
   }
 
-  /** A majority has answered `round`. Returns the reads that may be served now. */
+  /** Records that a majority has acknowledged `round`. Returns the reads that may now be served. */
   confirm(round: number): PendingRead[] {
     while (this.rounds.length > 0 && this.rounds[0]!.round <= round) this.confirmedTick = this.rounds.shift()!.tick;
     const confirmed = this.pending.filter((read) => read.round <= round);
@@ -81,7 +81,7 @@ export class ReadQueue {
     return confirmed;
   }
 
-  /** Leadership is lost, so no member will confirm these reads and rounds. */
+  /** Discards all reads and rounds after a loss of leadership. */
   clear(): void {
     this.early = [];
     this.pending = [];

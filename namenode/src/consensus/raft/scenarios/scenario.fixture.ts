@@ -14,8 +14,8 @@ export interface Step {
 const ANSWER = '----';
 
 /**
- * Parses the steps of a scenario. Each step is a command line, a line of dashes and the answer, and ends with an empty
- * line. `#` starts a comment.
+ * Parses the steps of a scenario. Each step is a command line, a line of dashes and the response, and ends with an
+ * empty line. `#` starts a comment.
  */
 export function parseScenario(text: string): Step[] {
   const lines = text.split('\n');
@@ -36,9 +36,9 @@ export function parseScenario(text: string): Step[] {
   return steps;
 }
 
-/** The text of the steps with new answers. */
-export function formatScenario(steps: readonly Step[], answers: readonly string[]): string {
-  const parts = steps.map(({ before, command }, i) => `${before}${command}\n${ANSWER}\n${answers[i]}\n`);
+/** The text of the steps with new responses. */
+export function formatScenario(steps: readonly Step[], responses: readonly string[]): string {
+  const parts = steps.map(({ before, command }, i) => `${before}${command}\n${ANSWER}\n${responses[i]}\n`);
   return `${parts.join('').trimEnd()}\n`;
 }
 
@@ -60,12 +60,12 @@ export class Scenario {
     const words = command.split(/\s+/);
     const quietly = words[0] === 'quietly';
     if (quietly) words.shift();
-    const told = this.carryOut(words);
+    const told = this.execute(words);
     const lines = quietly ? told : [...this.sent, ...told];
     return lines.length === 0 ? 'ok' : lines.join('\n');
   }
 
-  private carryOut([verb, ...words]: string[]): string[] {
+  private execute([verb, ...words]: string[]): string[] {
     const { network } = this;
     const peer = Number(words[0]);
     switch (verb) {
@@ -91,9 +91,9 @@ export class Scenario {
         network.node(peer).run(false);
         return [];
       case 'begin-change': {
-        const answer = this.change(peer, words.slice(1));
+        const response = this.change(peer, words.slice(1));
         network.node(peer).run(false);
-        return [answer];
+        return [response];
       }
       case 'save':
         network.node(peer).saveOne();

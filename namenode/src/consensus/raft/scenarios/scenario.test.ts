@@ -5,7 +5,7 @@ import process from 'node:process';
 import { describe, test } from 'node:test';
 import { formatScenario, parseScenario, Scenario } from './scenario.fixture.js';
 
-/** The scenarios are in the source directory. `UPDATE=1` rewrites the answers; check the difference by reading it. */
+/** The scenarios are in the source directory. `UPDATE=1` rewrites the responses; check the difference by reading it. */
 const DIRECTORY = join(import.meta.dirname, '../../../../src/consensus/raft/scenarios');
 
 describe('scenarios', () => {

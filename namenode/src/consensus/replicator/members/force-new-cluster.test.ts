@@ -70,10 +70,10 @@ test('a member continues alone with all entries of its journal, under the name a
 
 test('an empty journal is refused, and so is one whose owner is not in the group', () => {
   assert.match(String(sole(new SimulatedDisk())), /does not belong to a group/);
-  assert.match(String(sole(ofSecond([first, third]))), /member 2, .* is none of its group's members/);
+  assert.match(String(sole(ofSecond([first, third]))), /member 2, .* is not a member of its group/);
 });
 
-test('with a remote store, a journal that lacks the checkpoint goes on from it, in a term that no lost member has', () => {
+test('with a remote store, a journal that lacks the checkpoint continues from it, in a term that no lost member has', () => {
   const at = (index: number, clusterId = 'CID') => ({
     clusterId,
     index: index as LogIndex,

@@ -14,7 +14,7 @@ export interface ForcedCluster {
   readonly lastIndex: LogIndex;
 }
 
-/** A state that the journal may lack: a restored one, or the newest checkpoint of a remote store. */
+/** A state that the journal may lack: a restored one, or the newest durable state of a remote store. */
 export interface StoredCheckpoint {
   readonly clusterId: string;
   readonly index: LogIndex;
@@ -23,18 +23,19 @@ export interface StoredCheckpoint {
   readonly lastMemberId: PeerId;
 }
 
-/** How the log goes on. */
+/** The parameters of the new single-member group. */
 export interface NewCluster {
-  /** The name and the addresses of the only member. What the journal says about its owner does not count. */
+  /** The name and the addresses of the only member. They override what the journal records about its owner. */
   readonly node: Omit<Member, 'id'>;
   /** The first command after the old log. */
   readonly command: Uint8Array;
   /**
-   * If the journal does not contain it, the journal is reset to it, and may then even be empty. The term takes a long
-   * random step, so that no lost member takes an entry of the new log for one of its own.
+   * If the journal does not contain this state's last entry, the journal is reset to that entry; the journal may then
+   * even be empty. The term advances by a large random step, so that no lost member mistakes an entry of the new log
+   * for one of its own.
    */
   readonly checkpoint?: StoredCheckpoint | undefined;
-  /** When the backup began that the checkpoint is from. */
+  /** The start time of the backup that contains the checkpoint. */
   readonly backupMs?: number | undefined;
 }
 
@@ -44,10 +45,10 @@ const MAX_TERM_STEP = 1 << 20;
 type Done = (result: ForcedCluster | Error) => void;
 
 /**
- * The journal's part of `rfs restore`, named as in etcd. Called before a start: the owner of this journal becomes the only
- * member. All entries of its journal count as committed, even those that never were. Entries that only the other
- * members had are lost. Raft gives no guarantee here, so the group gets a new incarnation, by which members and datanodes
- * detect a second group. Fails with StartRefused when the journal has no owner or no membership.
+ * The journal step of `rfs restore`, named as in etcd. Called before startup: the owner of this journal becomes the
+ * only member. All entries of its journal count as committed, even those that never were. Entries that only the other
+ * members had are lost. Raft gives no guarantee here, so the group gets a new incarnation, by which members and
+ * datanodes detect a second group. Fails with StartRefused when the journal has no owner or no membership.
  */
 export function forceNewCluster(
   options: Omit<JournalOptions, 'observer'>,
@@ -83,7 +84,7 @@ export function forceNewCluster(
   result = { self, lost: roster.members.filter(({ id }) => id !== owner), lastIndex };
   const step = checkpoint === undefined ? 1 : 1 + options.random.below(MAX_TERM_STEP);
   const term = (Math.max(hardState.term, checkpoint?.term ?? 0) + step) as Term;
-  // The command comes first. So a crash cannot leave a member that may lead alone without it.
+  // The command comes first, so that a crash cannot leave a sole voter whose log lacks the command.
   const entries: LogEntry[] = [
     { index: (lastIndex + 1) as LogIndex, term, kind: EntryKind.normal, data: command },
     { index: commit, term, kind: EntryKind.membership, data: membership },
@@ -109,6 +110,6 @@ function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpo
   }
   if (roster.members.some(({ id }) => id === journal.owner)) return roster;
   return new StartRefused(
-    `member ${journal.owner}, whose journal lies in ${directory}, is none of its group's members. Run this on a member, or use "rfs restore FILE"`,
+    `member ${journal.owner}, whose journal is in ${directory}, is not a member of its group. Run this on a member, or use "rfs restore FILE"`,
   );
 }

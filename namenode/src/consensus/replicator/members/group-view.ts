@@ -38,11 +38,11 @@ export class GroupView implements Group {
     const { leader } = this.replicator;
     if (leader === 0) return undefined;
     const member = this.members.find(({ id }) => id === leader);
-    // A journal node that leads will transfer leadership soon, and takes no calls.
+    // A journal node that leads will transfer leadership soon, and serves no requests.
     return member?.role === 'journal' ? undefined : member;
   }
 
-  /** This member may vote, and no change of the voters is in progress. */
+  /** True if this member is a voter and the group is not in joint consensus. */
   get votes(): boolean {
     const { membership, self } = this.replicator;
     return membership !== undefined && membership.outgoing.length === 0 && membership.voters.includes(self);
@@ -58,7 +58,10 @@ export class GroupView implements Group {
     return this.roster.members;
   }
 
-  /** Also known before the start. A node that catches up may have a membership from before a restore, which does not name it. */
+  /**
+   * The group's incarnation, also available before startup. Undefined while a catching-up node has a membership from
+   * before a restore that does not include the node.
+   */
   get incarnation(): IncarnationProto | undefined {
     const { members, incarnation = ORIGINAL } = this.replicator.membership ? this.roster : this.replicator.storedRoster;
     return members.some(({ id }) => id === this.self) ? incarnation : undefined;

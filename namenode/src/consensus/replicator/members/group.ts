@@ -17,9 +17,9 @@ export interface Member {
   readonly http: string;
   /** host:port where the other members connect to it. Absent in entries that are older than the member port. */
   readonly peer?: string | undefined;
-  /** The member stays a learner: it answers reads, and never votes. */
+  /** The member stays a learner: it serves reads, and never votes. */
   readonly isReader?: boolean | undefined;
-  /** For a learner: the name of the dead member whose vote it gets when it has caught up. */
+  /** For a learner: the name of the dead voter that it replaces once it has caught up. */
   readonly replaces?: string | undefined;
 }
 
@@ -35,21 +35,20 @@ export function isSameNode(a: Omit<Member, 'id'>, b: Omit<Member, 'id'>): boolea
   return a.name === b.name && a.role === b.role && a.rpc === b.rpc && a.http === b.http && a.peer === b.peer;
 }
 
-/** What the services need to know about the group, to decide whether to serve a call here, hold it, or forward it. */
+/** The view of the Raft group that services use to decide whether to serve, hold or forward a request. */
 export interface Group {
   readonly self: PeerId;
   /** True while this member leads and has applied its term's first entry. */
   readonly leading: boolean;
   /**
-   * True while this member is `leading` and no other member can lead yet. A quorum has answered messages that this
-   * member sent only a short time ago, and these members do not vote for another one yet. A margin covers clocks that
-   * run at different speeds (thesis 6.4.1). The time counts from sending, by a clock that continues while the process
-   * is paused, and is checked at each call. So a leader that was paused gets false before it reads from its first
-   * socket. Always true for a leader that is the only member. False during a transfer of leadership, which breaks the
-   * promise.
+   * True while this member is `leading` and no other member can lead yet. A quorum has acknowledged recent messages of
+   * this member, and does not yet vote for another candidate. A margin covers clock drift (thesis 6.4.1). The time
+   * counts from sending, by a clock that continues while the process is paused, and is checked at each call. So a
+   * leader that was paused gets false before it reads from its first socket. Always true for a leader that is the only
+   * member. False during a transfer of leadership, which invalidates the lease.
    *
-   * A caller that wants a change may pass the time on the monotonic clock at which the request arrived. A deposed
-   * leader cannot commit the changes that it accepts.
+   * For a write, the caller may pass the time on the monotonic clock at which the request arrived. A deposed leader
+   * cannot commit the changes that it accepts.
    */
   leased(nowMs?: number): boolean;
   /** True while `leased`, and everything committed is applied here: a read now returns the newest data. */
@@ -57,18 +56,23 @@ export interface Group {
   /** The leader, as far as this member knows; undefined when there is none. */
   readonly leader: Member | undefined;
   readonly members: readonly Member[];
-  /** Which of the groups with this cluster id it is. Undefined while this node is not in its own log. */
+  /**
+   * Distinguishes the groups that share this cluster id. Undefined while this node's log does not list it as a member.
+   */
   readonly incarnation?: IncarnationProto | undefined;
   /**
-   * On the leader: the newest version of the log's rules that the program of a member knows. 0 if the program is too old
-   * to say it; undefined if the member does not answer.
+   * On the leader: the newest log version that a member's release supports. 0 if the release is too old to report it;
+   * undefined if the member does not respond.
    */
   knownVersion(member: PeerId): number | undefined;
   /**
    * Calls the sink once everything is applied here that any member had committed before this call (thesis 6.4). A
-   * follower asks its leader. Refused when there is no leader, or when it does not answer.
+   * follower asks its leader. Refused when there is no leader, or when the leader does not respond.
    */
   readIndex(sink: ReadSink): void;
-  /** Calls `listener` after every change of `leading`, `leader` or `members`. The returned function stops that. */
+  /**
+   * Calls `listener` after every change of `leading`, `leader` or `members`. The returned function unregisters the
+   * listener.
+   */
   watch(listener: () => void): () => void;
 }

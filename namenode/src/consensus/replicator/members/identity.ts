@@ -12,7 +12,7 @@ export interface ClusterIdentity {
    */
   readonly blockPoolId: string;
   readonly creationTimeMs: number;
-  /** Only after a move from Apache HDFS (IdentityRow). */
+  /** Set only after a migration from Apache HDFS (IdentityRow). */
   readonly cTime?: number | undefined;
 }
 

@@ -13,8 +13,8 @@ export class Leadership {
   private notifiedMembership = -1;
 
   /**
-   * Returns true when this member has started or stopped leading since the last call. Then waiting proposals may never
-   * be answered.
+   * Returns true when this member has started or stopped leading since the last call. Pending proposals may then never
+   * complete.
    */
   changed(core: RaftCore): boolean {
     const leads = core.role === 'leader' ? core.term : (0 as Term);
@@ -36,7 +36,7 @@ export class Leadership {
     };
   }
 
-  /** Calls the listeners when one of the three values has changed. */
+  /** Calls the listeners if `leading`, the leader or the membership index has changed. */
   notify(leading: boolean, { leader, membershipIndex }: RaftCore): void {
     if (
       leading === this.notifiedLeading &&

@@ -11,9 +11,9 @@ import type { Member } from './group.js';
 
 /** The description of a group's members. It is the context of the group's membership entries. */
 export interface Roster {
-  /** Empty in groups that were created before memberships contained it. */
+  /** The cluster id. Empty in groups that were created before membership entries included it. */
   readonly clusterId: string;
-  /** The highest Raft id that was ever given out. Ids are never used twice, even when their members are removed. */
+  /** The highest Raft id ever assigned. Ids are never reused, even after their members are removed. */
   readonly lastId: PeerId;
   readonly members: readonly Member[];
   /** Undefined for a group that no restore has created. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SimulatedGroup } from '../group.fixture.js';
 import { GroupView, missingVersion } from '../index.js';
 
-test('the leader learns which version each member knows, and forgets it when a member no longer answers', () => {
+test('the leader learns which version each member knows, and forgets it when a member no longer responds', () => {
   const group = new SimulatedGroup([1, 2, 3], { knownVersion: 5 });
   group.run(2000);
   const { replicator } = group.leader!;
@@ -13,7 +13,10 @@ test('the leader learns which version each member knows, and forgets it when a m
   group.down.add(away);
   group.open(old, { knownVersion: 4 }).start();
   group.run(2000);
-  assert.deepEqual(missingVersion(view, 4), [`n${away} (does not answer)`]);
-  assert.deepEqual(missingVersion(view, 5).sort(), [`n${away} (does not answer)`, `n${old} (knows version 4)`].sort());
+  assert.deepEqual(missingVersion(view, 4), [`n${away} (does not respond)`]);
+  assert.deepEqual(
+    missingVersion(view, 5).sort(),
+    [`n${away} (does not respond)`, `n${old} (supports version 4)`].sort(),
+  );
   assert.equal(replicator.leading, true);
 });

@@ -8,27 +8,29 @@ import type { ReplicatorLimits } from '../options.js';
 import type { ProposalSink, ReplicationObserver } from '../types.js';
 import { notLeading } from './refusals.js';
 
-/** The maximum number of iterations that proposals wait while each iteration brings more of them. */
+/** The maximum number of event-loop iterations that proposals wait while more keep arriving. */
 const MAX_BATCHING_ITERATIONS = 8;
 
 interface Outstanding {
-  /** Null when the sink was already answered. */
+  /** Null if the sink has already been notified. */
   sink: ProposalSink | null;
   readonly bytes: number;
 }
 
 /**
- * Pending proposals: the new ones, which were not given to the core yet, and those in the log, by index. It batches them
- * for group commit, and applies backpressure: beyond its limits, clients get a RetriableException.
+ * Pending proposals: the new ones, which were not given to the core yet, and those in the log, by index. It batches
+ * them for group commit, and applies backpressure: beyond its limits, clients get a RetriableException.
  */
 export class Proposals {
   private readonly limits: ReplicatorLimits;
   private newData: Uint8Array[] = [];
   private newSinks: ProposalSink[] = [];
   private newBytes = 0;
-  /** The number of new proposals in the previous iteration, and the number of iterations in a row in which it has grown. */
+  /**
+   * The number of new proposals in the previous iteration, and the number of iterations in a row in which it has grown.
+   */
   private seenCount = 0;
-  private turns = 0;
+  private iterations = 0;
   private readonly ring = new RingBuffer<Outstanding>();
   private firstIndex = 0;
   private bytes = 0;
@@ -37,12 +39,12 @@ export class Proposals {
     this.limits = limits;
   }
 
-  /** The number of proposals whose sinks wait for an answer. */
+  /** The number of proposals whose sinks wait for a result. */
   get count(): number {
     return this.ring.length + this.newData.length;
   }
 
-  /** The bytes of these proposals. */
+  /** The total size of the pending proposals. */
   get waitingBytes(): number {
     return this.bytes + this.newBytes;
   }
@@ -68,20 +70,20 @@ export class Proposals {
   }
 
   /**
-   * Called once in each event loop iteration. Gives the new proposals to the core together. Returns false to wait for
-   * more while each iteration brings more of them: clients that are answered together send their next calls together, but
-   * not all in the same iteration. Every batch costs each member a write, messages and wake-ups, even if it is small. A
-   * single proposal does not wait.
+   * Called once per event-loop iteration to pass the new proposals to the core as one batch. Returns false to keep
+   * waiting while each iteration brings more proposals: clients that get their responses together send their next
+   * requests at about the same time, but not in the same iteration. Even a small batch costs each member a write,
+   * messages and wake-ups. A single proposal does not wait.
    */
   propose(core: RaftCore): boolean {
     const data = this.newData;
     const sinks = this.newSinks;
-    if (this.count > 1 && data.length > this.seenCount && ++this.turns < MAX_BATCHING_ITERATIONS) {
+    if (this.count > 1 && data.length > this.seenCount && ++this.iterations < MAX_BATCHING_ITERATIONS) {
       this.seenCount = data.length;
       return false;
     }
     this.seenCount = 0;
-    this.turns = 0;
+    this.iterations = 0;
     if (data.length === 0) return true;
     this.newData = [];
     this.newSinks = [];
@@ -126,14 +128,17 @@ export class Proposals {
     for (const sink of sinks) sink.refused(refusal);
   }
 
-  /** Removes all proposals that are in the log. They were answered before. Other entries may get their indexes. */
+  /**
+   * Removes the proposals that are in the log, whose sinks were already notified. Other entries may reuse their
+   * indexes.
+   */
   clear(): void {
     this.ring.clear();
     this.bytes = 0;
   }
 }
 
-/** Why an entry of `length` bytes is not allowed. */
+/** Returns a failure if an entry of `length` bytes exceeds the size limit. */
 function tooLong(length: number): Failure | undefined {
   if (length <= MAX_ENTRY_BYTES) return undefined;
   return failure('IOException', `A change of ${length} bytes is above the limit of ${MAX_ENTRY_BYTES}`);

@@ -9,12 +9,12 @@ export function stopping(): Failure {
   return failure('StandbyException', 'The namenode is stopping');
 }
 
-/** The leader did not say which index a read must wait for. */
+/** The failure for a ReadIndex request to which the leader did not respond. */
 export function unanswered(): Failure {
-  return failure('StandbyException', 'The leader did not answer in time');
+  return failure('StandbyException', 'The leader did not respond in time');
 }
 
-/** The same answer that HDFS gives when its resource check has failed (FSNamesystem.checkNameNodeSafeMode). */
+/** The same error that HDFS returns when its resource check has failed (FSNamesystem.checkNameNodeSafeMode). */
 export function diskFull(what: 'journal' | 'store'): Failure {
   return retriable(failure('SafeModeException', `The disk of the ${what} is full; add or free space`));
 }
@@ -38,6 +38,6 @@ export function notChangeable(reason: string): Failure {
  * changes.
  */
 export function journalTooLarge(maxBytes: number): Failure {
-  const what = `The journal has reached its limit of ${maxBytes} bytes, and a namenode that is behind needs them all`;
+  const what = `The journal has reached its limit of ${maxBytes} bytes, and a lagging namenode still needs all of its entries`;
   return retriable(failure('SafeModeException', `${what}; start that namenode, or remove it (rfs haadmin -remove)`));
 }

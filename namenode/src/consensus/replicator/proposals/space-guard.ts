@@ -4,18 +4,18 @@ import type { Journal } from '../../journal/index.js';
 import type { Applier } from '../types.js';
 import { diskFull, journalTooLarge } from './refusals.js';
 
-/** Operators are warned when the journal reaches these shares of its limit. */
+/** Operators are warned when the journal reaches these fractions of its limit. */
 const WARN_AT = [0.5, 0.75, 0.9];
 
 /**
- * Decides whether the journal and the store can accept more. A write that failed because the disk was full is repeated after a pause.
- * If the journal must keep more than its limit because a namenode that is behind needs it, it accepts no more changes,
- * and drops nothing.
+ * Decides whether the journal and the store can accept more writes. A write that failed because the disk was full is
+ * retried after a delay. If the journal reaches its size limit with entries that a lagging namenode needs, new writes
+ * are rejected and no entries are dropped.
  */
 export class SpaceGuard {
   /**
-   * The disk is nearly full, so another member should lead. It is cleared after one transfer of leadership: the disks of the
-   * others may be no better, and superusers then need a steady leader to free them.
+   * True if the disk is nearly full, so that another member should lead. Cleared after one leadership transfer: the
+   * other members' disks may be just as full, and superusers then need a stable leader to free space.
    */
   wantsHandover = false;
   private readonly journal: Journal;
@@ -29,7 +29,7 @@ export class SpaceGuard {
   private full = false;
   private timer: Timer | undefined;
 
-  /** `onJournalGrowth` is called when the journal has reached half of `maxBytes`, and at each further step. */
+  /** `onJournalGrowth` is called when the journal has reached half of `maxBytes`, and at each later threshold. */
   constructor(
     journal: Journal,
     applier: Pick<Applier, 'isDiskFull'>,
@@ -53,7 +53,7 @@ export class SpaceGuard {
     return this.tooLong && this.checkSize() ? journalTooLarge(this.maxBytes) : undefined;
   }
 
-  /** Whose disk was full at its last write. */
+  /** The component whose last write failed on a full disk, if any. */
   get fullDisk(): 'journal' | 'store' | undefined {
     if (this.full) return 'journal';
     return this.applier.isDiskFull === true ? 'store' : undefined;

@@ -2,7 +2,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import type { Membership, PeerId } from '../../raft/index.js';
 import { decodeRoster, type Roster } from '../members/roster.js';
 
-/** What a member tells the others about its durable state. */
+/** A member's report of its durable state to the other members. */
 export interface DurableIndexReport {
   /** The state of this namenode is durable up to this entry. */
   readonly durable: LogIndex;
@@ -13,10 +13,9 @@ export interface DurableIndexReport {
 }
 
 /**
- * Records up to which entry the states of the namenodes contain the log. A journal node has no state that it could give
- * to a namenode that is behind. So in a group with a journal node, every member keeps the entries above the oldest of
- * these states. Then the behind namenode can catch up from whichever member is left: the journal node or the other
- * namenode.
+ * Tracks the log index up to which each namenode's state is durable. A journal node cannot send a snapshot to a lagging
+ * namenode. In a group with a journal node, every member therefore retains the entries above the lowest of these
+ * indexes, so that the lagging namenode can catch up from any surviving member.
  */
 export class DurableIndexes {
   private readonly durables = new Map<PeerId, LogIndex>();
@@ -24,21 +23,21 @@ export class DurableIndexes {
   private context: Uint8Array | undefined;
   private roster: Roster | undefined;
 
-  /** The state of a namenode is durable up to `index`. Returns true when this is new. */
+  /** Records that a namenode's state is durable up to `index`. Returns true if the index advanced. */
   update(member: PeerId, index: LogIndex): boolean {
     if (index <= (this.durables.get(member) ?? 0)) return false;
     this.durables.set(member, index);
     return true;
   }
 
-  /** The leader reports that the group has everything up to `index`. Returns true when this is new. */
+  /** Records the group's durable index, as reported by the leader. Returns true if the index advanced. */
   updateGroup(index: LogIndex): boolean {
     if (index <= this.groupIndex) return false;
     this.groupIndex = index;
     return true;
   }
 
-  /** What this member tells the others. With `leads`, this includes what it knows about all members. */
+  /** Builds this member's report. With `leads`, the report includes the group's durable index. */
   durableIndexReport(self: PeerId, membership: Membership | undefined, leads: boolean): DurableIndexReport {
     const durable = this.durables.get(self) ?? (0 as LogIndex);
     if (!leads || membership === undefined) return { durable, groupDurable: undefined };

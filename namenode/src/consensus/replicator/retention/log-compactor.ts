@@ -3,24 +3,21 @@ import type { Clock } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Journal } from '../../journal/index.js';
 import type { ReplicatorLimits } from '../options.js';
-import type { NextTurn } from '../types.js';
+import type { Defer } from '../types.js';
 
-/**
- * The number of recorded times. With them, the age of entries is known with an error of about a fortieth of the age
- * limit.
- */
+/** The number of timestamps recorded per retention period, which determines the precision of entry ages. */
 const MARKS = 40;
 
 /**
- * Log compaction (thesis 5). Removes old segments of the journal, one after another, once they exceed the retained size or
- * age. The store is the snapshot, so no checkpoint has to be written. It never removes entries that this node's state, the
- * group, or a member that is fetching a snapshot still needs.
+ * Log compaction (thesis 5). Removes old segments of the journal, one after another, once they exceed the retained size
+ * or age. The store is the snapshot, so no checkpoint has to be written. It never removes entries that this node's
+ * state, the group, or a member that is fetching a snapshot still needs.
  */
 export class LogCompactor {
   private readonly journal: Journal;
   private readonly limits: ReplicatorLimits;
   private readonly clock: Clock;
-  private readonly defer: NextTurn;
+  private readonly defer: Defer;
   private readonly failed: (error: Error) => void;
   /** The index up to which the states of the group's namenodes contain all entries. */
   private readonly groupDurable: () => number;
@@ -34,7 +31,7 @@ export class LogCompactor {
     journal: Journal,
     limits: ReplicatorLimits,
     clock: Clock,
-    defer: NextTurn,
+    defer: Defer,
     groupDurable: () => number,
     failed: (error: Error) => void,
   ) {
@@ -70,7 +67,7 @@ export class LogCompactor {
     };
   }
 
-  /** Fewer entries may be needed now, so checks again. */
+  /** Schedules a compaction check, because fewer entries may be needed now. */
   check(): void {
     if (this.scheduled) return;
     this.scheduled = true;
@@ -86,8 +83,8 @@ export class LogCompactor {
     if (this.stopped) return;
     let limit = this.journal.sizeBytes > this.limits.retainedBytes ? this.target : this.agedBelow();
     limit = Math.min(limit, this.groupDurable() + 1) as LogIndex;
-    // A member that takes too long to fetch a snapshot will get another one. Otherwise a journal that is too long would
-    // stop all changes.
+    // A large journal ignores pins, because reaching its size limit would block all writes. A member that is too slow
+    // to fetch its snapshot gets a new one.
     const keepsPins = this.journal.sizeBytes <= this.limits.maxJournalBytes / 2;
     if (keepsPins) for (const { index } of this.pins) limit = Math.min(limit, index + 1) as LogIndex;
     assert(limit <= this.target, 'log compaction would remove entries that are not durable in the state');

@@ -42,12 +42,12 @@ function tell(group: SimulatedGroup): void {
   }
 }
 
-function change(group: SimulatedGroup, count: number, answers = new Answers()): Answers {
+function change(group: SimulatedGroup, count: number, responses = new Answers()): Answers {
   for (let i = 0; i < count; i++) {
-    group.leader!.replicator.propose(Buffer.alloc(200, 'x'), answers.sink());
+    group.leader!.replicator.propose(Buffer.alloc(200, 'x'), responses.sink());
     group.run(100);
   }
-  return answers;
+  return responses;
 }
 
 /** Makes the states of `ids` durable. */
@@ -83,12 +83,12 @@ test('while one namenode is down, members first warn, then refuse changes, and n
   flush(group, [1, 2]);
   const held = group.benches.get(other)!.replicator.appliedIndex;
   group.down.add(other);
-  const answers = new Answers();
-  for (let i = 0; i < 60 && answers.failures.length === 0; i++) {
-    change(group, 1, answers);
+  const responses = new Answers();
+  for (let i = 0; i < 60 && responses.failures.length === 0; i++) {
+    change(group, 1, responses);
     flush(group, [leader.replicator.self]);
   }
-  assert.match(answers.failures[0]!.message, /SafeModeException|rfs haadmin -remove/);
+  assert.match(responses.failures[0]!.message, /SafeModeException|rfs haadmin -remove/);
   assert.ok(onJournalGrowth.length >= 3);
   assert.ok(onJournalGrowth[0]! < 60_000, `first warning at ${onJournalGrowth[0]}`);
   for (const first of firstIndexes(group)) assert.ok(first <= held + 1);
@@ -135,13 +135,13 @@ test('entries that are kept for a copy that is being fetched never stop changes'
   group.run(2000);
   const { replicator } = group.leader!;
   replicator.retention.pinAbove(0 as LogIndex);
-  const answers = new Answers();
+  const responses = new Answers();
   let longest = 0;
   for (let i = 0; i < 100; i++) {
-    change(group, 1, answers);
+    change(group, 1, responses);
     flush(group, [replicator.self]);
     longest = Math.max(longest, replicator.journalBytes);
   }
-  assert.equal(answers.heard.length, 100);
+  assert.equal(responses.heard.length, 100);
   assert.ok(longest > 25_000 && longest < 40_000, `the journal had up to ${longest} bytes`);
 });

@@ -3,7 +3,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import type { Journal } from '../../journal/index.js';
 import type { Membership, PeerId, SnapshotMeta } from '../../raft/index.js';
 import type { ReplicatorLimits } from '../options.js';
-import type { NextTurn } from '../types.js';
+import type { Defer } from '../types.js';
 import { DurableIndexes, type DurableIndexReport } from './durable-indexes.js';
 import { LogCompactor } from './log-compactor.js';
 
@@ -20,7 +20,7 @@ export interface JournalOwner {
 
 interface RetentionOptions {
   readonly clock: Clock;
-  readonly defer: NextTurn;
+  readonly defer: Defer;
   readonly isJournalNode?: boolean;
 }
 
@@ -64,14 +64,14 @@ export class Retention {
     return this.compactor.pinAbove(index);
   }
 
-  /** What this member tells the others with its messages. */
+  /** The report that this member attaches to its messages. */
   get durableIndexReport(): DurableIndexReport {
     const { self, membership, leading } = this.owner;
     return this.durableIndexes.durableIndexReport(self, membership, leading);
   }
 
   /**
-   * Records what `from` has told. A journal node has no state, so it needs only the entries that the namenodes need.
+   * Records the report of `from`. A journal node has no state, so it needs only the entries that the namenodes need.
    */
   onReport(from: PeerId, { durable, groupDurable }: DurableIndexReport): void {
     const updated = this.durableIndexes.update(from, durable);

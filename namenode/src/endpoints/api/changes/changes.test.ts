@@ -21,7 +21,7 @@ async function openEvents(
   speed = 1,
 ) {
   let newest = 12;
-  const asked: object[] = [];
+  const requested: object[] = [];
   const listeners: (() => void)[] = [];
   let [reads, turns, maxTurns] = [0, 0, 0];
   const streams = new ChangeStreams({
@@ -48,7 +48,7 @@ async function openEvents(
       oldest: () => OLDEST,
       newest: (_caller, done) => void findNewest(newest).then(done),
       open: ({ caller, below, from }) => {
-        asked.push({ user: caller.user, below, from });
+        requested.push({ user: caller.user, below, from });
         let next = from;
         return {
           get next(): number {
@@ -88,11 +88,19 @@ async function openEvents(
     newest += count;
     for (const listener of listeners) listener();
   };
-  return { port: endpoint.port, get, add, asked, responses, close: () => endpoint.close(), maxTurns: () => maxTurns };
+  return {
+    port: endpoint.port,
+    get,
+    add,
+    requested,
+    responses,
+    close: () => endpoint.close(),
+    maxTurns: () => maxTurns,
+  };
 }
 
 test('events are sent from the wanted index on, up to the newest', async (t) => {
-  const { get, asked } = await openEvents(t);
+  const { get, requested } = await openEvents(t);
   const ids = async (query: string, headers = {}): Promise<string> => {
     const text = await (await get(`follow=false&${query}`, headers)).text();
     return [...text.matchAll(/^data: (\d+)$/gm)].map(([, id]) => id).join(' ');
@@ -102,15 +110,15 @@ test('events are sent from the wanted index on, up to the newest', async (t) => 
   assert.equal(await ids('from=now'), '');
   // A browser that reconnects asks for the same address again, and sends what it has seen.
   assert.equal(await ids('from=10', { 'Last-Event-ID': '11' }), '12');
-  assert.deepEqual(asked[0], { user: 'bob', below: '/a/b', from: 10 });
+  assert.deepEqual(requested[0], { user: 'bob', below: '/a/b', from: 10 });
 });
 
-test('the answer begins with the place from which it goes on, also when there are no events yet', async (t) => {
+test('the response begins with the place from which it continues, also when there are no events yet', async (t) => {
   const { get } = await openEvents(t);
   assert.equal(await (await get('follow=false&from=now')).text(), 'retry: 1000\nid: 12\n\n');
 });
 
-test('an invalid question is refused, and one for deleted events names the oldest that is left', async (t) => {
+test('an invalid query is refused, and one for deleted events names the oldest that is left', async (t) => {
   const { get } = await openEvents(t);
   for (const query of ['from=-1', 'from=x', 'path=a', 'follow=maybe', 'user.name=1']) {
     assert.equal((await get(query)).status, 400, query);
@@ -137,27 +145,27 @@ test('a reader who has gone before the first event is forgotten', async (t) => {
     findNewest = resolve;
   });
   const wanted = new EventEmitter();
-  const { get, asked, responses } = await openEvents(t, () => {
+  const { get, requested, responses } = await openEvents(t, () => {
     wanted.emit('now');
     return found;
   });
   const client = new AbortController();
-  const answer = get('from=now', {}, client.signal).catch(() => 'gone');
+  const response = get('from=now', {}, client.signal).catch(() => 'gone');
   await once(wanted, 'now');
   const closed = once(responses, 'closed');
   client.abort();
-  assert.equal(await answer, 'gone');
+  assert.equal(await response, 'gone');
   await closed;
   findNewest(12);
   await (await get('follow=false')).text();
-  assert.equal(asked.length, 1);
+  assert.equal(requested.length, 1);
 });
 
-test('an answer that a stopping namenode could not complete does not look complete', async (t) => {
+test('a response that a stopping namenode could not complete does not look complete', async (t) => {
   const { get, close } = await openEvents(t, async (applied) => applied + 1);
-  const answer = await get('follow=false');
+  const response = await get('follow=false');
   const closed = close();
-  await assert.rejects(answer.text(), /terminated/);
+  await assert.rejects(response.text(), /terminated/);
   await closed;
 });
 
@@ -176,12 +184,12 @@ test('one user cannot take the places of all readers', async (t) => {
     new Promise((done) => request({ port, path: '/events?user.name=ann&from=now', agent: false }, done).end());
   const readers = await Promise.all(Array.from({ length: 250 }, open));
   assert.ok(readers.every(({ statusCode }) => statusCode === 200));
-  const ask = async (user: string): Promise<string> => (await get(`user.name=${user}&follow=false`)).text();
-  assert.match(await ask('ann'), /RetriableException.*ann already has 250 readers of events here/);
-  assert.match(await ask('bob'), /data: 12/);
+  const send = async (user: string): Promise<string> => (await get(`user.name=${user}&follow=false`)).text();
+  assert.match(await send('ann'), /RetriableException.*ann already has 250 readers of events here/);
+  assert.match(await send('bob'), /data: 12/);
   for (const reader of readers) reader.destroy();
   // The places are free again when the namenode has noticed that the readers have gone.
-  while ((await ask('ann')).includes('RetriableException'));
+  while ((await send('ann')).includes('RetriableException'));
 });
 
 test('a namenode gives no sign of life while it may be behind, so that readers go to another one', async (t) => {

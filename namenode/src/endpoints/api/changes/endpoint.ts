@@ -9,20 +9,20 @@ import { loginOf, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller } from '../../../namespace/index.js';
 import { CooperativeScheduler, storeUnavailable } from '../../../runtime/index.js';
-import { type Nameservices, partAskedIn } from '../../nameservices.js';
+import { type Nameservices, requestedPartOf } from '../../nameservices.js';
 import { type CallerOptions, callerOf } from '../callers.js';
 import { refuseOthers } from '../endpoint.js';
 import { MergedStream } from './merged-stream.js';
 import { type EventRange, rangeOf } from './range.js';
 import { type EventSource, EventStream } from './stream.js';
 
-/** The changes of the namespace, as this namenode has them. */
+/** This namenode's feed of namespace changes. */
 export interface ChangeFeed {
-  /** The index from which on events are kept; undefined while there is no filesystem. */
+  /** The oldest log index whose events are retained; undefined while there is no filesystem. */
   oldest(): number | undefined;
   /** Finds the index of the newest change that any namenode has acknowledged. */
   newest(caller: Caller, done: (index: number | Failure) => void): void;
-  open(question: { readonly caller: Caller; readonly below: string; readonly from: number }): EventSource;
+  open(query: { readonly caller: Caller; readonly below: string; readonly from: number }): EventSource;
   /** Calls the listener after each applied batch of the log. */
   watch(listener: () => void): void;
 }
@@ -37,10 +37,10 @@ export interface ChangesOptions {
   readonly nameservices?: Nameservices;
 }
 
-/** The path of the events. */
+/** The URL path of the event stream. */
 export const EVENTS_PATH = '/events';
 
-/** New changes are sent together after this time, because one write per change and reader would be expensive. */
+/** New changes are batched for this long, because one write per change and reader would be expensive. */
 const GATHER_MS = 50;
 /** The longest time that one reader may use the event loop before it yields to the next one. */
 const SLICE_MS = 5;
@@ -66,7 +66,7 @@ export class ChangeStreams {
   private readonly scheduler: CooperativeScheduler;
   private timer: Timer | null = null;
   private heartbeatTimer: Timer | null = null;
-  /** The newest reader. The namenode asks in this name whether it has the newest changes. */
+  /** The most recent reader, as whom the namenode checks that it has applied the newest changes. */
   private lastCaller: Caller | undefined;
   private isChecking = false;
 
@@ -102,7 +102,7 @@ export class ChangeStreams {
     const count = this.countNameservices();
     const wanted = rangeOf(request, count);
     if (isFailure(wanted)) return wanted;
-    const isPart = partAskedIn(request) !== undefined;
+    const isPart = requestedPartOf(request) !== undefined;
     if (count > 1 && !isPart) return this.startMerged(request, reply, caller, wanted);
     const notLeading = isPart ? this.options.nameservices?.gatherer.checkPart(undefined) : undefined;
     if (notLeading !== undefined) return notLeading;
@@ -117,7 +117,7 @@ export class ChangeStreams {
     const from = wanted.from === 'now' ? (newest ?? 0) + 1 : Math.max(1, wanted.from[0] ?? oldest);
     if (from < oldest) return missing(from, oldest);
     const response = reply.raw;
-    // The client may have gone while the newest index was looked up. Then there is no `close` event any more.
+    // The client may have disconnected while the newest index was looked up. In that case no `close` event follows.
     const isGone = response.destroyed;
     const full = isGone ? undefined : this.permits.acquire(caller.user);
     if (full !== undefined) return failure('RetriableException', full);
@@ -154,7 +154,7 @@ export class ChangeStreams {
   ): Promise<Failure | undefined> {
     const { nameservices, clock } = this.options;
     const response = reply.raw;
-    const full = response.destroyed ? 'The reader has gone' : this.permits.acquire(user);
+    const full = response.destroyed ? 'The client has disconnected' : this.permits.acquire(user);
     if (full !== undefined) return failure('RetriableException', full);
     const stream = new MergedStream(response, range, clock);
     this.merged.add(stream);
@@ -171,7 +171,7 @@ export class ChangeStreams {
     return undefined;
   }
 
-  /** A stream would miss the events of a new nameservice. So it is broken off, and its reader asks again. */
+  /** Open streams would miss the events of a new nameservice, so they are aborted and their readers reconnect. */
   private countNameservices(): number {
     const count = this.options.nameservices?.gatherer.count ?? 1;
     if (count !== this.nameserviceCount)
@@ -198,8 +198,8 @@ export class ChangeStreams {
   };
 
   /**
-   * Gives the readers a sign of life, but only if this namenode has the newest changes. Otherwise they would wait here
-   * while another namenode has events for them.
+   * Sends a keep-alive to the readers, but only if this namenode has the newest changes. Otherwise they would stay
+   * connected to a stale namenode while another one has events for them.
    */
   private readonly beat = (): void => {
     const { feed, clock } = this.options;

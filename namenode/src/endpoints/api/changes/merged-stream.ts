@@ -10,7 +10,7 @@ import type { EventRange } from './range.js';
 
 /** An event waits this long for older ones of other nameservices. */
 const HOLD_MS = 200;
-/** A nameservice sends a sign of life every 15 s. */
+/** A nameservice's stream counts as failed after this much silence. It sends a keep-alive every 15 s. */
 const SILENCE_MS = 40_000;
 const BEAT_MS = 15_000;
 
@@ -19,7 +19,7 @@ class Source {
   /** Everything up to this index was sent. */
   index = '';
   readonly name: string;
-  /** The next one is last. */
+  /** The unsent changes in reverse order: the next change is the last element. */
   waiting: Change[] = [];
   /** When `waiting` last became empty, or was filled. */
   sinceMs = 0;
@@ -36,12 +36,12 @@ class Source {
     this.clock = clock;
   }
 
-  /** The time of the next change. One without events only moves the index on. */
+  /** The time of the next change; 0 for a change without events, which only advances the index. */
   get timeMs(): number {
     return Number(/"time":(\d+)/.exec(this.waiting.at(-1)?.lines[0] ?? '')?.[1] ?? 0);
   }
 
-  /** Waits for more changes, or for the end. Throws FailureError. */
+  /** Waits for more changes, or for the end of the stream. Throws FailureError. */
   async read(onSilence: () => void): Promise<void> {
     while (this.waiting.length === 0 && !this.hasEnded) {
       const silence = this.clock.setTimer(SILENCE_MS, onSilence);
@@ -55,12 +55,16 @@ class Source {
 }
 
 /**
- * The events of all nameservices as one stream. Those of each keep their order, and among the next ones the oldest goes first.
- * When one nameservice breaks off, the whole stream does, and its reader goes on from its position.
+ * Merges the events of all nameservices into one stream. Each nameservice's events keep their order, and the oldest
+ * pending event is sent first. When one nameservice's stream fails, the merged stream is aborted, and its reader
+ * resumes from its position.
  */
 export class MergedStream {
   private sources: Source[] = [];
-  /** By the number of their nameservice. A removed one has no source, but keeps its place in the position. */
+  /**
+   * The sources, indexed by nameservice number. A removed nameservice has no source, but keeps its slot in the stream
+   * position.
+   */
   private places: (Source | undefined)[] = [];
   private readonly stopped = new AbortController();
   private readonly response: ServerResponse;
@@ -80,7 +84,7 @@ export class MergedStream {
     });
   }
 
-  /** Asks all nameservices. Returns the first refusal. */
+  /** Opens the streams of all nameservices. Returns the first refusal. */
   async open(nameservices: Nameservices, identity: Identity): Promise<Failure | undefined> {
     const { below, from, follows } = this.range;
     const open = async (nameservice: number): Promise<Source> => {
@@ -90,18 +94,18 @@ export class MergedStream {
         follow: String(follows),
         ...(first === undefined ? {} : { from: String(first) }),
       });
-      const answer = await nameservices.ask(nameservice, {
+      const response = await nameservices.request(nameservice, {
         url: `/events?${query}`,
         identity,
         signal: this.stopped.signal,
       });
       const source = new Source(
         nameservices.gatherer.nameOf(nameservice),
-        nameservices.bodyOf(nameservice, answer),
+        nameservices.bodyOf(nameservice, response),
         this.clock,
       );
       await source.read(this.abort);
-      // The first id says where the events begin.
+      // The first event id gives the start position of the stream.
       source.index = source.waiting.pop()?.position ?? '';
       return source;
     };
@@ -117,7 +121,7 @@ export class MergedStream {
     }
   }
 
-  /** The headers were written. */
+  /** Starts sending. Must be called after the response headers are written. */
   start(): void {
     const beat = (): void => {
       if (!this.response.writableNeedDrain && !this.response.writableEnded)

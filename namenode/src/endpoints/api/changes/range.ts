@@ -2,15 +2,18 @@ import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { FastifyRequest } from 'fastify';
 
-/** Where and how long a request wants to read. */
+/** The range of events that a request asks for. */
 export interface EventRange {
   readonly below: string;
-  /** By nameservice, the index of the first event. Where it is missing, the oldest one that is kept. */
+  /** The index of the first event, by nameservice. A missing index means the oldest retained event. */
   readonly from: readonly number[] | 'now';
   readonly follows: boolean;
 }
 
-/** A client that reconnects sends the last id that it has seen. It counts more than the query, which stays the same. */
+/**
+ * Parses the requested range. The last event id that a reconnecting client sends takes precedence over the query, which
+ * stays the same.
+ */
 export function rangeOf({ query, headers }: FastifyRequest, nameserviceCount: number): EventRange | Failure {
   const { path = '/', from, after, follow = 'true' } = query as Readonly<Record<string, unknown>>;
   if (typeof path !== 'string' || !path.startsWith('/')) return invalid('path', 'an absolute path');

@@ -8,7 +8,7 @@ export interface EventSource {
   read(isSliceOver: () => boolean): Buffer | string | undefined;
 }
 
-/** A reader is behind when so much is waiting for it. Fewer but larger writes cost less. */
+/** Sending pauses when this many bytes are buffered for a reader. Fewer but larger writes cost less. */
 const MAX_WAITING_BYTES = 256 * 1024;
 
 /** Sends the events of one source at the speed of its reader. */
@@ -45,9 +45,13 @@ export class EventStream {
     });
   }
 
-  /** Sends what there is, until the reader is behind. Returns true if there was more to send at `endMs`. */
+  /**
+   * Sends the available events until the reader applies backpressure. Returns true if events remained at the deadline
+   * `endMs`.
+   */
   go(endMs: number): boolean {
-    // PERF: everything that is written in this iteration of the event loop goes to the system at once. The response's own `cork` writes twice.
+    // PERF: corks the socket, so that all writes of this event-loop iteration become one system call. The response's
+    // own `cork` writes twice.
     const { socket } = this.response;
     socket?.cork();
     const hasMore = this.write(endMs);
@@ -81,8 +85,8 @@ export class EventStream {
   }
 
   /**
-   * The namenode stops. An answer that should have reached a certain index is broken off, because its reader would take
-   * a normal end for the end of the events.
+   * Called when the namenode stops. A response that should have reached a certain index is aborted, because its reader
+   * would mistake a normal end for the end of the events.
    */
   stop(): void {
     if (this.until === undefined) this.response.end();
@@ -95,14 +99,14 @@ export class EventStream {
   }
 
   /**
-   * Shows that the connection is alive. The id moves on too, even if no event was for this reader. Otherwise a reader
-   * of a quiet directory would later ask for events that are long gone.
+   * Sends a keep-alive. It also advances the event id, even if no event matched this reader. Otherwise a reader of an
+   * idle directory would later request events that have expired.
    */
   beat(): void {
     const { response, source } = this;
     if (this.waitsForReader || response.writableEnded) return;
-    const isNews = source.next !== this.sentNext;
+    const hasAdvanced = source.next !== this.sentNext;
     this.sentNext = source.next;
-    response.write(isNews ? `id: ${source.next - 1}\n\n` : ': alive\n\n');
+    response.write(hasAdvanced ? `id: ${source.next - 1}\n\n` : ': alive\n\n');
   }
 }

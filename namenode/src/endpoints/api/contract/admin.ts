@@ -2,25 +2,29 @@ import { Type } from '@sinclair/typebox';
 import { flag, list, oneOf, orNull, requestBody, text } from './schema.js';
 
 const warnings = Type.Optional(list(text));
-const ask = Type.Optional(flag);
+const dryRun = Type.Optional(flag);
 
 /**
- * The answer to a change. With `ask` nothing was changed, and `warnings` describe the consequences that it would have.
+ * The response to a change. With `dryRun` nothing was changed, and `warnings` describe the consequences that it would
+ * have.
  */
 export const done = Type.Object({ warnings });
 
-export const safeModeRequest = requestBody({ on: flag, ask });
+export const safeModeRequest = requestBody({ on: flag, dryRun });
 
 export const refreshRequest = requestBody({ what: oneOf(['hosts', 'groups', 'proxy-users']) });
 
-/** Null: the namenode with the newest state. */
-export const leaderRequest = requestBody({ to: Type.Optional(orNull(text)), ask });
+/** The target of a leadership transfer. Null selects the namenode with the newest state. */
+export const leaderRequest = requestBody({ to: Type.Optional(orNull(text)), dryRun });
 export const leaderReply = Type.Object({ leader: Type.Optional(text), warnings });
 
-export const memberRequest = requestBody({ remove: text, ask });
+export const memberRequest = requestBody({ remove: text, dryRun });
 export const newMember = Type.Object({ steps: list(text), commands: list(text) });
 
-/** Without reasons, the daemons may stop. `files` would become unreadable. The others are the given names that belong to a daemon. */
+/**
+ * The daemons may stop if `reasons` is empty. `files` would become unreadable. The other fields list the requested
+ * names that match a daemon.
+ */
 export const stopVerdict = Type.Object({
   reasons: list(text),
   files: list(text),

@@ -53,7 +53,7 @@ export const datanodeRequest = requestBody({
   action: oneOf(['decommission', 'maintenance', 'recommission']),
   datanodes: list(text),
   untilMs: Type.Optional(orNull(count)),
-  ask: Type.Optional(flag),
+  dryRun: Type.Optional(flag),
 });
 
 export const datanodes = Type.Object({ atMs: count, datanodes: list(datanode) });

@@ -3,22 +3,22 @@ import { count, flag, list, number, oneOf, orNull, requestBody, text } from './s
 
 const moveKind = oneOf(['move', 'merge', 'spread']);
 
-/** `percent` is its part of a directory's entries. */
+/** `percent` is the nameservice's share of a directory's entries. */
 export const owners = list(Type.Object({ nameservice: text, percent: count }));
 
 const member = Type.Object({
   name: text,
-  /** A learner catches up, and will vote. */
+  /** A learner is still catching up, and becomes a voter afterwards. */
   role: oneOf(['leader', 'follower', 'journal', 'reader', 'learner', 'unknown']),
   url: orNull(text),
   deadMs: orNull(count),
-  /** The share of the time in which its main thread works. */
+  /** The utilization of the member's main thread. */
   cpu: orNull(number),
 });
 
 const nameservice = Type.Object({
   name: text,
-  /** Why it does not answer. */
+  /** Why the nameservice does not respond. */
   problem: orNull(text),
   /** Rates are per second. */
   load: orNull(
@@ -32,7 +32,7 @@ const nameservice = Type.Object({
     }),
   ),
   members: list(member),
-  /** The hottest first. */
+  /** The busiest subtrees first. */
   subtrees: list(Type.Object({ path: text, calls: number, entries: count })),
 });
 
@@ -45,7 +45,7 @@ const move = Type.Object({
   state: oneOf(['waiting', 'running', 'done', 'cancelled', 'failed']),
   acceptedMs: count,
   endedMs: orNull(count),
-  /** Moved or copied so far, and about how many it will be. */
+  /** The number of entries moved or copied so far, and the estimated total. */
   entries: count,
   expectedEntries: orNull(count),
   frozenMs: count,
@@ -53,9 +53,9 @@ const move = Type.Object({
 });
 
 export const federation = Type.Object({
-  /** Why the root group does not answer. Then everything is from this namenode's copy of the mount table. */
+  /** Why the root group does not respond. If set, the status comes from this namenode's copy of the mount table. */
   problem: orNull(text),
-  /** False unless the caller is a superuser. Then everything with a path is left out. */
+  /** True only for a superuser. If false, all fields that contain a path are omitted. */
   hasPaths: flag,
   nameservices: list(nameservice),
   mountPoints: list(Type.Object({ path: text, owners })),

@@ -1,11 +1,11 @@
 import { type Static, Type } from '@sinclair/typebox';
 import { count, flag, list, number, oneOf, orNull, text } from './schema.js';
 
-/** From harmless to urgent. */
+/** Severity, in ascending order. */
 export const level = oneOf(['ok', 'healing', 'warning', 'danger']);
 export type Level = Static<typeof level>;
 
-/** What to do, and the commands for it. Words in capitals stand for what the operator fills in. */
+/** The recommended action and its commands. Words in capitals are placeholders. */
 const advice = Type.Object({ text, commands: list(text) });
 export type Advice = Static<typeof advice>;
 
@@ -38,32 +38,35 @@ const member = Type.Object({
   fetchedPercent: orNull(count),
 });
 
-/** The state of the cluster, starting with sentences. */
+/** The state of the cluster, starting with the status messages. */
 export const overview = Type.Object({
   atMs: count,
   clusterId: text,
-  /** The release of HDFS that it behaves like. */
+  /** The HDFS release that rfs is compatible with. */
   version: text,
   /** The release of rfs. */
   release: text,
   startedMs: count,
   answeredBy: text,
   leader: orNull(text),
-  /** That of `namenodes`; null unless there are several. */
+  /** The nameservice of `namenodes`; null unless there are several nameservices. */
   nameservice: orNull(text),
   state: Type.Object({ level, text, sentences: list(sentence), next: orNull(nextStep) }),
   /** False when blocks may be missing that are not counted yet. */
   blocksKnown: flag,
-  /** How many may fail at once, in the weakest nameservice. Null if it is unknown, and for datanodes and racks also without data. */
+  /**
+   * How many namenodes, datanodes and racks may fail at once, in the weakest nameservice. Null if unknown; for
+   * datanodes and racks also if no data is stored.
+   */
   tolerance: Type.Object({ namenodes: orNull(count), datanodes: orNull(count), racks: orNull(count), text }),
   healing: orNull(Type.Object({ blocks: count, blocksPerSecond: number, leftMs: orNull(count) })),
   namenodes: list(member),
   capacity: Type.Object({ totalBytes: count, usedBytes: count, remainingBytes: count, otherBytes: count }),
-  /** What can be undeleted. Its space is part of the used bytes. While space is low, it is purged early. */
+  /** The deleted files that can be undeleted. Their space counts as used. They are purged early while space is low. */
   deleted: Type.Object({ retentionMs: count, spaceBytes: count, isSpaceLow: flag }),
   /** Null while there are too few samples. `fullInMs` is null unless the used space grows. */
   forecast: orNull(Type.Object({ bytesPerDay: number, basisMs: count, fullInMs: orNull(number) })),
-  /** The space that replicas would take in addition, if they were plain files. */
+  /** The space saved by compression and deduplication. */
   saved: Type.Object({ compressionBytes: count, dedupBytes: count }),
   /** Null if the namespace is in LMDB. The rate and the times are averages since this namenode started. */
   store: orNull(
@@ -78,7 +81,10 @@ export const overview = Type.Object({
   ),
   /** Null without access policies. `ageMs` is the time since their source has last confirmed them. */
   policies: orNull(Type.Object({ version: Type.Integer(), count, ageMs: count })),
-  /** Null unless namenodes take backups by themselves. `ageMs` is that of the newest complete one, and null without one. */
+  /**
+   * Null unless automatic backups are configured. `ageMs` is the age of the newest complete backup; null if there is
+   * none.
+   */
   backups: orNull(Type.Object({ directory: text, ageMs: orNull(count) })),
   counts: Type.Object({
     files: count,

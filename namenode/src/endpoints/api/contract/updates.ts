@@ -19,7 +19,7 @@ const sample = Type.Object({
   files: measured,
 });
 
-/** What open pages are told. Each part is only there when it has changed. */
+/** The live updates for open console pages. Each field is present only when it has changed. */
 export const updates = Type.Object({ overview, sample, datanodes: Type.Object({ mark: text }) });
 export type Updates = Static<typeof updates>;
 

@@ -10,17 +10,17 @@ const MAKE_SPACE = advice(
 const START_NAMESERVICE = advice('Start the namenodes of that nameservice. The Federation page lists them.');
 
 /**
- * The one next step for each cause, by the kind of its sentence. A sentence without one is a consequence of another, or
- * needs nothing.
+ * The next step for each cause, by the kind of its status message. A message without advice is a consequence of another
+ * one, or needs no action.
  */
 export const ADVICE: Readonly<Record<string, Advice>> = {
   'no-leader': advice(
-    'Start the members that do not answer, with their old name directories. If most are lost for good, read about ' +
-      '--in-place in the help of rfs restore. This shows who runs:',
+    'Start the members that do not respond, with their original name directories. If a majority is permanently ' +
+      'lost, see --in-place in the help of rfs restore. To see which members are running:',
     'rfs haadmin -status',
   ),
   'member-missing': advice(
-    'Start the namenode or journal node with its old name directory. Its log says why it ended.',
+    'Start the namenode or journal node with its original name directory. Its log shows why it exited.',
   ),
   'two-members': advice(
     "rfs does not use HDFS's journal nodes. Start a third namenode, or list a journal node of rfs in rfs.raft.peers:",
@@ -29,48 +29,55 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
   'root-silent': START_NAMESERVICE,
   'nameservice-silent': START_NAMESERVICE,
   'nameservice-member-missing': START_NAMESERVICE,
-  'nameservice-blocks-missing': advice('This lists the files:', 'rfs fsck / -list-corruptfileblocks'),
+  'nameservice-blocks-missing': advice('To list the files:', 'rfs fsck / -list-corruptfileblocks'),
   'namenode-unhealthy': CHECK_DISK,
   'member-unhealthy': CHECK_DISK,
   'name-directory-failed': advice(
-    'Repair or replace its disk, and restart this namenode. It fills the directory again.',
+    'Repair or replace the disk, and restart this namenode. The namenode then restores the directory.',
   ),
   'store-unavailable': advice(
-    'Start the servers of rfs.store, or repair the network to it. The namenodes go on by themselves.',
+    'Start the servers of rfs.store, or repair the network connection to them. The namenodes resume automatically.',
   ),
-  'store-behind': advice('Look at the disks and the load of the servers of rfs.store.'),
+  'store-behind': advice('Check the disks and the load of the servers of rfs.store.'),
   'policies-missing': advice('Check Ranger Admin and ranger-hdfs-security.xml, or rfs.ranger.policy.file.'),
   'policies-old': advice(
-    'Check Ranger Admin, or rfs.ranger.policy.file. No change of a policy has an effect until then.',
+    'Check Ranger Admin, or rfs.ranger.policy.file. Until this is fixed, policy changes have no effect.',
   ),
-  'policies-unmanaged': advice('Name their source again, or remove them with rfs.ranger.drop-policies=true.'),
+  'policies-unmanaged': advice(
+    'Configure the policy source again, or remove the policies with rfs.ranger.drop-policies=true.',
+  ),
   'policies-ignored': advice(
     'Correct them in Ranger. If a newer version of Ranger has added a field, check what it does.',
   ),
   'policies-undecidable': advice(
-    'Write them without scripts. docs/guides/security/ranger.md lists the conditions that work.',
+    'Rewrite the policies without scripts. docs/guides/security/ranger.md lists the supported conditions.',
   ),
-  'backup-late': advice('Check that rfs.backup.dir has room and may be written, and that all nameservices run.'),
-  trial: advice('When you have decided to stay with rfs, end the trial. That frees the space:', 'rfs adopt --finalize'),
+  'backup-late': advice(
+    'Check that rfs.backup.dir is writable and has free space, and that all nameservices are running.',
+  ),
+  trial: advice(
+    'When you no longer need a rollback, finalize the migration to free the space:',
+    'rfs adopt --finalize',
+  ),
   'safe-mode': advice(
-    'Ask who turned it on; the timeline names them. A restore turns it on too. Then leave it:',
+    'The timeline shows who turned on safe mode. A restore also turns it on. When it is no longer needed, leave it:',
     'rfs dfsadmin -safemode leave',
   ),
   'blocks-in-future': advice(
-    'Start the namenode from its newest directory. Only if that is lost, see what is newer, and give it up:',
+    'Start the namenode from its newest name directory. Only if that directory is lost, review the newer blocks and discard them:',
     'rfs restore --report',
     'rfs dfsadmin -safemode forceExit',
   ),
-  'mount-table': advice('This names the nameservices that do not answer. Start them:', 'rfs federation status'),
-  'upgrade-unfinished': advice('Install the new release on these members, and restart them one after the other.'),
+  'mount-table': advice('Start the nameservices that do not respond. To list them:', 'rfs federation status'),
+  'upgrade-unfinished': advice('Install the new release on these members, and restart them one at a time.'),
   'datanode-dead': advice(
-    'Start the datanode on its machine, with its old data directories. Its log says why it ended. If it never ' +
-      'comes back, decommission it. To start it:',
+    'Start the datanode with its original data directories. Its log shows why it exited. If it is permanently ' +
+      'lost, decommission it. To start it:',
     'rfs datanode',
   ),
   'datanode-stale': advice(
-    'Check the machine and its network. If the datanode has ended, start it there. Its blocks are copied only when it ' +
-      'counts as dead. To start it:',
+    'Check the machine and its network. If the datanode has exited, restart it. Its blocks are re-replicated ' +
+      'only after it is declared dead. To start it:',
     'rfs datanode',
   ),
   'datanode-slow': advice('Check its disks and its network. New blocks avoid it.', 'rfs dfsadmin -report -slownodes'),
@@ -84,7 +91,7 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
 /** The next step for failed disks, with a command for each of the first datanodes, given by their IPC addresses. */
 export function replaceDisks(addresses: readonly string[]): Advice {
   return {
-    text: 'Mount a new disk at the same place, while the datanode runs. Then let it try its disks again:',
+    text: 'Mount a new disk at the same path while the datanode is running. Then make the datanode retry its disks:',
     commands: addresses.slice(0, 3).map((address) => `rfs dfsadmin -reconfig datanode ${address} start`),
   };
 }

@@ -4,11 +4,11 @@ import type { Advice, Level, Sentence } from '../contract/overview.js';
 import { ADVICE } from './advice.js';
 import { RANK } from './sentences.js';
 
-/** What is said of a cause that has no sentence with advice in the overview. */
+/** The texts for causes that have no status message with advice in the overview. */
 const CAUSES: Readonly<Record<BlockCause, readonly [Level, string, Advice?]>> = {
   'datanode-dead': ['warning', 'A datanode is dead.'],
   'volumes-failed': ['warning', 'A disk has failed.', { text: 'Mount it again, or restore the files.', commands: [] }],
-  leaving: ['healing', 'A datanode is being emptied.'],
+  leaving: ['healing', 'A datanode is being drained.'],
   'blocks-missing': [
     'danger',
     'Blocks have no replica on any known datanode.',
@@ -21,7 +21,7 @@ const CAUSES: Readonly<Record<BlockCause, readonly [Level, string, Advice?]>> = 
     'warning',
     'Replicas are corrupt.',
     {
-      text: 'Check the disks that they are on. They are replaced by themselves if a good replica is left.',
+      text: 'Check the disks that hold them. Corrupt replicas are replaced automatically if a good replica remains.',
       commands: ['rfs fsck / --explain'],
     },
   ],
@@ -32,22 +32,22 @@ const CAUSES: Readonly<Record<BlockCause, readonly [Level, string, Advice?]>> = 
   ],
   'few-datanodes': [
     'warning',
-    'Files ask for more replicas than there are datanodes.',
-    { text: 'Start more datanodes, or ask for fewer replicas:', commands: ['rfs fs -setrep COUNT PATH'] },
+    'Some files have a replication factor above the number of datanodes.',
+    { text: 'Start more datanodes, or lower the replication:', commands: ['rfs fs -setrep COUNT PATH'] },
   ],
   waiting: [
     'healing',
-    'Blocks wait to be copied.',
+    'Blocks are waiting for re-replication.',
     {
-      text: 'Nothing at first. If this lasts, look for datanodes that are full or busy:',
+      text: 'Nothing for now. If this persists, check for full or busy datanodes:',
       commands: ['rfs dfsadmin -report'],
     },
   ],
   open: [
     'warning',
-    'Files are still open although their writer has gone or has finished.',
+    'Files are still open although their writers have exited or finished.',
     {
-      text: 'Nothing at first: the namenode closes them. This names their writers:',
+      text: 'Nothing for now: the namenode closes the files. To list their writers:',
       commands: ['rfs dfsadmin -listOpenFiles'],
     },
   ],
@@ -55,7 +55,9 @@ const CAUSES: Readonly<Record<BlockCause, readonly [Level, string, Advice?]>> = 
 
 const NO_FILES = { blocks: 0, files: 0, unreadableFiles: 0 };
 
-/** One entry for each cause, the worst first: the sentences that have a next step, and the causes of block problems. */
+/**
+ * One entry for each cause, the worst first: the status messages that have advice, and the causes of block problems.
+ */
 export function causesOf(sentences: readonly Sentence[], tallies: HealthReport['causes']): Cause[] {
   const causes = new Map<string, Cause>();
   for (const sentence of sentences) {

@@ -15,7 +15,7 @@ const ADMIN: Readonly<Record<AdminState, DatanodeJson['admin']>> = {
 const HEALTH = { NORMAL: 'normal', READ_ONLY: 'read-only', FAILED: 'failed' } as const;
 const TYPES = new Map(Object.entries(StorageType).map(([name, type]) => [type, name]));
 
-/** Datanodes normally send a heartbeat every three seconds. */
+/** A heartbeat counts as late after this long. Datanodes normally send one every three seconds. */
 const LATE_MS = 10_000;
 /**
  * A datanode counts as busy when it serves at least BUSY requests, and at least BUSY_TIMES as many as the median
@@ -92,7 +92,10 @@ function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): Datanod
   };
 }
 
-/** The estimated time in ms, from the time that the finished blocks took; null while no block is finished. */
+/**
+ * The estimated remaining time in ms for decommissioning or entering maintenance, extrapolated from the finished
+ * blocks; null until a block is finished.
+ */
 function timeToLeave(all: number, { blocks, forMs }: NonNullable<DatanodeFacts['leaving']>): number | null {
   return all > blocks ? Math.round((forMs * blocks) / (all - blocks)) : null;
 }
@@ -104,7 +107,7 @@ function slowness({ alive, lastContactMs, transfers, slowReports }: DatanodeFact
   const [report] = slowReports.toSorted((a, b) => b.averageMs - a.averageMs);
   if (report !== undefined) {
     const [average, usual] = [report.averageMs, report.medianMs].map((ms) => Math.ceil(ms));
-    return `Its neighbours wait ${average} ms for each packet; ${usual} ms is usual.`;
+    return `Its peers wait ${average} ms per packet; ${usual} ms is typical.`;
   }
   if (transfers < BUSY || transfers < BUSY_TIMES * middle) return null;
   return `It serves ${counted(transfers, 'request')} at once, others about ${middle}.`;

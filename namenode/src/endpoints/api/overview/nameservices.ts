@@ -3,7 +3,7 @@ import type { Neighbours } from '../../../federation/index.js';
 import type { Level, Sentence } from '../contract/overview.js';
 import { countedFirst, named } from './words.js';
 
-type Said = Pick<Sentence, 'kind' | 'level' | 'text'>;
+type Summary = Pick<Sentence, 'kind' | 'level' | 'text'>;
 
 /** The reports of the other nameservices; undefined for one whose state is not known. */
 export function otherFacts(neighbours: Neighbours | undefined): (RfsGroupFactsProto | undefined)[] {
@@ -11,23 +11,23 @@ export function otherFacts(neighbours: Neighbours | undefined): (RfsGroupFactsPr
 }
 
 /** What is wrong in the other nameservices. Their own consoles have the details. */
-export function nameserviceFindings(neighbours: Neighbours | undefined): Said[] {
+export function nameserviceFindings(neighbours: Neighbours | undefined): Summary[] {
   if (neighbours === undefined) return [];
   const { self, root, silentMs, others } = neighbours;
   if (silentMs !== undefined && self !== root) {
     const text =
-      `The root nameservice ${root} does not answer. Its files cannot be used, renames between nameservices wait, ` +
-      'and the state of the others is not known.';
+      `The root nameservice ${root} does not respond. Its files are unavailable, renames between nameservices are ` +
+      'blocked, and the state of the other nameservices is unknown.';
     return [{ kind: 'root-silent', level: 'danger', text }];
   }
   const about = (
     kind: string,
     level: Level,
     is: (other: (typeof others)[number]) => unknown,
-    say: (names: string) => string,
-  ): Said[] => {
+    describe: (names: string) => string,
+  ): Summary[] => {
     const names = others.filter(is).map(({ name }) => name);
-    return names.length === 0 ? [] : [{ kind: `nameservice-${kind}`, level, text: say(named(names)) }];
+    return names.length === 0 ? [] : [{ kind: `nameservice-${kind}`, level, text: describe(named(names)) }];
   };
   const missing = others.reduce((sum, { facts }) => sum + (facts?.missingBlocks ?? 0), 0);
   const dead = others.flatMap(({ facts }) => facts?.members.filter(({ deadMs }) => deadMs !== undefined) ?? []);
@@ -36,7 +36,7 @@ export function nameserviceFindings(neighbours: Neighbours | undefined): Said[] 
       'silent',
       'danger',
       (other) => other.silentMs !== undefined,
-      (names) => `No leader answers in ${names}. The files there cannot be used.`,
+      (names) => `No leader responds in ${names}. The files there are unavailable.`,
     ),
     ...about(
       'blocks-missing',
@@ -48,19 +48,19 @@ export function nameserviceFindings(neighbours: Neighbours | undefined): Said[] 
       'unchecked',
       'warning',
       (other) => other.silentMs === undefined && !other.facts?.areBlocksKnown,
-      (names) => `It is not known yet whether all data of ${names} is there.`,
+      (names) => `The availability of the data in ${names} is not known yet.`,
     ),
     ...about(
       'safe-mode',
       'warning',
       ({ facts }) => facts?.isInSafeMode,
-      (names) => `Safe mode is on in ${names}. Nothing can be changed there.`,
+      (names) => `Safe mode is on in ${names}. The files there are read-only.`,
     ),
     ...about(
       'member-missing',
       'warning',
       ({ facts }) => facts?.members.some((member) => dead.includes(member)),
-      (names) => `${named(dead.map(({ name }) => name))} of ${names} ${dead.length === 1 ? 'does' : 'do'} not answer.`,
+      (names) => `${named(dead.map(({ name }) => name))} of ${names} ${dead.length === 1 ? 'does' : 'do'} not respond.`,
     ),
   ];
 }

@@ -87,7 +87,7 @@ test('data with a single replica is not called safe', () => {
   const { level, text } = stateOf({ stats: { tolerance: { datanodes: 0, racks: 0, unreadableOpenBlocks: 0 } } });
   assert.deepEqual(
     [level, text],
-    ['warning', 'All data is there, but the failure of one datanode can make some of it unreadable.'],
+    ['warning', 'All data is available, but the failure of one datanode can make some of it unreadable.'],
   );
 });
 
@@ -104,7 +104,7 @@ test('the overview of a healthy cluster is one sentence', () => {
   );
 });
 
-test('a remote store is reported when it is away or behind', () => {
+test('a remote store is reported when it is unavailable or behind', () => {
   const counters = { hits: 0, misses: 0, reads: 0, readMs: 0, checkpoints: 0, checkpointMs: 0, errors: 0 };
   const sizes = { bufferBytes: 10, maxBufferBytes: 100, cacheBytes: 0, maxCacheBytes: 100 };
   const store = { ...counters, ...sizes, url: 'tikv://pd/n', checkpointIndex: 9, appliedIndex: 5, error: undefined };
@@ -160,21 +160,24 @@ test('safe mode that was turned on manually has a button to leave it; at startup
   assert.deepEqual(byHand.next?.request, { method: 'POST', path: '/api/v1/safemode', body: { on: false } });
   assert.equal(stateOf({ snapshot: { safeMode: 'The reported blocks 0' } }).next?.request, null);
   const nearlyOver = 'In safe mode extension. Safe mode will be turned off automatically in 9 seconds.';
-  assert.match(stateOf({ snapshot: { safeMode: nearlyOver } }).text, /Files can be changed in 9 seconds\.$/);
+  assert.match(
+    stateOf({ snapshot: { safeMode: nearlyOver } }).text,
+    /The file system becomes writable in 9 seconds\.$/,
+  );
 });
 
 test('members that hold back the new version of the log are reported', () => {
-  const nextVersion = { version: 6, waitsFor: ['nn2 (knows version 5)', 'nn3 (does not answer)'] };
+  const nextVersion = { version: 6, waitsFor: ['nn2 (supports version 5)', 'nn3 (does not respond)'] };
   const state = stateOf({ group: { nextVersion } });
   assert.equal(state.level, 'warning');
-  assert.match(state.text, /version 6 of the log waits for nn2 \(knows version 5\), nn3 \(does not answer\)\.$/);
+  assert.match(state.text, /version 6 is waiting for nn2 \(supports version 5\), nn3 \(does not respond\)\.$/);
   assert.equal(stateOf({ group: { nextVersion: { version: 6, waitsFor: [] } } }).level, 'ok');
 });
 
 test('unreachable members and a missing leader are reported', () => {
   const members = [member(1, true), member(2, false), member(3, true)];
   const state = stateOf({ group: { members }, lacked: [0, 0] });
-  assert.equal(state.sentences[1]?.text, 'nn2 has not answered since {since}. Start it again.');
+  assert.equal(state.sentences[1]?.text, 'nn2 has not responded since {since}. Start it again.');
   assert.equal(state.sentences[1]?.sinceMs, NOW - 2000);
   const alone = stateOf({
     group: { leading: false, leader: 0, members: [member(1, undefined), member(2, undefined)] },
@@ -230,7 +233,7 @@ test('disks are full when more is reserved for other programs than there is', ()
   const reserved = { ...DATANODE, ...space, storages: [storage] };
   assert.match(
     stateOf({ stats, datanodes: [reserved, reserved, reserved] }).text,
-    /The datanodes are full, so nobody can write\.$/,
+    /The datanodes are full, so writes fail\.$/,
   );
   assert.equal(stateOf({ stats }).level, 'ok', 'before the first heartbeats');
 });
@@ -247,13 +250,13 @@ test('missing replicas do not count as healing when there are too few datanodes'
   const state = stateOf({ datanodes: [DATANODE], stats: { lowRedundancyBlocks: 1 }, lacked: [1, 1] });
   assert.equal(
     state.text,
-    'All data is safe. One block has fewer replicas than asked for, as only 1 datanode is in service. Start more datanodes.',
+    'All data is safe. One block has fewer replicas than requested, because only 1 datanode is in service. Start more datanodes.',
   );
 });
 
 test('a block that nobody copies now waits, and the next step shows why', () => {
   const state = stateOf({ stats: { lowRedundancyBlocks: 1 }, lacked: [1, 1] });
-  assert.equal(state.text, 'All data is safe. One block waits to be copied.');
+  assert.equal(state.text, 'All data is safe. One block is waiting for re-replication.');
   assert.deepEqual(state.next, { text: 'See why', page: 'problems', request: null });
 });
 
@@ -264,7 +267,7 @@ test('a datanode that others call slow is reported', () => {
   const { text } = sentences.find(({ kind }) => kind === 'datanode-slow')!;
   assert.equal(text, 'localhost:2 takes data far more slowly than other datanodes.');
   const [shown] = datanodesOf({ ...SNAPSHOT, datanodes: [slow] }).datanodes;
-  assert.equal(shown?.slow, 'Its neighbours wait 75 ms for each packet; 1 ms is usual.');
+  assert.equal(shown?.slow, 'Its peers wait 75 ms per packet; 1 ms is typical.');
 });
 
 test('an unusually busy datanode is called slow, and a leaving one shows the time that is left', () => {
@@ -302,15 +305,19 @@ test('the overview says that all is well only if it is in every nameservice', ()
     return `${level}: ${text}`;
   };
   assert.equal(said({ facts }), 'ok: All data is safe.');
-  assert.equal(said({ silentMs: 6000 }), 'danger: No leader answers in ns1. The files there cannot be used.');
+  assert.equal(said({ silentMs: 6000 }), 'danger: No leader responds in ns1. The files there are unavailable.');
   assert.equal(said({ facts: { ...facts, missingBlocks: 2 } }), 'danger: 2 blocks are missing in ns1.');
-  assert.equal(said({}), 'warning: It is not known yet whether all data of ns1 is there.');
-  assert.match(said({}, 6000), /^danger: The root nameservice ns1 does not answer/);
-  assert.match(said({}, 6000, 'ns2'), /^warning: It is not known yet/, 'a root leader that was paused');
+  assert.equal(said({}), 'warning: The availability of the data in ns1 is not known yet.');
+  assert.match(said({}, 6000), /^danger: The root nameservice ns1 does not respond/);
+  assert.match(
+    said({}, 6000, 'ns2'),
+    /^warning: The availability of the data in \w+ is not known yet/,
+    'a root leader that was paused',
+  );
   const dead = { name: 'nn7', isJournal: false, isLeader: false, votes: true, isReader: false, deadMs: 0 };
   assert.equal(
     said({ facts: { ...facts, members: [dead] } }),
-    'warning: All data is safe. nn7 of ns1 does not answer.',
+    'warning: All data is safe. nn7 of ns1 does not respond.',
   );
 });
 
@@ -322,6 +329,6 @@ test('the leader warns of a backup that fails or is overdue, with the age of the
   };
   assert.equal(textOf(2), 'All data is safe.');
   assert.equal(textOf(3), 'All data is safe. The last good backup is about 3 hours old.');
-  assert.match(textOf(1, 'ENOSPC'), /about 1 hour old\. The next one fails: ENOSPC\.$/);
+  assert.match(textOf(1, 'ENOSPC'), /about 1 hour old\. The latest attempt failed: ENOSPC\.$/);
   assert.doesNotMatch(textOf(3, undefined, false), /backup/);
 });

@@ -104,7 +104,7 @@ function storeOf(store: NonNullable<NamenodeSnapshot['store']>): Overview['store
   };
 }
 
-/** "2026-12-20 03:12 UTC" */
+/** Formats a time like "2026-12-20 03:12 UTC". */
 function utc(ms: number | null): string {
   if (ms === null) return '';
   return `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
@@ -135,10 +135,10 @@ function memberOf(
   };
 }
 
-/** @param answers undefined when only the leader would know it */
-function stateOf(role: Member['role'], leads: boolean, answers: boolean | undefined): Member['state'] {
-  if (answers === false) return 'unreachable';
+/** @param isResponsive whether the member responds; undefined if only the leader would know */
+function stateOf(role: Member['role'], leads: boolean, isResponsive: boolean | undefined): Member['state'] {
+  if (isResponsive === false) return 'unreachable';
   if (leads) return 'active';
-  if (answers === undefined) return 'unknown';
+  if (isResponsive === undefined) return 'unknown';
   return role === 'journal' ? 'journal' : 'standby';
 }

@@ -2,9 +2,9 @@ import type { NamenodeSnapshot } from '../../http/index.js';
 import type { Level, Overview } from '../contract/overview.js';
 import { about } from './words.js';
 
-/** A poll may fail now and then. Policies are reported once they have missed so many. */
+/** Policies are reported as outdated after this many missed polls. Occasional failures are normal. */
 const MISSED_POLLS = 3;
-/** A sentence names at most so many policies. */
+/** The maximum number of policies that a status message names. */
 const MAX_NAMED = 5;
 
 /** What is wrong with the access policies. */
@@ -17,13 +17,13 @@ export function policyProblems({
   const cause = error === undefined ? '' : ` The last attempt has failed: ${error}.`;
   if (inForce === undefined) {
     return [
-      ['policies-missing', 'danger', `Only superusers are served until there are policies from ${source}.${cause}`],
+      ['policies-missing', 'danger', `Only superusers are served until policies are loaded from ${source}.${cause}`],
     ];
   }
   const problems: ReturnType<typeof policyProblems> = [];
   const ageMs = nowMs - inForce.confirmedMs;
-  const old = `The access policies are ${about(ageMs)} old, and stay in force.`;
-  if (source === undefined) problems.push(['policies-unmanaged', 'warning', `${old} No setting names their source.`]);
+  const old = `The access policies are ${about(ageMs)} old, and stay in effect.`;
+  if (source === undefined) problems.push(['policies-unmanaged', 'warning', `${old} No policy source is configured.`]);
   else if (error !== undefined || ageMs > Math.max(60_000, MISSED_POLLS * intervalMs)) {
     problems.push(['policies-old', 'warning', old + cause]);
   }

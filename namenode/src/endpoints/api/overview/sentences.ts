@@ -12,14 +12,14 @@ import { lowest, toleranceText, toleratedMembers } from './tolerance.js';
 import type { Trends } from './trends.js';
 import { about, counted, countedFirst, datanodeLabel, named } from './words.js';
 
-/** The facts from which the sentences about the cluster's state are made. */
+/** The facts from which the cluster's status messages are derived. */
 export interface Condition {
   readonly snapshot: NamenodeSnapshot;
   readonly group: DescribeGroupResponseProto;
   /** Undefined with one nameservice. */
   readonly neighbours?: Neighbours | undefined;
   readonly trends: Trends;
-  /** Raft does not tell the leader that another namenode cannot do its work. The timeline of that one does. */
+  /** The fault of a member, taken from that member's timeline, because Raft does not report faults to the leader. */
   readonly faultOf: (member: string) => string | undefined;
   readonly forecast: Overview['forecast'];
   /** dfs.replication */
@@ -28,7 +28,7 @@ export interface Condition {
   readonly scheme: string;
 }
 
-/** A sentence about the cluster, and the step that helps. */
+/** A status message about the cluster, with its advice. */
 export interface Finding extends Sentence {
   readonly next: NextStep | null;
 }
@@ -37,17 +37,20 @@ export interface Finding extends Sentence {
 const NEARLY_FULL = 0.1;
 const FULL = 0.02;
 
-/** A forecast is reported when the time left is less than this, and less than some times its basis. */
+/**
+ * A forecast is reported if the time until the cluster is full is below this limit, and below a multiple of the
+ * observed period.
+ */
 const FULL_SOON_MS = 7 * 86_400_000;
 const EXTRAPOLATION = 4;
 
 /** A follower may be this many entries behind before it is reported. */
 const BEHIND = 100_000;
 
-/** The share of the buffer for a remote store that may be used before it is reported. */
+/** The remote store is reported as lagging when more than this fraction of its write buffer is in use. */
 const STORE_BEHIND = 0.25;
 
-/** The worst is 0. */
+/** The sort order of the severity levels; 0 is the worst. */
 export const RANK: Readonly<Record<Level, number>> = { danger: 0, warning: 1, healing: 2, ok: 3 };
 
 /** Everything worth reporting about the cluster, the worst first. */
@@ -83,7 +86,7 @@ function finding(kind: string, level: Level, text: string, next: NextStep | null
   return { kind, level, text, sinceMs: sinceMs ?? null, advice: ADVICE[kind] ?? null, next };
 }
 
-/** A next step that starts on a page of the console. */
+/** Advice that links to a page of the console. */
 function openPage(text: string, page: NonNullable<NextStep['page']>): NextStep {
   return { text, page, request: null };
 }
@@ -103,10 +106,12 @@ export function toleranceOf(condition: Condition): Overview['tolerance'] {
   const others = otherFacts(neighbours);
   const own = group.members.map(({ member, voter, reachable }) => ({
     votes: voter,
-    answers: member.id === group.self || reachable === true,
+    isResponsive: member.id === group.self || reachable === true,
     isJournal: member.role === MemberRole.JOURNAL,
   }));
-  const groups = others.map((facts) => facts?.members.map((each) => ({ ...each, answers: each.deadMs === undefined })));
+  const groups = others.map((facts) =>
+    facts?.members.map((each) => ({ ...each, isResponsive: each.deadMs === undefined })),
+  );
   const isEachKnown = group.leading && !groups.includes(undefined);
   const least = (here: number | undefined, field: 'toleratedDatanodes' | 'toleratedRacks') =>
     blocksAreKnown(condition) ? lowest([here, ...others.map((facts) => facts?.[field])]) : null;
@@ -126,7 +131,7 @@ function expectedDatanodes({ datanodes }: NamenodeSnapshot): DatanodeFacts[] {
   return datanodes.filter(({ adminState }) => adminState !== 'DECOMMISSIONED' && adminState !== 'IN_MAINTENANCE');
 }
 
-/** The first sentence, when no data is known to be lost. */
+/** The first status message, when no data is known to be lost. */
 function safety(condition: Condition): Finding | undefined {
   const { snapshot, group, neighbours } = condition;
   const { stats, safeMode, safeModeByHand, datanodes } = snapshot;
@@ -135,11 +140,11 @@ function safety(condition: Condition): Finding | undefined {
   const isLost = stats.missingBlocks > 0 || stats.disputedBlocks + stats.parityMismatches > 0 || !isSafeElsewhere;
   if (!group.leading || isLost || (safeMode !== undefined && !safeModeByHand)) return undefined;
   if (datanodes.length === 0) {
-    const next = openPage('See how a datanode is started', 'datanodes');
+    const next = openPage('See how to start a datanode', 'datanodes');
     return finding(
       'datanodes-none',
       'warning',
-      'No datanode has registered yet. Files need one for their blocks.',
+      'No datanode has registered yet. At least one is required to store blocks.',
       next,
     );
   }
@@ -147,20 +152,20 @@ function safety(condition: Condition): Finding | undefined {
     return finding(
       'blocks-unchecked',
       'warning',
-      'It is not known yet whether all data is there: the blocks are being checked.',
+      'The availability of the data is not known yet: the blocks are being checked.',
     );
   }
   const stale = staleWithReplicas(snapshot).length;
   if (stale > 0) {
-    const text = `Some files may be unreadable: ${counted(stale, 'datanode with data does', 'datanodes with data do')} not answer.`;
+    const text = `Some files may be unreadable: ${counted(stale, 'datanode with data does', 'datanodes with data do')} not respond.`;
     return finding('blocks-stale', 'warning', text, openPage('See the datanodes', 'datanodes'));
   }
   const last = stats.highestPriorityLowRedundancyBlocks;
   if (last > 0) {
     const left =
       stats.groups.highestPriorityLowRedundancyBlocks > 0 ? 'no spare replica or internal block' : 'only one replica';
-    const text = `All data is there, but ${counted(last, 'block has', 'blocks have')} ${left} left.`;
-    return finding('one-replica-left', 'warning', text, openPage('See which files', 'problems'));
+    const text = `All data is available, but ${counted(last, 'block has', 'blocks have')} ${left} left.`;
+    return finding('one-replica-left', 'warning', text, openPage('See the affected files', 'problems'));
   }
   const unreadable = stats.tolerance?.unreadableOpenBlocks ?? 0;
   if (unreadable > 0) {
@@ -168,7 +173,7 @@ function safety(condition: Condition): Finding | undefined {
     return finding('open-blocks-unreadable', 'danger', text, openPage('See the datanodes', 'datanodes'));
   }
   if (toleranceOf(condition).datanodes === 0) {
-    const text = 'All data is there, but the failure of one datanode can make some of it unreadable.';
+    const text = 'All data is available, but the failure of one datanode can make some of it unreadable.';
     return finding('no-redundancy', 'warning', text, openPage('See the datanodes', 'datanodes'));
   }
   const isEmpty = stats.blocks === 0 && others.every((facts) => facts?.blocks === 0);
@@ -187,16 +192,16 @@ function otherNameservices({ neighbours }: Condition): Finding[] {
 function leadership({ group }: Condition): Finding[] {
   if (group.leading) return [];
   if (group.clusterId === '') {
-    const next = openPage('See which namenodes run', 'admin');
+    const next = openPage('See which namenodes are running', 'admin');
     return [finding('no-group', 'danger', 'This namenode does not belong to a file system yet.', next)];
   }
   const absent = absentVoters(group);
   const voters = group.members.filter(({ voter }) => voter).length;
   const text = isQuorumLost(group)
-    ? `The quorum is lost: ${absent.length} of ${voters} voting members ${absent.length === 1 ? 'does' : 'do'} not answer (${named(absent)}). Clients wait.`
-    : 'There is no active namenode now. Clients wait until one is elected. This needs a majority of the namenodes ' +
-      'and journal nodes.';
-  return [finding('no-leader', 'danger', text, openPage('See which of them run', 'admin'))];
+    ? `The quorum is lost: ${absent.length} of ${voters} voting members ${absent.length === 1 ? 'does' : 'do'} not respond (${named(absent)}). Client requests are blocked.`
+    : 'There is no active namenode. Client requests are blocked until one is elected, which requires a majority of ' +
+      'the namenodes and journal nodes.';
+  return [finding('no-leader', 'danger', text, openPage('See which members are running', 'admin'))];
 }
 
 function absentVoters({ members, self }: Condition['group']): string[] {
@@ -211,7 +216,7 @@ function isQuorumLost(group: Condition['group']): boolean {
 
 function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
   if (fault === undefined) return [];
-  const text = `The namenode ${hostAndPort} cannot do its work: ${fault}.`;
+  const text = `The namenode ${hostAndPort} is unhealthy: ${fault}.`;
   return [finding('namenode-unhealthy', 'danger', text, openPage('See the namenodes', 'admin'))];
 }
 
@@ -230,21 +235,21 @@ function nameDirectories({ snapshot: { nameDirs, hostAndPort } }: Condition): Fi
 
 function remoteStore({ snapshot: { store } }: Condition): Finding[] {
   if (store?.error !== undefined) {
-    const text = `The store of the namespace is not available (${store.error}). Calls that need it are told to retry.`;
+    const text = `The remote store is unavailable (${store.error}). Clients whose requests need it are told to retry.`;
     return [finding('store-unavailable', 'danger', text)];
   }
   if (store === undefined || store.bufferBytes < STORE_BEHIND * store.maxBufferBytes) return [];
-  return [finding('store-behind', 'warning', 'The store of the namespace takes changes more slowly than they come.')];
+  return [finding('store-behind', 'warning', 'The remote store cannot keep up with the rate of changes.')];
 }
 
 function lostBlocks({ snapshot: { stats } }: Condition): Finding[] {
   const { missingBlocks, corruptReplicaBlocks, disputedBlocks, parityMismatches, rackDependentGroups } = stats;
-  const next = openPage('See which files, and what helps', 'problems');
+  const next = openPage('See the affected files and remedies', 'problems');
   const found: Finding[] = [];
   if (missingBlocks > 0) {
     const what = stats.groups.missingBlocks > 0 ? 'too few good replicas or internal blocks' : 'no good replica';
     const files = missingBlocks === 1 ? 'its file' : 'their files';
-    const text = `${countedFirst(missingBlocks, 'block has', 'blocks have')} ${what}: ${files} cannot be read whole.`;
+    const text = `${countedFirst(missingBlocks, 'block has', 'blocks have')} ${what}: ${files} cannot be read completely.`;
     found.push(finding('blocks-missing', 'danger', text, next));
   }
   if (corruptReplicaBlocks > 0) {
@@ -274,15 +279,17 @@ function backups({ snapshot: { backups, nowMs, safeMode }, group }: Condition): 
   if (error === undefined && !isOverdue) return [];
   const last =
     lastMs === undefined ? `${directory} has no backup.` : `The last good backup is ${about(nowMs - lastMs)} old.`;
-  const cause = safeMode === undefined ? '' : ' None is taken in safe mode.';
-  return [finding('backup-late', 'warning', last + (error === undefined ? cause : ` The next one fails: ${error}.`))];
+  const cause = safeMode === undefined ? '' : ' No backups are taken in safe mode.';
+  return [
+    finding('backup-late', 'warning', last + (error === undefined ? cause : ` The latest attempt failed: ${error}.`)),
+  ];
 }
 
 function trial({ snapshot: { trial } }: Condition): Finding[] {
   if (trial === undefined) return [];
   const text =
-    'The cluster is on trial since {since}, and can go back to Apache HDFS. Its datanodes keep deleted replicas, ' +
-    `about ${binaryPrefix(trial.heldBytes, 'B', 2)} so far.`;
+    'The migration has been in its trial period since {since}, and can be rolled back to Apache HDFS. The ' +
+    `datanodes keep deleted replicas, about ${binaryPrefix(trial.heldBytes, 'B', 2)} so far.`;
   return [finding('trial', 'warning', text, null, trial.startedMs)];
 }
 
@@ -290,7 +297,7 @@ function safeMode({ snapshot }: Condition): Finding[] {
   const { safeMode, safeModeByHand, needsForceExit, mountTableReason } = snapshot;
   if (safeMode === undefined) return [];
   if (mountTableReason !== undefined)
-    return [finding('mount-table', 'danger', `Nothing can be changed. ${mountTableReason}.`)];
+    return [finding('mount-table', 'danger', `The file system is read-only. ${mountTableReason}.`)];
   if (needsForceExit) {
     const text =
       'Datanodes have blocks that are newer than the namespace: the namenode was started from an old directory or a ' +
@@ -301,15 +308,15 @@ function safeMode({ snapshot }: Condition): Finding[] {
   const next = { text: 'Leave safe mode', page: null, request };
   const secondsLeft = /automatically in (\d+) seconds/.exec(safeMode)?.[1];
   return safeModeByHand
-    ? [finding('safe-mode', 'warning', 'Safe mode is on. Nothing can be changed until it is turned off.', next)]
+    ? [finding('safe-mode', 'warning', 'Safe mode is on. The file system is read-only until it is turned off.', next)]
     : [
         finding(
           'starting',
           'warning',
           secondsLeft === undefined
-            ? 'The namenode has just started and waits for the block reports of the datanodes. Nothing can be changed yet.'
-            : `The namenode has just started. Files can be changed in ${counted(Number(secondsLeft), 'second')}.`,
-          openPage('See which datanodes are there', 'datanodes'),
+            ? 'The namenode has just started and is waiting for block reports. The file system is still read-only.'
+            : `The namenode has just started. The file system becomes writable in ${counted(Number(secondsLeft), 'second')}.`,
+          openPage('See which datanodes are live', 'datanodes'),
         ),
       ];
 }
@@ -323,7 +330,7 @@ function members({ group, trends }: Condition): Finding[] {
     const names = named(unreachable.map(({ member }) => member.name));
     const since = unreachable.map(({ member }) => trends.unreachableSince(member.id)).filter((ms) => ms !== undefined);
     const [does, has, them] = unreachable.length === 1 ? ['does', 'has', 'it'] : ['do', 'have', 'them'];
-    const how = since.length === 0 ? `${does} not answer` : `${has} not answered since {since}`;
+    const how = since.length === 0 ? `${does} not respond` : `${has} not responded since {since}`;
     const text = `${names} ${how}. Start ${them} again.`;
     const next = openPage('See the namenodes', 'admin');
     found.push(finding('member-missing', 'warning', text, next, since.length === 0 ? undefined : minOf(since)));
@@ -331,7 +338,7 @@ function members({ group, trends }: Condition): Finding[] {
   for (const { member, reachable, matchIndex } of others) {
     const lag = group.lastIndex - (matchIndex ?? 0);
     if (matchIndex === undefined || reachable !== true || lag < BEHIND) continue;
-    const text = `${member.name} is ${counted(lag, 'change')} behind and catches up.`;
+    const text = `${member.name} is ${counted(lag, 'change')} behind and is catching up.`;
     found.push(finding('member-behind', 'healing', text));
   }
   if (group.members.length === 2)
@@ -341,11 +348,11 @@ function members({ group, trends }: Condition): Finding[] {
   return found;
 }
 
-/** The log gets a new version of its rules only when all members have the new release. */
+/** The status of an upgrade. The log version is raised only when all members run the new release. */
 function upgrade({ group: { nextVersion } }: Condition): Finding[] {
   if (nextVersion === undefined || nextVersion.waitsFor.length === 0) return [];
   const names = named(nextVersion.waitsFor);
-  const text = `The upgrade is not finished. Install the new release on all members: version ${nextVersion.version} of the log waits for ${names}.`;
+  const text = `The upgrade is not finished. Install the new release on all members: log version ${nextVersion.version} is waiting for ${names}.`;
   return [finding('upgrade-unfinished', 'warning', text, openPage('See the namenodes', 'admin'))];
 }
 
@@ -381,7 +388,7 @@ function slowDatanodes({ snapshot }: Condition): Finding[] {
   if (slow.length === 0) return [];
   const names = named(slow.map(datanodeLabel));
   const text = `${names} ${slow.length === 1 ? 'takes' : 'take'} data far more slowly than other datanodes.`;
-  return [finding('datanode-slow', 'warning', text, openPage('See how slowly', 'datanodes'))];
+  return [finding('datanode-slow', 'warning', text, openPage('See the latencies', 'datanodes'))];
 }
 
 function volumes({ snapshot }: Condition): Finding[] {
@@ -397,7 +404,7 @@ function volumes({ snapshot }: Condition): Finding[] {
   );
   const text = `${countedFirst(disks, 'disk has', 'disks have')} failed on ${names}.`;
   const advice = replaceDisks(failed.map(({ ipAddr, ipcPort }) => formatAddress({ host: ipAddr, port: ipcPort })));
-  return [{ ...finding('volumes-failed', 'warning', text, openPage('See which disks', 'datanodes')), advice }];
+  return [{ ...finding('volumes-failed', 'warning', text, openPage('See the failed disks', 'datanodes')), advice }];
 }
 
 function space({ snapshot: { stats, datanodes }, forecast }: Condition): Finding[] {
@@ -408,8 +415,8 @@ function space({ snapshot: { stats, datanodes }, forecast }: Condition): Finding
   const nothing = capacityBytes === 0 && datanodes.some(({ alive, storages }) => alive && storages.length > 0);
   const left = nothing ? 0 : remainingBytes / capacityBytes;
   if (!(left < NEARLY_FULL)) return [...fullSoon(forecast), ...fullDatanodes(datanodes)];
-  const next = openPage('See where the space goes', 'space');
-  if (left < FULL) return [finding('full', 'danger', 'The datanodes are full, so nobody can write.', next)];
+  const next = openPage('See the space usage', 'space');
+  if (left < FULL) return [finding('full', 'danger', 'The datanodes are full, so writes fail.', next)];
   const text = `The datanodes are nearly full: ${Math.round(left * 100)}% of the space is left.`;
   return [finding('nearly-full', 'warning', text, next)];
 }
@@ -417,8 +424,8 @@ function space({ snapshot: { stats, datanodes }, forecast }: Condition): Finding
 function fullSoon(forecast: Condition['forecast']): Finding[] {
   if (forecast === null || forecast.fullInMs === null) return [];
   if (forecast.fullInMs >= Math.min(FULL_SOON_MS, EXTRAPOLATION * forecast.basisMs)) return [];
-  const text = `If the data goes on growing like this, the datanodes are full in ${about(forecast.fullInMs)}.`;
-  return [finding('full-soon', 'warning', text, openPage('See where the space goes', 'space'))];
+  const text = `At the current growth rate, the datanodes will be full in ${about(forecast.fullInMs)}.`;
+  return [finding('full-soon', 'warning', text, openPage('See the space usage', 'space'))];
 }
 
 /** A datanode that stops soon reports no space either. */
@@ -435,7 +442,7 @@ function fullDatanodes(datanodes: readonly DatanodeFacts[]): Finding[] {
     full.length === 1
       ? `The datanode ${datanodeLabel(first)} is full and gets no new blocks.`
       : `${counted(full.length, 'datanode')} are full and get no new blocks.`;
-  return [finding('datanode-full', 'warning', text, openPage('Move blocks to the others', 'datanodes'))];
+  return [finding('datanode-full', 'warning', text, openPage('Run the balancer', 'datanodes'))];
 }
 
 function healing({ snapshot, trends, replication }: Condition): Finding[] {
@@ -447,12 +454,12 @@ function healing({ snapshot, trends, replication }: Condition): Finding[] {
   const idle = pace === 0 && snapshot.stats.pendingReconstructionBlocks === 0;
   if (idle && able < replication) {
     const text =
-      `${countedFirst(lacking, 'block has', 'blocks have')} fewer replicas than asked for, as only ` +
+      `${countedFirst(lacking, 'block has', 'blocks have')} fewer replicas than requested, because only ` +
       `${counted(able, 'datanode is', 'datanodes are')} in service. Start more datanodes.`;
     return [finding('few-datanodes', 'warning', text, openPage('See the datanodes', 'datanodes'))];
   }
   if (idle) {
-    const text = `${blocks} ${lacking === 1 ? 'waits' : 'wait'} to be copied.`;
+    const text = `${blocks} ${lacking === 1 ? 'is' : 'are'} waiting for re-replication.`;
     return [finding('waiting', 'healing', text, openPage('See why', 'problems'))];
   }
   const left = pace === 0 ? '' : `, ${about((lacking / pace) * 1000)} left`;
@@ -463,6 +470,6 @@ function leaving({ snapshot }: Condition): Finding[] {
   const nodes = snapshot.datanodes.filter(({ leaving }) => leaving !== undefined);
   if (nodes.length === 0) return [];
   const blocks = nodes.reduce((sum, node) => sum + (node.leaving?.blocks ?? 0), 0);
-  const text = `${countedFirst(nodes.length, 'datanode is', 'datanodes are')} being emptied: ${counted(blocks, 'block')} left.`;
-  return [finding('leaving', 'healing', text, openPage('See how far it is', 'datanodes'))];
+  const text = `${countedFirst(nodes.length, 'datanode is', 'datanodes are')} being drained: ${counted(blocks, 'block')} left.`;
+  return [finding('leaving', 'healing', text, openPage('See the progress', 'datanodes'))];
 }

@@ -4,10 +4,12 @@ import { counted } from './words.js';
 
 type Tolerance = Omit<Overview['tolerance'], 'text'>;
 
-/** How many of the answering voters of a Raft group may fail while a majority and a namenode stay. */
-export function toleratedMembers(members: readonly { votes: boolean; answers: boolean; isJournal: boolean }[]): number {
+/** How many of the responding voters of a Raft group may fail while a majority and a namenode remain. */
+export function toleratedMembers(
+  members: readonly { votes: boolean; isResponsive: boolean; isJournal: boolean }[],
+): number {
   const voters = members.filter(({ votes }) => votes);
-  const running = voters.filter(({ answers }) => answers);
+  const running = voters.filter(({ isResponsive }) => isResponsive);
   const namenodes = running.filter(({ isJournal }) => !isJournal);
   return Math.max(0, Math.min(running.length - ((voters.length >> 1) + 1), namenodes.length - 1));
 }
@@ -23,5 +25,5 @@ export function toleranceText({ namenodes, datanodes, racks }: Tolerance, hasDat
   const parts: [number | null, string][] = [[namenodes, 'namenode']];
   if (hasData) parts.push([datanodes, 'datanode'], [racks, 'rack']);
   const texts = parts.map(([count, what]) => (count === null ? `${what}s unknown` : counted(count, what)));
-  return `Failures that the cluster can survive now: ${texts.join(', ')}.`;
+  return `Failures that the cluster can tolerate now: ${texts.join(', ')}.`;
 }

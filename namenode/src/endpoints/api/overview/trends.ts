@@ -1,8 +1,10 @@
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 
-/** The rate is measured over this many checks, which is one minute. */
-const LOOKS = 30;
-/** Several reconstructions often end together, so a shorter period gives no good estimate. */
+/** The repair rate is measured over this many checks, which span one minute. */
+const CHECKS = 30;
+/**
+ * The minimum period for a rate estimate. Reconstructions often finish in bursts, so a shorter period is unreliable.
+ */
 const MIN_MS = 6000;
 
 /** Facts that need several checks: since when a member is unreachable, and how fast missing replicas are restored. */
@@ -20,7 +22,7 @@ export class Trends {
     }
     if (Number.isNaN(lackingBlocks)) this.lacking.length = 0;
     else this.lacking.push({ atMs, blocks: lackingBlocks });
-    if (this.lacking.length > LOOKS) this.lacking.shift();
+    if (this.lacking.length > CHECKS) this.lacking.shift();
   }
 
   /** The wall-clock time in ms when a member was first found unreachable. */
@@ -28,7 +30,10 @@ export class Trends {
     return this.unreachable.get(member);
   }
 
-  /** Blocks per second that got all their replicas; 0 when their number did not fall, or when it is too early to say. */
+  /**
+   * The rate at which blocks become fully replicated, per second; 0 if the backlog has not shrunk or there are too few
+   * samples.
+   */
   get healedPerSecond(): number {
     const newest = this.lacking.at(-1);
     if (newest === undefined) return 0;

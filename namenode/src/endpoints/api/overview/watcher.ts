@@ -17,8 +17,8 @@ export interface WatcherOptions {
   /** dfs.replication */
   readonly replication: number;
   readonly scheme: string;
-  /** Whether anything answers on an HTTP port. Never rejects. */
-  readonly answers: (address: string) => Promise<boolean>;
+  /** Whether an HTTP port responds. Never rejects. */
+  readonly isResponsive: (address: string) => Promise<boolean>;
 }
 
 const DAY_MS = 86_400_000;
@@ -30,7 +30,7 @@ export class Watcher {
   private readonly trends = new Trends();
   private sample: Updates['sample'] = NO_SAMPLE;
   private growth: { readonly atMs: number; readonly found: Growth | undefined } | undefined;
-  /** While there is no leader: whether each other member has answered, by its id. */
+  /** While there is no leader: whether each other member has responded, by its id. */
   private answered: ReadonlyMap<number, boolean> = new Map();
 
   constructor(options: WatcherOptions) {
@@ -80,7 +80,10 @@ export class Watcher {
     return { overview: this.overview(snapshot), sample: this.sample, datanodes: { mark } };
   }
 
-  /** In Raft only the leader knows who is reachable. Without one, this namenode has asked the members itself. */
+  /**
+   * In Raft, only the leader knows which members are reachable. Without a leader, this namenode uses the results of its
+   * own probes.
+   */
   private group(): DescribeGroupResponseProto {
     const group = this.options.group();
     if (group.leader !== 0) return group;
@@ -90,9 +93,11 @@ export class Watcher {
 
   private async probe(): Promise<void> {
     const { leader, self, members } = this.options.group();
-    const asked = leader === 0 ? members.filter(({ member }) => member.id !== self) : [];
-    const answers = asked.map(async ({ member }) => [member.id, await this.options.answers(member.http)] as const);
-    this.answered = new Map(await Promise.all(answers));
+    const requested = leader === 0 ? members.filter(({ member }) => member.id !== self) : [];
+    const responses = requested.map(
+      async ({ member }) => [member.id, await this.options.isResponsive(member.http)] as const,
+    );
+    this.answered = new Map(await Promise.all(responses));
   }
 
   private forecast({ nowMs, stats }: NamenodeSnapshot): Overview['forecast'] {

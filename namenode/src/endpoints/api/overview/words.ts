@@ -6,17 +6,17 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** "1 block", "1,204 blocks" */
+/** Formats a count with its noun: "1 block", "1,204 blocks". */
 export function counted(count: number, one: string, many = `${one}s`): string {
   return `${grouped(count)} ${count === 1 ? one : many}`;
 }
 
-/** The same at the start of a sentence: "One block". */
+/** Like `counted`, for the start of a sentence: "One block". */
 export function countedFirst(count: number, one: string, many?: string): string {
   return count === 1 ? `One ${one}` : counted(count, one, many);
 }
 
-/** "about 4 minutes" */
+/** Formats an approximate duration: "about 4 minutes". */
 export function about(ms: number): string {
   if (ms < MINUTE_MS) return 'less than a minute';
   if (ms < HOUR_MS) return `about ${counted(Math.round(ms / MINUTE_MS), 'minute')}`;
@@ -24,13 +24,13 @@ export function about(ms: number): string {
   return `about ${counted(Math.round(ms / DAY_MS), 'day')}`;
 }
 
-/** "nn1, nn2 and 3 more" */
+/** Formats a shortened list of names: "nn1, nn2 and 3 more". */
 export function named(names: readonly string[], shown = 3): string {
   if (names.length <= shown) return names.join(', ');
   return `${names.slice(0, shown).join(', ')} and ${names.length - shown} more`;
 }
 
-/** How a sentence names a datanode: "host7:9866". */
+/** How a status message names a datanode: "host7:9866". */
 export function datanodeLabel({ hostName, xferPort }: DatanodeFacts): string {
   return `${hostName}:${xferPort}`;
 }

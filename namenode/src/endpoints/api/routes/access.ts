@@ -12,7 +12,7 @@ export type ReadAccess = (asker: Caller, query: AccessQuery, done: (found: UserA
 export function accessRoute(readAccess: ReadAccess): Route {
   return get('/access', {
     summary:
-      'What a user may do at a path, and which policy, ACL or mode decides. Only superusers may ask about others.',
+      "A user's permissions on a path, and the policy, ACL or mode that decides each. Only superusers can check other users.",
     by: 'here',
     query: {
       user: Type.String({ default: '', maxLength: 256, description: 'By default the caller.' }),

@@ -18,11 +18,11 @@ import { get, post, type Route } from '../route.js';
 
 type Done = (refusal: Failure | undefined) => void;
 
-/** What the leader can do with its group. */
+/** The leader's administrative operations on its Raft group. */
 export interface GroupAdmin {
   /**
-   * Transfers leadership to a member, or to the one with the newest state if `member` is ''. It leads when `done` is
-   * called without a refusal.
+   * Transfers leadership to a member, or to the one with the newest state if `member` is ''. The target is the leader
+   * when `done` is called without a refusal.
    */
   transfer(member: string, done: Done): void;
   remove(member: string, done: Done): void;
@@ -30,7 +30,7 @@ export interface GroupAdmin {
 
 const NOTHING = {};
 
-/** What namenodes can be told to read again, in addition to the lists of hosts. */
+/** What namenodes can reload, in addition to the include and exclude files. */
 export interface Refreshing {
   groups(): void;
   proxyUsers(): Promise<Failure | undefined>;
@@ -38,49 +38,49 @@ export interface Refreshing {
 
 export interface AdminOptions {
   readonly service: ClientService;
-  readonly orders: GroupAdmin;
+  readonly groupAdmin: GroupAdmin;
   readonly watcher: Watcher;
   readonly refresh: Refreshing;
 }
 
 /** Administration of the namenodes. */
-export function adminRoutes({ service, orders, watcher, refresh }: AdminOptions): readonly Route[] {
+export function adminRoutes({ service, groupAdmin, watcher, refresh }: AdminOptions): readonly Route[] {
   return [
     post('/safemode', {
-      summary: 'Turns safe mode on or off. Nothing can be changed while it is on.',
+      summary: 'Turns safe mode on or off. In safe mode, the file system is read-only.',
       by: 'leader',
       body: safeModeRequest,
       reply: done,
       action: ({ body: { on } }) => `Turned safe mode ${on ? 'on' : 'off'}.`,
       warn: ({ body: { on } }) => (on ? writersStopped(watcher.overview()) : []),
-      run: (question) => {
-        const action = question.body.on ? SafeModeAction.SAFEMODE_ENTER : SafeModeAction.SAFEMODE_LEAVE;
-        return call(service, 'setSafeMode', { action, checked: false }, question);
+      run: (query) => {
+        const action = query.body.on ? SafeModeAction.SAFEMODE_ENTER : SafeModeAction.SAFEMODE_LEAVE;
+        return call(service, 'setSafeMode', { action, checked: false }, query);
       },
     }),
     post('/refresh', {
-      summary: 'Makes all namenodes read something again: the lists of hosts, the groups of users, or the proxy users.',
+      summary: 'Refreshes the hosts files, the user-to-group mappings or the proxy users on all namenodes.',
       by: 'everyone',
       body: refreshRequest,
       reply: done,
-      action: ({ body: { what } }) => `Had the ${what.replace('-', ' ')} read again.`,
-      run: async (question) => {
-        const { what } = question.body;
-        if (what === 'hosts') return call(service, 'refreshNodes', NOTHING, question);
+      action: ({ body: { what } }) => `Refreshed the ${what.replace('-', ' ')}.`,
+      run: async (query) => {
+        const { what } = query.body;
+        if (what === 'hosts') return call(service, 'refreshNodes', NOTHING, query);
         if (what === 'proxy-users') return (await refresh.proxyUsers()) ?? NOTHING;
         refresh.groups();
         return NOTHING;
       },
     }),
     post('/leader', {
-      summary: 'Makes another namenode the active one. Clients do not notice it.',
+      summary: 'Transfers leadership to another namenode, transparently to clients.',
       by: 'leader',
       body: leaderRequest,
       reply: leaderReply,
-      action: () => 'Handed the leadership over.',
+      action: () => 'Transferred leadership.',
       warn: () => [],
       run: async ({ body: { to } }) => {
-        const refusal = await ordered((done) => orders.transfer(to ?? '', done));
+        const refusal = await completionOf((done) => groupAdmin.transfer(to ?? '', done));
         return refusal ?? { leader: watcher.overview().leader ?? '' };
       },
     }),
@@ -91,7 +91,7 @@ export function adminRoutes({ service, orders, watcher, refresh }: AdminOptions)
       reply: done,
       action: ({ body: { remove } }) => `Removed the member ${remove}.`,
       warn: ({ body: { remove } }) => fewerVoters(watcher.overview(), remove),
-      run: async ({ body: { remove } }) => (await ordered((done) => orders.remove(remove, done))) ?? NOTHING,
+      run: async ({ body: { remove } }) => (await completionOf((done) => groupAdmin.remove(remove, done))) ?? NOTHING,
     }),
     get('/members/new', {
       summary: 'Explains how to add another namenode.',
@@ -105,29 +105,30 @@ export function adminRoutes({ service, orders, watcher, refresh }: AdminOptions)
 
 function writersStopped({ counts: { writers } }: Overview): string[] {
   if (writers === 0) return [];
-  return [`${countedFirst(writers, 'client is', 'clients are')} writing files now, and cannot go on.`];
+  return [`${countedFirst(writers, 'client is', 'clients are')} writing files now, and will be unable to continue.`];
 }
 
-/** What the group loses when a voting member is removed. */
+/** Warnings about the fault tolerance that the group loses when a voter is removed. */
 function fewerVoters({ namenodes }: Overview, remove: string): string[] {
   const staying = namenodes.filter(({ id, name }) => name !== remove && String(id) !== remove);
   const voters = staying.filter(({ votes }) => votes).length;
   if (staying.length === namenodes.length || voters > 2) return [];
-  const last = 'Only one namenode would remain. Nothing works while it is down, and its data has no other copy.';
+  const last =
+    'Only one namenode would remain. The cluster would be unavailable while it is down, and the namespace would have no other copy.';
   return [
-    voters === 1 ? last : 'Only two voting members would remain. Nothing could be changed while one of them is down.',
+    voters === 1 ? last : 'Only two voting members would remain. Writes would be blocked while either of them is down.',
   ];
 }
 
 const NEW_MEMBER = {
   steps: [
     'Copy the configuration of the others to the new machine, and add a name for the new namenode to it.',
-    'Copy the secret of the cluster into its empty name directory.',
-    'Start it. It joins the group by itself, and may vote once it has caught up.',
+    "Copy the cluster secret into the new namenode's empty name directory.",
+    'Start the new namenode. It joins the group automatically, and becomes a voter once it has caught up.',
   ],
   commands: ['scp OLD:/data/name/cluster-secret /data/name/', 'rfs namenode --id NEW'],
 };
 
-function ordered(order: (done: Done) => void): Promise<Failure | undefined> {
-  return new Promise((resolve) => order(resolve));
+function completionOf(start: (done: Done) => void): Promise<Failure | undefined> {
+  return new Promise((resolve) => start(resolve));
 }

@@ -7,10 +7,10 @@ import { busiest } from '../contract/health.js';
 import type { PeerEndpoints } from '../peer-endpoints.js';
 import { API, get, type Route } from '../route.js';
 
-/** As many minutes as are recorded. */
+/** The longest period that `TopCalls` records. */
 const MAX_MINUTES = 25;
 const SHOWN = 10;
-/** JMX waits for the answers too, so a namenode that hangs must not hold them up for long. */
+/** The timeout for the reports of other namenodes. It is short, because JMX requests wait for the reports too. */
 const TIMEOUT_MS = 1000;
 
 export interface BusiestOptions {
@@ -18,7 +18,7 @@ export interface BusiestOptions {
   readonly others: PeerEndpoints;
   /** host:port of the HTTP ports of the namenodes in the other nameservices. */
   readonly otherNameservices: () => readonly string[];
-  /** Whether a caller may see a path. */
+  /** Filters paths to those that are visible to a caller. */
   readonly findKnown: (
     caller: Caller,
     paths: readonly string[],
@@ -30,7 +30,7 @@ export interface BusiestOptions {
 
 /**
  * Adds the reports of all other namenodes to `own`.
- * @param login for whom they are asked; by default for this namenode
+ * @param login on whose behalf they are queried; by default for this namenode
  */
 export async function withOtherNamenodes(
   { others, otherNameservices }: Pick<BusiestOptions, 'others' | 'otherNameservices'>,
@@ -40,26 +40,31 @@ export async function withOtherNamenodes(
 ): Promise<{ readonly report: TopReport; readonly unreachable: readonly string[] }> {
   const reports = [own];
   const unreachable: string[] = [];
-  const ask = async (address: string): Promise<void> => {
-    const answer = await others.read(address, `${API}/busiest?minutes=${minutes}`, login, TIMEOUT_MS);
-    if (answer?.status !== 200) return void unreachable.push(address);
-    const part = JSON.parse(answer.body) as Static<typeof busiest>;
+  const request = async (address: string): Promise<void> => {
+    const response = await others.read(address, `${API}/busiest?minutes=${minutes}`, login, TIMEOUT_MS);
+    if (response?.status !== 200) return void unreachable.push(address);
+    const part = JSON.parse(response.body) as Static<typeof busiest>;
     reports.push({ ...part, directories: part.directories.map(({ path, count }) => ({ name: path, count })) });
   };
-  await Promise.all([...others.namenodes, ...otherNameservices()].map(ask));
+  await Promise.all([...others.namenodes, ...otherNameservices()].map(request));
   return { report: joinTopReports(reports), unreachable };
 }
 
-/** The route that says who and what the namenodes work for. */
+/** The route that reports the busiest users, operations, jobs and directories. */
 export function busiestRoute(options: BusiestOptions): Route {
   const { activity, findKnown, throttles } = options;
   return get('/busiest', {
     summary:
-      'The busiest operations, users, jobs and directories of the last minutes at all namenodes, without directories ' +
-      'that the caller may not see.',
+      'The busiest operations, users, jobs and directories of the last minutes on all namenodes. Directories that ' +
+      'the caller cannot see are omitted.',
     by: 'here',
     query: {
-      minutes: Type.Integer({ minimum: 1, maximum: MAX_MINUTES, default: 5, description: 'How far to look back.' }),
+      minutes: Type.Integer({
+        minimum: 1,
+        maximum: MAX_MINUTES,
+        default: 5,
+        description: 'Length of the time window.',
+      }),
     },
     reply: busiest,
     run: async ({ caller, identity, isForwarded, query: { minutes } }) => {

@@ -25,12 +25,12 @@ const ACTIONS = {
 } as const;
 
 /** Routes that show the datanodes and set their admin state. */
-export function datanodeRoutes(watcher: Watcher, desk: DatanodeAdmin, replication: number): readonly Route[] {
+export function datanodeRoutes(watcher: Watcher, deps: DatanodeAdmin, replication: number): readonly Route[] {
   return [
     get('/datanodes', {
-      summary: 'All datanodes, with their volumes, and the progress of those that are leaving.',
+      summary: 'All datanodes with their volumes, and the progress of decommissioning and maintenance.',
       by: 'leader if any',
-      query: { name: Type.String({ default: '', description: 'Only this one: ip:port.' }) },
+      query: { name: Type.String({ default: '', description: 'Return only this datanode (ip:port).' }) },
       reply: datanodes,
       run: ({ query: { name } }) => {
         const all = watcher.datanodes();
@@ -44,25 +44,25 @@ export function datanodeRoutes(watcher: Watcher, desk: DatanodeAdmin, replicatio
       reply: done,
       action: ({ body }) => `${ACTIONS[body.action]} ${named(body.datanodes)}.`,
       warn: ({ body }) =>
-        strangerIn(body.datanodes) ?? consequences(body.action, body.datanodes.flatMap(desk.addressesOf)),
+        unknownDatanodeIn(body.datanodes) ?? consequences(body.action, body.datanodes.flatMap(deps.addressesOf)),
       run: async ({ identity, body }) => {
-        const stranger = strangerIn(body.datanodes);
-        if (stranger !== undefined) return stranger;
-        const names = body.datanodes.flatMap(desk.addressesOf);
-        const held = body.action === 'recommission' ? names.map((name) => desk.checkNotExcluded(name)) : [];
+        const unknown = unknownDatanodeIn(body.datanodes);
+        if (unknown !== undefined) return unknown;
+        const names = body.datanodes.flatMap(deps.addressesOf);
+        const held = body.action === 'recommission' ? names.map((name) => deps.checkNotExcluded(name)) : [];
         const refusal = held.find((each) => each !== undefined);
-        return refusal ?? (await desk.set(names, actionOf(body), identity)) ?? {};
+        return refusal ?? (await deps.set(names, actionOf(body), identity)) ?? {};
       },
     }),
   ];
 
-  function strangerIn(names: readonly string[]): Failure | undefined {
-    const stranger = names.find((name) => desk.addressesOf(name).length === 0);
-    if (stranger === undefined) return undefined;
-    return failure('IllegalArgumentException', `There is no datanode ${stranger}`);
+  function unknownDatanodeIn(names: readonly string[]): Failure | undefined {
+    const unknown = names.find((name) => deps.addressesOf(name).length === 0);
+    if (unknown === undefined) return undefined;
+    return failure('IllegalArgumentException', `There is no datanode ${unknown}`);
   }
 
-  /** Warnings to show before these datanodes leave. */
+  /** Warnings to show before these datanodes are taken out of service. */
   function consequences(action: DatanodeAction['kind'], names: readonly string[]): string[] {
     if (action === 'recommission') return [];
     const serving = watcher
@@ -70,10 +70,12 @@ export function datanodeRoutes(watcher: Watcher, desk: DatanodeAdmin, replicatio
       .datanodes.filter((node) => node.state !== 'dead' && node.admin === 'in-service');
     const staying = serving.filter(({ name }) => !names.includes(name));
     const leaving = serving.filter(({ name }) => names.includes(name));
-    const few = `Only ${counted(staying.length, 'datanode')} would stay in service, and files are to have ${replication} replicas: `;
+    const few = `Only ${counted(staying.length, 'datanode')} would stay in service, but the default replication is ${replication}: `;
     // Blocks stay where they are during maintenance, so there need not be a place for them elsewhere.
     if (action === 'maintenance') {
-      return staying.length < replication ? [`${few}new files would have fewer until other datanodes join.`] : [];
+      return staying.length < replication
+        ? [`${few}new files would have fewer replicas until more datanodes join.`]
+        : [];
     }
     const found: string[] = [];
     if (staying.length < replication) {

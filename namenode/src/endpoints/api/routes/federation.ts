@@ -12,7 +12,7 @@ import {
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import type { FederationView } from '../../../federation/index.js';
-import { ask, call } from '../calls.js';
+import { call, callService } from '../calls.js';
 import { done } from '../contract/admin.js';
 import {
   cancelRequest,
@@ -42,7 +42,7 @@ export interface FederationOptions {
   readonly scheme: string;
 }
 
-/** What `rfs federation` shows and does. The service finds the root group. */
+/** The routes of `rfs federation`. The service routes the calls to the root group. */
 export function federationRoutes({ service, federation: view, scheme }: FederationOptions): readonly Route[] {
   return [
     get('/federation', {
@@ -50,14 +50,14 @@ export function federationRoutes({ service, federation: view, scheme }: Federati
       by: 'here',
       query: {},
       reply: federation,
-      run: async (question) => {
+      run: async (query) => {
         const { root, silentMs } = view.neighbours() ?? {};
         const status =
           silentMs === undefined
-            ? await ask(service, 'rfsFederationStatus', {}, question)
-            : failure('RetriableException', `The root nameservice ${root} does not answer`);
+            ? await callService(service, 'rfsFederationStatus', {}, query)
+            : failure('RetriableException', `The root nameservice ${root} does not respond`);
         if (!isFailure(status)) return federationOf(status, scheme, null);
-        const known = view.status(question.caller.superuserByRight);
+        const known = view.status(query.caller.superuserByRight);
         return known === undefined ? status : federationOf(known, scheme, status.message);
       },
     }),
@@ -66,9 +66,9 @@ export function federationRoutes({ service, federation: view, scheme }: Federati
       by: 'here',
       query: { path: absolutePath },
       reply: Type.Object({ owners }),
-      run: async (question) => {
-        const { path } = question.query;
-        const found = await ask(service, 'getFileInfo', { src: path }, question);
+      run: async (query) => {
+        const { path } = query.query;
+        const found = await callService(service, 'getFileInfo', { src: path }, query);
         if (isFailure(found)) return found;
         return found.fs
           ? { owners: view.ownersOf(path) }
@@ -80,24 +80,24 @@ export function federationRoutes({ service, federation: view, scheme }: Federati
       by: 'here',
       body: moveRequest,
       reply: Type.Object({ id: count }),
-      action: ({ body: { kind } }) => `Asked to ${kind} a directory.`,
-      run: (question) => ask(service, 'rfsMove', { ...question.body, kind: KINDS[question.body.kind] }, question),
+      action: ({ body: { kind } }) => `Requested to ${kind} a directory.`,
+      run: (query) => callService(service, 'rfsMove', { ...query.body, kind: KINDS[query.body.kind] }, query),
     }),
     post('/federation/cancel', {
-      summary: 'Cancels a move. What has changed its owner by then stays there.',
+      summary: 'Cancels a move. Entries that have already moved stay at the destination.',
       by: 'here',
       body: cancelRequest,
       reply: done,
       action: ({ body: { id } }) => `Cancelled the move ${id}.`,
-      run: (question) => call(service, 'rfsCancelMove', question.body, question),
+      run: (query) => call(service, 'rfsCancelMove', query.body, query),
     }),
     post('/federation/follow', {
-      summary: 'Follows a piece of advice of the controller.',
+      summary: 'Applies a recommendation of the controller.',
       by: 'here',
       body: followRequest,
       reply: done,
-      action: () => 'Followed advice of the controller.',
-      run: (question) => call(service, 'rfsFollowAdvice', question.body, question),
+      action: () => 'Applied advice of the controller.',
+      run: (query) => call(service, 'rfsFollowAdvice', query.body, query),
     }),
   ];
 }

@@ -23,7 +23,7 @@ export function overviewRoutes(watcher: Watcher, homePrefix: string): readonly R
       }),
     }),
     get('/overview', {
-      summary: 'The state of the cluster, starting with sentences.',
+      summary: 'The state of the cluster, with a summary in prose.',
       by: 'leader if any',
       query: {},
       reply: overview,

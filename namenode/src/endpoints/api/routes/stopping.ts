@@ -8,7 +8,7 @@ import { stopVerdict } from '../contract/admin.js';
 import type { PeerEndpoints } from '../peer-endpoints.js';
 import { get, type Route } from '../route.js';
 
-/** A member that lacks more committed entries would delay commits while it catches up. */
+/** The maximum lag of a remaining member. With a larger lag, the member would delay commits while it catches up. */
 const MAX_LAG_ENTRIES = 10_000;
 
 export interface StopOptions {
@@ -20,7 +20,7 @@ export interface StopOptions {
   ) => void;
 }
 
-/** The part of a member's `/health` that is read here. */
+/** The fields of a member's `/health` response that the stop check reads. */
 export interface MemberHealth {
   readonly ready: boolean;
   readonly safeMode?: boolean;
@@ -29,8 +29,8 @@ export interface MemberHealth {
 /** The route of `rfs ok-to-stop`. */
 export function stopRoute({ group, checkDatanodeStop }: StopOptions, others: Pick<PeerEndpoints, 'read'>): Route {
   const healthOf = async ({ member }: MemberStateProto): Promise<MemberHealth | undefined> => {
-    const answer = await others.read(member.http, '/health');
-    return answer?.status === 200 ? JSON.parse(answer.body) : undefined;
+    const response = await others.read(member.http, '/health');
+    return response?.status === 200 ? JSON.parse(response.body) : undefined;
   };
   return get('/ok-to-stop', {
     summary: 'The reasons why some daemons must not stop now, in any nameservice. Only for superusers.',
@@ -38,9 +38,9 @@ export function stopRoute({ group, checkDatanodeStop }: StopOptions, others: Pic
     query: {
       datanodes: Type.String({
         default: '',
-        description: 'Host names or IP addresses, with or without the port. Use commas.',
+        description: 'Comma-separated host names or IP addresses, with or without the port.',
       }),
-      namenodes: Type.String({ default: '', description: 'Member names, hosts or RPC addresses. Use commas.' }),
+      namenodes: Type.String({ default: '', description: 'Comma-separated member names, hosts or RPC addresses.' }),
       permanently: Type.Boolean({ default: false, description: 'The daemons will not return.' }),
     },
     reply: stopVerdict,
@@ -64,7 +64,7 @@ export function stopRoute({ group, checkDatanodeStop }: StopOptions, others: Pic
 /**
  * Checks that the members that stay can elect a leader that accepts changes at once.
  * @param group as the leader sees it
- * @param health for each member; undefined if it does not answer
+ * @param health for each member; undefined if it does not respond
  */
 export function checkMemberStop(
   { members, self, committedIndex }: Pick<DescribeGroupResponseProto, 'members' | 'self' | 'committedIndex'>,

@@ -7,8 +7,9 @@ import { NOT_CACHED } from '../../commands/replies.js';
 import { InodeKind, pathOf } from '../../inodes/inode.js';
 
 /**
- * The command names files by their ids, but each gets an event with its path. So the paths decide how much the entry
- * writes. Files beyond this limit get their access time when they are read again.
+ * Limits the total path length of one command. The command lists files by id, but each file gets an event with its
+ * path, so the paths determine how much the log entry writes. Files beyond the limit get their access time at their
+ * next read.
  */
 const MAX_PATH_CHARS = 2_000_000;
 

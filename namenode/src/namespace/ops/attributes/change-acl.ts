@@ -67,12 +67,12 @@ function changeAcl(context: OpContext, command: ChangeAclCommand): true | Refusa
   if (denied !== undefined) return denied;
   const inode = path.last as Inode;
   const stored = aclOf(view.tree, inode).entries;
-  const asked = command.entries.map(entryOf);
-  const changed = changedAcl(command.change, wholeAcl(inode.mode, stored), asked);
+  const requested = command.entries.map(entryOf);
+  const changed = changedAcl(command.change, wholeAcl(inode.mode, stored), requested);
   const entries = isFailure(changed) ? changed : (checkKind(inode, changed) ?? changed);
   if (isFailure(entries)) {
-    const told = command.change === AclChange.REPLACE ? command.path : path.text;
-    return failure('AclException', `${entries.message} Path: ${told}`);
+    const reportedPath = command.change === AclChange.REPLACE ? command.path : path.text;
+    return failure('AclException', `${entries.message} Path: ${reportedPath}`);
   }
 
   const split = splitAcl(entries);
@@ -85,24 +85,24 @@ function changeAcl(context: OpContext, command: ChangeAclCommand): true | Refusa
 
 const entryOf = ({ scope, type, access, name = '' }: LoggedAclEntry): AclEntry => ({ scope, type, access, name });
 
-function changedAcl(change: AclChange, existing: readonly AclEntry[], asked: readonly AclEntry[]): ChangedAcl {
+function changedAcl(change: AclChange, existing: readonly AclEntry[], requested: readonly AclEntry[]): ChangedAcl {
   switch (change) {
     case AclChange.MODIFY:
-      return mergeAcl(existing, asked);
+      return mergeAcl(existing, requested);
     case AclChange.REMOVE_ENTRIES:
-      return removeFromAcl(existing, asked);
+      return removeFromAcl(existing, requested);
     case AclChange.REMOVE_DEFAULT:
       return entriesOf(existing, AclScope.ACCESS);
     case AclChange.REMOVE:
       return withoutNames(existing);
     case AclChange.REPLACE:
-      return asked.length === 0 ? withoutNames(existing) : replaceAcl(existing, asked);
+      return requested.length === 0 ? withoutNames(existing) : replaceAcl(existing, requested);
     default:
       return unreachable(change);
   }
 }
 
-/** The entries of the owner, the group and others, as the list has them. */
+/** The base entries of an ACL: those of the owner, the group and others. */
 function withoutNames(existing: readonly AclEntry[]): AclEntry[] {
   const access = entriesOf(existing, AclScope.ACCESS);
   return isMinimalAcl(access) ? access : access.filter(({ type, name }) => name === '' && type !== AclType.MASK);

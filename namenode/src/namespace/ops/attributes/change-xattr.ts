@@ -150,7 +150,10 @@ function checkWriter(tree: OpContext['view']['tree'], caller: OpContext['caller'
   return sticky ? checkOwner(tree.names, caller, path) : checkAccess(tree, caller, path, Access.WRITE);
 }
 
-/** The rules act as the owner. So this holds even while permissions are switched off, as they may be switched on again. */
+/**
+ * Only the owner may change lifecycle rules, because the rules run as the owner. The check applies even while
+ * permissions are disabled, because they may be enabled again.
+ */
 function checkLifecycleOwner(
   tree: OpContext['view']['tree'],
   caller: OpContext['caller'],
@@ -207,7 +210,7 @@ function checkAdminState({ parent }: Inode, xattr: XAttr): Refusal | undefined {
 
 function checkStorageSettings({ writer }: BatchView, value: Uint8Array): Refusal | undefined {
   const settings = parseStorageSettings(value);
-  if (settings === undefined) return illegal('These are no storage settings. "rfs storage set" sets them.');
+  if (settings === undefined) return illegal('Invalid storage settings. Set them with "rfs storage set".');
   const isPlain = (settings.compression ?? 'none') === 'none' && !settings.dedup;
   return isPlain ? undefined : checkNoTrial(writer, 'compressed or deduplicated replicas');
 }
@@ -215,7 +218,7 @@ function checkStorageSettings({ writer }: BatchView, value: Uint8Array): Refusal
 function checkLifecycle({ tree }: BatchView, inode: Inode, value: Uint8Array): Refusal | undefined {
   if (inode.kind !== InodeKind.DIRECTORY) return illegal('Only a directory can have lifecycle rules.');
   const lifecycle = parseLifecycle(value);
-  if (lifecycle === undefined) return illegal('These are no lifecycle rules. "rfs lifecycle -set" sets one.');
+  if (lifecycle === undefined) return illegal('Invalid lifecycle rules. Set them with "rfs lifecycle -set".');
   const owner = tree.names.text(inode.owner);
   return lifecycle.owner === owner ? undefined : illegal(`The rules must act as ${owner}, who owns the directory.`);
 }
@@ -223,7 +226,7 @@ function checkLifecycle({ tree }: BatchView, inode: Inode, value: Uint8Array): R
 function checkRule(view: BatchView, inode: Inode, value: Uint8Array): Refusal | undefined {
   if (inode.kind !== InodeKind.DIRECTORY) return illegal('Only a directory can have a tiering rule.');
   const rule = parseTieringRule(value);
-  if (rule === undefined) return illegal('This is not a tiering rule. "rfs storagepolicies -setRule" sets one.');
+  if (rule === undefined) return illegal('Invalid tiering rule. Set it with "rfs storagepolicies -setRule".');
   const { storagePolicy, ecPolicy } = rule;
   if (
     storagePolicy !== undefined &&

@@ -81,7 +81,7 @@ function checkNewOwner(caller: Caller, { owner, group }: SetOwnerCommand): Refus
   return failure('AccessControlException', `User ${caller.user} does not belong to ${group}`);
 }
 
-/** Sets those times that are in the command (FSDirAttrOp.setTimes). */
+/** Sets the times that the command specifies (FSDirAttrOp.setTimes). */
 function setTimes(context: OpContext, command: SetTimesCommand): true | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot set times ', command.path);

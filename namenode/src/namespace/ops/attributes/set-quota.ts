@@ -34,7 +34,7 @@ export const quotaCommands = {
 };
 
 /**
- * Limits the number of inodes, or the bytes (multiplied by the replicas), of a tree. A quota below the present use is
+ * Limits the number of inodes, or the bytes (multiplied by the replicas), of a tree. A quota below the current usage is
  * allowed, and prevents growth (FSDirAttrOp.unprotectedSetQuota).
  */
 function setQuota(context: OpContext, command: SetQuotaCommand): true | Refusal {
@@ -65,7 +65,7 @@ function setQuota(context: OpContext, command: SetQuotaCommand): true | Refusal 
   return true;
 }
 
-/** Checks whether the caller may set quotas at all. This comes before the check of the numbers. */
+/** Checks whether the caller may set quotas at all. This check precedes the range checks. */
 export function checkMaySetQuota(limits: Limits, caller: Caller, command: SetQuotaCommand): Refusal | undefined {
   return limits.ownersSetQuota ? undefined : checkSuperuser(caller, operationOf(command));
 }
@@ -76,7 +76,10 @@ function operationOf({ namespaceQuota, spaceQuotaBytes }: SetQuotaCommand): stri
   return namespaceQuota === undefined && spaceQuotaBytes === -1 ? 'clearSpaceQuota' : 'setSpaceQuota';
 }
 
-/** If the configuration allows it, the owner of a directory may set quotas on the directories in it (FSDirAttrOp.setQuota). */
+/**
+ * If the configuration allows it, the owner of a directory may set quotas on the directories in it
+ * (FSDirAttrOp.setQuota).
+ */
 function checkParentOwner(names: StringTable, caller: Caller, path: ResolvedPath): Refusal | undefined {
   const { parent } = path;
   if (parent === undefined && path.depth > 0) {
@@ -93,7 +96,7 @@ function setTypeQuota(directory: Directory, type: number, bytes: number): void {
   directory.typeQuotas = quotas.sort((a, b) => a.type - b.type);
 }
 
-/** One quota has the same encoding in rows as its neighbour, so it is replaced by that one. */
-function quotaOf(asked: number): number {
-  return asked === Number.MAX_SAFE_INTEGER ? asked + 1 : asked;
+/** Rounds up the one quota value whose row encoding equals that of the next higher value. */
+function quotaOf(requested: number): number {
+  return requested === Number.MAX_SAFE_INTEGER ? requested + 1 : requested;
 }

@@ -46,7 +46,7 @@ function setReplication(context: OpContext, command: SetReplicationCommand): boo
   const file = path.last;
   if (file?.kind !== InodeKind.FILE || isStriped(file.redundancy)) return false;
   if (file.redundancy === replication) {
-    // HDFS tells this too.
+    // HDFS also emits an event if the replication is unchanged.
     view.feed.replicationSet(file);
     return true;
   }

@@ -57,7 +57,7 @@ function setStoragePolicy(context: OpContext, command: SetStoragePolicyCommand):
   return true;
 }
 
-/** A file can get LAZY_PERSIST only when it is created, and then it keeps it. */
+/** A file can get LAZY_PERSIST only when it is created, and cannot change that policy later. */
 function checkFilePolicy(before: number, after: number): Refusal | undefined {
   if (after === LAZY_PERSIST_POLICY) {
     return failure(

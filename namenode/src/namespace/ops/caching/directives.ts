@@ -41,7 +41,7 @@ const directiveChange = {
   codec: CacheDirectiveCommand,
   ranges: ({ replication = 1, path = '' }: CacheDirectiveCommand) =>
     cacheReplicationRange(replication) ?? checkPathLength(path, 'addCacheDirective'),
-  // A directive has the text of a path, which need not exist.
+  // A directive stores only the text of a path, which need not exist.
   footprint: () => NO_INODE,
 };
 
@@ -88,7 +88,7 @@ function modifyDirective(context: OpContext, change: CacheDirectiveCommand): tru
   if (crowded !== undefined) return crowded;
   const { path = before.path, replication = before.replication } = change;
   const expiration = change.expiration ?? { millis: before.expiresMs, isRelative: false };
-  // As in HDFS, a directive that stays in its pool may exceed the limit. The monitor still keeps to it.
+  // As in HDFS, a directive that stays in its pool may exceed the limit. The cache monitor still enforces the limit.
   const demand = pool.name === before.pool ? undefined : change.demand;
   return save(context, pool, { id: before.id, path, replication }, expiration, demand) ?? true;
 }
@@ -101,7 +101,7 @@ function removeDirective(context: OpContext, { id }: RemoveCacheDirectiveCommand
   return true;
 }
 
-/** A pool leaves at least as many directives to the others as it has, so that its users cannot take them all. */
+/** A pool must leave at least as many directives free as it has, so that its users cannot take them all. */
 function checkShare({ view: { writer } }: OpContext, { name }: CachePoolRecord): Refusal | undefined {
   const own = directivesInPool(writer, name);
   if (own < MAX_CACHE_DIRECTIVES - cacheDirectiveCounters(writer).count) return undefined;
@@ -141,7 +141,7 @@ function expiryIn(pool: CachePoolRecord, expiration: CacheExpiration, nowMs: big
   const millis = BigInt.asIntN(64, expiration.millis);
   if (millis < 0n) return invalidRequest(`Cannot set a negative expiration: ${millis}`);
   const ttlMs = expiration.isRelative ? millis : millis - nowMs;
-  // A "never" of an earlier leader, whose clock was ahead, is a little more than TTL_NEVER_MS from now.
+  // A "never" set by an earlier leader whose clock was ahead is slightly more than TTL_NEVER_MS from now.
   if (ttlMs > TTL_NEVER_MS + (expiration.isRelative ? 0n : nowMs)) {
     return invalidRequest(`Expiration in ${ttlMs} ms is too far in the future!`);
   }

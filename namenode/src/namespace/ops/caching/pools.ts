@@ -23,10 +23,10 @@ import { SUCCESS } from '../../commands/replies.js';
 import type { Refusal } from '../../refusal.js';
 import { MAX_NAME_LENGTH } from '../../rows/string-table.js';
 
-/** The refusal of most that CacheManager does not accept. */
+/** The refusal that CacheManager uses for most invalid requests. */
 export const invalidRequest = (text: string): Refusal => failure('InvalidRequestException', text);
 
-/** Java's clients have a short for it. */
+/** Java clients store the cache replication in a short. */
 export const cacheReplicationRange = range('cache replication', -(2 ** 15), 2 ** 15 - 1, 'InvalidRequestException');
 const poolNameRange = range('length of the name of a cache pool', 1, MAX_POOL_NAME_LENGTH, 'InvalidRequestException');
 const principalRange = range('length of the owner or group of a pool', 0, MAX_NAME_LENGTH, 'InvalidRequestException');

@@ -38,7 +38,7 @@ import { checkVersionOfKey } from './zones.js';
 const NO_BYTES = new Uint8Array(0);
 const IN_SAFE_MODE = 'NameNode in safemode, cannot re-encrypt ';
 
-/** The most files that one command re-encrypts. */
+/** The maximum number of files that one command re-encrypts. */
 export const MAX_REENCRYPTED_FILES = 1000;
 const sliceRange = range('number of files in a slice', 0, MAX_REENCRYPTED_FILES);
 
@@ -69,7 +69,10 @@ export const reencryptionCommands = {
   }),
 };
 
-/** Orders that all EDEKs of a zone get the newest version of its key (EncryptionZoneManager.reencryptEncryptionZone). */
+/**
+ * Starts re-encrypting all EDEKs of a zone with the newest version of its key
+ * (EncryptionZoneManager.reencryptEncryptionZone).
+ */
 function startReencryption(context: OpContext, command: StartReencryptionCommand): true | Refusal {
   const { ezKeyVersionName } = command;
   const zone = changeableZone(context, command.path);
@@ -86,7 +89,7 @@ function startReencryption(context: OpContext, command: StartReencryptionCommand
   return true;
 }
 
-/** Ends a re-encryption where it is. Files that have the new version keep it. */
+/** Cancels a re-encryption. Files that have the new version keep it. */
 function cancelReencryption(context: OpContext, command: CancelReencryptionCommand): true | Refusal {
   const { view } = context;
   const zone = changeableZone(context, command.path);
@@ -98,8 +101,8 @@ function cancelReencryption(context: OpContext, command: CancelReencryptionComma
 }
 
 /**
- * Gives the files of one slice their new EDEKs, and records how far the re-encryption is, so that the next leader
- * continues there. Returns false for a slice that is out of date.
+ * Gives the files of one slice their new EDEKs, and records the progress, so that the next leader can resume from
+ * there. Returns false for a slice that is out of date.
  */
 function reencryptFiles(context: OpContext, command: ReencryptFilesCommand): boolean | Refusal {
   const { view } = context;
@@ -126,7 +129,10 @@ function reencryptFiles(context: OpContext, command: ReencryptFilesCommand): boo
   return true;
 }
 
-/** The old EDEK is the only way to the file's data. So it is replaced only by one that was made from it. */
+/**
+ * Replaces a file's EDEK, but only with one derived from the current EDEK, which is the only way to decrypt the file's
+ * data.
+ */
 function replaceEdek(view: BatchView, zone: EncryptionZone, { inodeId, oldKey, edek }: ReencryptedFile): boolean {
   const file = view.tree.byId(inodeId);
   if (file?.kind !== InodeKind.FILE || zoneOf(view.tree, file)?.root.id !== zone.root.id) return false;

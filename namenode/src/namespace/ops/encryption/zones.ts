@@ -80,8 +80,9 @@ function addZone(view: BatchView, root: Directory, keyName: string, suite: Ciphe
 }
 
 /**
- * Sets the attribute of a zone, as a copy below `/.reserved/raw` does. HDFS takes any value for any directory. Here the
- * directory must have no files yet, or be a zone with the same key: otherwise its files would be plain or unreadable.
+ * Sets the attribute of a zone, as a copy below `/.reserved/raw` does. HDFS accepts any value for any directory. Here
+ * the directory must have no files yet, or be a zone with the same key: otherwise its files would be unencrypted or
+ * unreadable.
  */
 export function setZoneXAttr(view: BatchView, inode: Inode, value: Uint8Array): true | Refusal {
   const info = parse<ZoneEncryptionInfoProto>(decodeZoneEncryptionInfoProto, value);
@@ -95,7 +96,8 @@ export function setZoneXAttr(view: BatchView, inode: Inode, value: Uint8Array): 
     if (existing.keyName === keyName && existing.suite === suite) return true;
     return failure(
       'IOException',
-      `Directory ${pathOf(inode)} is already an encryption zone with the key ${existing.keyName}.`,
+      `Directory ${pathOf(inode)} is already an encryption zone with the key ${existing.keyName}. ` +
+        'Its key and cipher suite cannot be changed. Copy the data to a new zone instead.',
     );
   }
   if (inode.fileCount > 0) return failure('IOException', NOT_EMPTY);
@@ -129,7 +131,7 @@ function parse<T>(decode: (reader: ByteReader, end: number) => T, value: Uint8Ar
 
 /**
  * The EDEK that a new file gets; undefined outside of zones and below `/.reserved/raw`. The leader has fetched it for
- * the zone that it saw. If the file's zone has another key by now, the client must try again.
+ * the zone that it saw. If the file's zone has another key by now, the client must retry.
  */
 export function edekForCreate(tree: Tree, command: CreateCommand, path: ResolvedPath): Edek | undefined | Refusal {
   const zone = zoneOf(tree, path.dirs.at(-1));
@@ -143,7 +145,10 @@ export function edekForCreate(tree: Tree, command: CreateCommand, path: Resolved
   );
 }
 
-/** Nothing moves into or out of a zone, or inside one that is being re-encrypted (EncryptionZoneManager.checkMoveValidity). */
+/**
+ * Rejects a rename into or out of an encryption zone, or inside one that is being re-encrypted
+ * (EncryptionZoneManager.checkMoveValidity).
+ */
 export function checkMoveInZones(tree: Tree, source: ResolvedPath, destination: ResolvedPath): Refusal | undefined {
   const from = zoneOf(tree, source.dirs.at(-1));
   const to = zoneOf(tree, destination.dirs.at(-1));

@@ -54,7 +54,7 @@ test('policies that no coder can use are not added, and a policy is added only o
   const policies = [...wrong.map((change) => ({ ...RS_3_2, ...change })), RS_3_2];
   const added = harness.run('root', CommandKind.ADD_EC_POLICIES, { policies }) as unknown[];
   assert.deepEqual(added.pop(), { ...RS_3_2, id: 64, name: POLICY });
-  assert.ok(added.every((answer) => typeof answer === 'string'));
+  assert.ok(added.every((response) => typeof response === 'string'));
   assert.equal(listEcPolicies(harness.machine).length, 6);
   const legacy = { name: 'RS-LEGACY-6-3-1024k', state: 2 };
   harness.run('root', CommandKind.SET_EC_POLICY_STATE, legacy);

@@ -4,7 +4,7 @@ import {
   type ErasureCodingPolicy,
   FIRST_USER_POLICY_ID,
   MAX_CELL_BYTES,
-  MAX_UNITS,
+  MAX_INTERNAL_BLOCKS,
   namedPolicy,
 } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
@@ -65,17 +65,19 @@ export const ecPolicyCommands = {
   }),
 };
 
-/** Adds disabled policies. One that exists already is returned as it is (ErasureCodingPolicyManager.addPolicy). */
+/**
+ * Adds disabled policies. A policy that already exists is returned unchanged (ErasureCodingPolicyManager.addPolicy).
+ */
 function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand): AddedEcPolicies | Refusal {
   const { view } = context;
   const refusal = checkSafeMode(context, 'Cannot add erasure coding policy') ?? checkTrialErasureCoding(view.writer);
   if (refusal !== undefined) return refusal;
-  return command.policies.map((asked) => {
+  return command.policies.map((requested) => {
     const known = listEcPolicies(view).map(({ policy }) => policy);
     const id = nextEcPolicyId(known);
-    const policy = namedPolicy({ ...asked, id });
-    const answer = whyInvalid(policy) ?? known.find(({ name }) => name === policy.name);
-    if (answer !== undefined) return answer;
+    const policy = namedPolicy({ ...requested, id });
+    const response = whyInvalid(policy) ?? known.find(({ name }) => name === policy.name);
+    if (response !== undefined) return response;
     if (id > MAX_POLICY_ID) {
       return (
         'Adding erasure coding policy failed because the number of policies stored in the system already reached ' +
@@ -97,8 +99,8 @@ function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCod
   if (dataUnits < 1 || parityUnits < 1) return 'A policy needs at least one data unit and one parity unit';
   if (codec === 'xor' && parityUnits > 1) return 'The codec xor has only one parity unit. Use rs for more';
   const units = dataUnits + parityUnits;
-  if (units > MAX_UNITS) {
-    return `Number of data and parity blocks in an EC group ${units} should not exceed maximum ${MAX_UNITS}`;
+  if (units > MAX_INTERNAL_BLOCKS) {
+    return `Number of data and parity blocks in an EC group ${units} should not exceed maximum ${MAX_INTERNAL_BLOCKS}`;
   }
   if (cellSizeBytes > MAX_CELL_BYTES) {
     return `Cell size ${cellSizeBytes} should not exceed maximum ${MAX_CELL_BYTES} bytes`;
@@ -108,7 +110,7 @@ function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCod
 
 const VERBS = { [State.DISABLED]: 'disable', [State.ENABLED]: 'enable', [State.REMOVED]: 'remove' };
 
-/** Enables, disables or removes a policy. Files and directories that have it keep it in each case. */
+/** Enables, disables or removes a policy. Files and directories that use the policy keep it in every case. */
 function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCommand): true | Refusal {
   const { name } = command;
   const state = command.state as State;

@@ -24,7 +24,7 @@ import type { Tree } from '../../tree/tree.js';
 import { sameBlock } from '../files/file-edit.js';
 import { checkNotInSnapshot } from '../files/snapshot-check.js';
 
-/** The mode of a copy that has former blocks. */
+/** The mode of a conversion's temporary copy once it holds the file's former blocks. */
 const FORMER_MODE = 0o400;
 
 export const swapBlocksCommands = {
@@ -39,7 +39,7 @@ export const swapBlocksCommands = {
 
 /**
  * The file, if it can be converted and still has the bytes that it had when `last` was its last block. Every append,
- * truncate and concat gives a file another last block, or that block another stamp.
+ * truncate and concat changes the file's last block or that block's stamp.
  */
 export function convertibleFile(tree: Tree, fileId: number, last: LoggedBlock | undefined): File | Refusal {
   const file = closedFile(tree, fileId);
@@ -55,8 +55,8 @@ function closedFile(tree: Tree, id: number): File | Refusal {
 }
 
 /**
- * Ends a conversion: the file gets the blocks and the redundancy of its copy, and the copy gets those of the file.
- * Everything else stays as it is (HDFS-14978). The caller is a superuser who has compared their bytes.
+ * Completes a conversion: the file gets the blocks and the redundancy of its copy, and the copy gets those of the file.
+ * All other attributes are unchanged (HDFS-14978). The caller is a superuser who has compared their bytes.
  */
 function swapBlocks(context: OpContext, command: SwapBlocksCommand): true | Refusal {
   const { view } = context;

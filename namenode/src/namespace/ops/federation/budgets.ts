@@ -8,11 +8,19 @@ import { type Federation, MAX_SHARED_DIRECTORIES, type SharedDirectory } from '.
 import type { Refusal } from '../../refusal.js';
 import { idOfRecord } from '../../transfer/inode-records.js';
 
-/** The most shared directories that the calls of one plain user may cause. All of them together get half of the whole limit. */
+/**
+ * The maximum number of shared directories that one unprivileged user's calls may create. All unprivileged users
+ * together get half of the overall limit.
+ */
 const MAX_DIRECTORIES_OF_USER = 64;
-/** The bytes of ACLs and extended attributes that each shared directory may have, whatever the others have. */
+/**
+ * The bytes of ACLs and extended attributes that each shared directory may have, regardless of the other directories.
+ */
 const ALLOWANCE_BYTES = 4096;
-/** What superusers may add to the allowances, for all directories together. All attributes are copied in one log entry. */
+/**
+ * The additional bytes that superusers may use, for all directories together. All attributes are copied in one log
+ * entry.
+ */
 const RESERVE_BYTES = 1 << 20;
 
 /** Refuses a decision whose newly shared directories exceed a limit. */
@@ -39,7 +47,10 @@ export function checkNewlyShared(
   return user === undefined ? checkReserve(view, before, sizes) : beyondAllowance(large.name);
 }
 
-/** Refuses up to `moreBytes` of further attributes on a shared directory. Plain users spend only its own allowance. */
+/**
+ * Checks whether a shared directory may get up to `moreBytes` of additional attributes. Unprivileged users may use only
+ * the directory's own allowance.
+ */
 export function checkSharedAttributes(
   { view, caller }: OpContext,
   federation: Federation,
@@ -53,7 +64,7 @@ export function checkSharedAttributes(
     : beyondAllowance(path);
 }
 
-/** `more` has the bytes of further directories. */
+/** Checks the superusers' reserve. `more` has the attribute sizes of additional directories. */
 function checkReserve(view: BatchView, { shared }: Federation, more: readonly number[]): Refusal | undefined {
   const sizes = [...shared.keys()].map((id) => attributeBytes(view, view.tree.byId(id) as Directory));
   const used = [...sizes, ...more].reduce((sum, bytes) => sum + Math.max(0, bytes - ALLOWANCE_BYTES), 0);

@@ -30,10 +30,12 @@ import { ownersOf } from './invariants.js';
 import { importOf } from './prepare.js';
 import { removeCopy, setOwnerAttributes } from './shared-copies.js';
 
-/** So many rows are evicted at once. The purge does the rest. */
+/** The number of rows that are evicted immediately. The purge evicts the rest. */
 const AT_ONCE = 500;
 
-/** The path that a prepared procedure changes. It is frozen, so it is what was checked. */
+/**
+ * The path that a prepared procedure changes. The path is frozen, so it still resolves as it did when it was checked.
+ */
 export function subjectOf(tree: Tree, { frozen: [path] }: Prepared): ResolvedPath | undefined {
   if (path === undefined) return undefined;
   const subject = resolveInodes(tree, path);
@@ -41,7 +43,7 @@ export function subjectOf(tree: Tree, { frozen: [path] }: Prepared): ResolvedPat
   return subject;
 }
 
-/** Carries out this group's part of a procedure, after it has got the new table. It cannot be refused any more. */
+/** Commits this nameservice's side of a procedure, after the new mount table is installed. This step cannot fail. */
 export function commit(
   context: OpContext,
   { command }: Prepared,
@@ -66,7 +68,8 @@ export function commit(
       if (federation.ownerOf(subject.components) !== federation.self) removeCopy(view, directory);
       return;
     case Intent.DELETE_SHARED:
-      // Its parts cannot be retained. So with rfs.delete.retention, the coordinator merges it instead.
+      // A shared directory's entries cannot be retained. With rfs.delete.retention, the coordinator merges the
+      // directory instead.
       removeInode(view, directory);
       if (federation.self === ROOT_GROUP) view.feed.deleted(directory);
       purgeNow(context, directory.id);
@@ -150,7 +153,10 @@ function takeRange(view: BatchView, directory: Directory, running: Import, { ino
   endImport(view, running);
 }
 
-/** The events of a group name only its own paths, so readers need no order between the two sides. */
+/**
+ * Removes an exported entry. A nameservice's events contain only its own paths, so consumers need no ordering between
+ * the source and the destination.
+ */
 function dropEntry(view: BatchView, federation: Federation, inode: Inode): void {
   view.feed.deleted(inode);
   view.unlink(inode);
@@ -174,5 +180,5 @@ function takeEntry(view: BatchView, destination: ResolvedPath, running: Import, 
 }
 
 function addEviction(view: BatchView, federation: Federation, top: DirectoryRange): void {
-  view.setFederation(federation.withPart({ evictions: [...federation.part.evictions, { top }] }));
+  view.setFederation(federation.withParticipation({ evictions: [...federation.participation.evictions, { top }] }));
 }

@@ -15,16 +15,18 @@ import { encodeInodeIndex } from '../../rows/records.js';
 import { inodeOfRow, rowOfInode } from '../../transfer/inode-records.js';
 import { assertConsistent } from './invariants.js';
 
-/** The entries that are read at once. */
+/** The number of entries that are read at a time. */
 const BATCH_ENTRIES = 128;
 
-/** An entry that no path leads to, because another group owns it. Its `parent` is not valid. */
+/**
+ * Reads a foreign entry: one that another nameservice owns, and that no path resolves to. Its `parent` is not valid.
+ */
 export function foreignEntry({ writer, tree }: BatchView, parent: number, name: string): Inode | undefined {
   const row = writer.get(tree.keys.entry(parent, name));
   return row && inodeOfRow(row, name);
 }
 
-/** Writes such an entry, and the row that finds it by its id. */
+/** Writes a foreign entry and its inode index row. */
 export function putForeignEntry(view: BatchView, parent: number, name: string, inode: Inode): void {
   const { keys } = view.tree;
   const place = new ByteWriter(64);
@@ -33,7 +35,9 @@ export function putForeignEntry(view: BatchView, parent: number, name: string, i
   view.setRow(keys.entry(parent, name), rowOfInode(inode), NO_SPANS);
 }
 
-/** Removes all rows of such an inode, but not the entries of a directory. The replicas of its blocks are not deleted. */
+/**
+ * Removes all rows of a foreign inode, but not the entries of a directory. The replicas of its blocks are not deleted.
+ */
 export function removeForeignRows(view: BatchView, parent: number, inode: Inode): void {
   const { id } = inode;
   assert(view.tree.federation?.shared.has(id) !== true, `the shared directory ${id} is removed as a foreign entry`);
@@ -56,24 +60,24 @@ export function removeForeignRows(view: BatchView, parent: number, inode: Inode)
 }
 
 /**
- * Removes rows of entries that another group owns, about `limit` of them, the newest eviction first. Returns the rest of the
+ * Removes about `limit` rows of entries that another nameservice owns, the newest eviction first. Returns the remaining
  * limit.
  */
 export function evict(view: BatchView, limit: number): number {
   const { federation } = view.tree;
-  if (federation === undefined || federation.part.evictions.length === 0) return limit;
+  if (federation === undefined || federation.participation.evictions.length === 0) return limit;
   assertConsistent(federation);
-  const evictions = [...federation.part.evictions];
+  const evictions = [...federation.participation.evictions];
   const budget = { left: limit };
   while (budget.left > 0 && evictions.length > 0) {
     const rest = evictSome(view, federation, evictions.pop() as Eviction, budget);
     if (rest !== undefined) evictions.push(rest);
   }
-  view.setFederation(federation.withPart({ evictions }));
+  view.setFederation(federation.withParticipation({ evictions }));
   return budget.left;
 }
 
-/** Returns what is left to do. */
+/** Advances one eviction. Returns the remaining work, or undefined if the eviction is complete. */
 function evictSome(
   view: BatchView,
   federation: Federation,
@@ -100,7 +104,10 @@ function evictSome(
   return entries.length < BATCH_ENTRIES ? undefined : { top, after };
 }
 
-/** Removes what is below a directory, from the leaves up, so that no cursor has to be stored. Returns true when it is empty. */
+/**
+ * Removes a directory's descendants, from the leaves up, so that no cursor has to be stored. Returns true once the
+ * directory is empty.
+ */
 function empty(view: BatchView, top: number, budget: { left: number }): boolean {
   const waiting = [top];
   for (let directory = waiting.at(-1); directory !== undefined; directory = waiting.at(-1)) {
@@ -123,7 +130,7 @@ function costOf(inode: Inode): number {
   return inode.kind === InodeKind.FILE ? 1 + inode.blockCount : 1;
 }
 
-/** The next entries under an id, whoever owns them. */
+/** The next entries of the directory `parent`, regardless of their owner. */
 export function entriesOf(
   { writer, tree: { keys } }: BatchView,
   parent: number,

@@ -12,15 +12,15 @@ import type { Tree } from '../../tree/tree.js';
 import { checkSharedAttributes } from './budgets.js';
 
 /**
- * Carries out a command in a nameservice of a federation, if that owns the command's footprint and nothing of it is frozen.
- * So an old mount table at the sender costs another attempt, and never gives a wrong answer.
+ * Executes a command in a federated nameservice, if the nameservice owns the command's footprint and none of it is
+ * frozen. An outdated mount table at the sender therefore costs a retry, and never causes a wrong result.
  */
 export function applyIfOwned(context: OpContext, federation: Federation, command: Command, message: unknown): unknown {
   const { view } = context;
   const footprint = command.footprint(message);
   const { subject, destination } = footprint;
   const [path, target] = [componentsOf(view.tree, subject), componentsOf(view.tree, destination?.path)];
-  // The command itself refuses an invalid path, and an id that is not here.
+  // The command itself refuses an invalid path, and an unknown inode id.
   if ((subject !== undefined && !path) || (destination && !target)) return command.apply(context, message);
   const shared = path && federation.sharedAt(path);
   const refusal =
@@ -31,12 +31,17 @@ export function applyIfOwned(context: OpContext, federation: Federation, command
   if (refusal !== undefined) return refusal;
   const reply = command.apply(context, message);
   if (!isFailure(reply) && (footprint.changesSharedState || (shared && footprint.reach === 'ATTRIBUTES'))) {
-    view.setFederation(federation.withPart({ attributesVersion: federation.part.attributesVersion + 1 }));
+    view.setFederation(
+      federation.withParticipation({ attributesVersion: federation.participation.attributesVersion + 1 }),
+    );
   }
   return reply;
 }
 
-/** Where a rename puts its source, as far as the table tells. The old call moves it into a directory. */
+/**
+ * The final path of a rename, as far as the mount table determines it. The legacy `rename` moves its source into an
+ * existing directory.
+ */
 export function renamedPath(
   federation: Federation,
   source: readonly string[],
@@ -98,7 +103,7 @@ function checkOther(federation: Federation, path: readonly string[] | undefined)
   return needsOneNameservice(`/${path.join('/')} belongs to another nameservice. Use a directory that is not spread`);
 }
 
-/** Undefined for an invalid path, and for an id that is not here. */
+/** The path components of an operand; undefined for an invalid path or an unknown inode id. */
 function componentsOf(tree: Tree, operand: Operand | undefined): readonly string[] | undefined {
   if (typeof operand === 'number') {
     const inode = tree.byId(operand);

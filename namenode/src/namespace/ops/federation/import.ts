@@ -30,15 +30,18 @@ import { inRange, wholeRange } from '../../mounts/hash-ranges.js';
 import type { Refusal } from '../../refusal.js';
 import { HARD_NAME_BYTES } from '../../rows/keys.js';
 import { BlockState, decodeBlock, decodeOpenFile } from '../../rows/records.js';
-import { UNITS_PER_STORAGE } from '../../transfer/exporter.js';
 import { inodeOfRow, rowOfInode } from '../../transfer/inode-records.js';
+import { INDEXES_PER_STORAGE } from '../../transfer/subtree-sender.js';
 import { foreignEntry, putForeignEntry, removeForeignRows } from './foreign-rows.js';
 import { assertConsistent, intersect, ownersOf } from './invariants.js';
 
-/** The most imports at a time. The coordinator has one for a move and one for a rename, and ends those of its predecessors. */
+/**
+ * The maximum number of concurrent imports. The coordinator runs one for a move and one for a rename, and aborts those
+ * of its predecessors.
+ */
 const MAX_IMPORTS = 8;
 
-/** The refusal of a step for a copy that this group does not have, so that it must begin again. */
+/** The refusal of a step of a copy that this nameservice has no record of. The copy must be restarted. */
 export const COPY_LOST = failure(
   'RetriableException',
   'The copy between two nameservices was interrupted',
@@ -63,19 +66,19 @@ export const importCommands = {
 };
 
 /**
- * Stores a page of entries where no path leads to them. A page that is refused with `BUSY` may be stored in part, and can
- * be sent again.
+ * Stores a page of imported entries, which no path resolves to yet. A page that fails with `BUSY` may be partly stored,
+ * and can be resent.
  */
 function importPage(context: OpContext, command: ImportPageCommand): true | Refusal {
   const { view } = context;
   const { federation } = view.tree;
   if (federation === undefined || federation.self < 0) return BUSY;
   const { procedureId, page } = command;
-  const known = federation.part.imports.find((each) => each.procedureId === procedureId);
+  const known = federation.participation.imports.find((each) => each.procedureId === procedureId);
   if (page.number < (known?.nextPage ?? 0)) return true;
   if (page.number > (known?.nextPage ?? 0)) return COPY_LOST;
-  // What a prepared procedure has checked must stay true.
-  if (federation.part.prepared !== undefined) return BUSY;
+  // The checks of a prepared procedure must remain valid.
+  if (federation.participation.prepared !== undefined) return BUSY;
   const running =
     checkSafeMode(context, 'Cannot take entries of another nameservice') ??
     checkPage(view, page) ??
@@ -92,27 +95,29 @@ function importPage(context: OpContext, command: ImportPageCommand): true | Refu
   if (isStored) for (const id of page.withdrawnIds) staging.withdraw(id);
   assert(staging.totals.childCount >= 0, `the import of procedure ${procedureId} has removed more entries than it had`);
   const updated = { ...running, nextPage: page.number + (isStored ? 1 : 0), totals: rowOfInode(staging.totals) };
-  const imports = [...federation.part.imports.filter((each) => each !== known), updated];
-  const next = federation.withPart({ imports });
+  const imports = [...federation.participation.imports.filter((each) => each !== known), updated];
+  const next = federation.withParticipation({ imports });
   assertConsistent(next);
   view.setFederation(next);
   return isStored || BUSY;
 }
 
-/** Leaves the rows of an import to the purge. Refused while its procedure may still be committed. */
+/** Aborts an import and leaves its rows to the purge. Fails while the import's procedure may still commit. */
 function abortImport({ view }: OpContext, { procedureId }: AbortImportCommand): true | Refusal {
   const { federation } = view.tree;
-  const running = federation?.part.imports.find((each) => each.procedureId === procedureId);
+  const running = federation?.participation.imports.find((each) => each.procedureId === procedureId);
   if (federation === undefined || running === undefined) return true;
-  if (federation.part.prepared?.command.procedureId === procedureId) return BUSY;
+  if (federation.participation.prepared?.command.procedureId === procedureId) return BUSY;
   endImport(view, running, false);
   return true;
 }
 
-/** Forgets an import. Its loose directories are evicted, and unless it is committed, so is the rest. */
+/**
+ * Ends an import. Its displaced directories are evicted and, unless the import is committed, so are all its other rows.
+ */
 export function endImport(view: BatchView, { procedureId, looseId, top }: Import, isCommitted = true): void {
   const federation = view.tree.federation as Federation;
-  const { imports, evictions, prepared } = federation.part;
+  const { imports, evictions, prepared } = federation.participation;
   assert(
     isCommitted || prepared?.command.procedureId !== procedureId,
     `the import of procedure ${procedureId} is aborted while it may be committed`,
@@ -120,7 +125,7 @@ export function endImport(view: BatchView, { procedureId, looseId, top }: Import
   const more: Eviction[] = isCommitted ? [] : [{ top }];
   view.events.importEnded(procedureId, isCommitted);
   view.setFederation(
-    federation.withPart({
+    federation.withParticipation({
       imports: imports.filter((each) => each.procedureId !== procedureId),
       evictions: [...evictions, { top: { directory: looseId, range: wholeRange(top.range.owner) } }, ...more],
     }),
@@ -132,7 +137,7 @@ function begin(
   federation: Federation,
   { procedureId, epoch, range }: ImportPageCommand,
 ): Import | Refusal {
-  const { imports, evictions } = federation.part;
+  const { imports, evictions } = federation.participation;
   if (epoch < federation.epoch || imports.length >= MAX_IMPORTS) return BUSY;
   if (range !== undefined) {
     const isOwn = !federation.shared.has(range.directory) || ownersOf(federation, range).includes(federation.self);
@@ -161,7 +166,7 @@ function checkPage({ tree }: BatchView, { entries, storages }: EntryPage): Refus
       const named = inode.openFile === undefined ? [] : decodeOpenFile(new ByteReader(inode.openFile)).expected;
       for (const { row, replicas } of inode.blocks) {
         decodeBlock(new ByteReader(row));
-        for (const replica of replicas) named.push(Math.floor(replica / UNITS_PER_STORAGE));
+        for (const replica of replicas) named.push(Math.floor(replica / INDEXES_PER_STORAGE));
       }
       if (named.some((position) => position >= storages.length)) return invalid('its storages');
       const full = tree.names.checkRoomFor(inode.owner) ?? tree.names.checkRoomFor(inode.group);
@@ -174,14 +179,17 @@ function checkPage({ tree }: BatchView, { entries, storages }: EntryPage): Refus
   }
 }
 
-/** Makes the rows of an import equal to those at the sender, entry by entry. */
+/** Makes the rows of an import match those of the source nameservice, entry by entry. */
 class Staging {
   readonly totals: Directory;
   private readonly view: BatchView;
   private readonly federation: Federation;
   private readonly running: Import;
   private readonly storages: readonly StorageRef[];
-  /** Directories that are known to belong to the import. Without them, each entry of a deep tree would walk to its top. */
+  /**
+   * Directories that are known to belong to the import. Without this cache, each entry of a deep tree would be traced
+   * to its top.
+   */
   private readonly parents = new Set<number>();
 
   constructor(view: BatchView, federation: Federation, running: Import, storages: readonly StorageRef[]) {
@@ -192,7 +200,10 @@ class Staging {
     this.totals = inodeOfRow(running.totals) as Directory;
   }
 
-  /** Returns false if the inode is also elsewhere in this group, or the entry does not belong to the import. */
+  /**
+   * Stores an entry. Returns false if the inode also exists elsewhere in this nameservice, or the entry is not part of
+   * the import.
+   */
   store({ parent: named, name, inode: record }: EntryRecord): boolean {
     const { view } = this;
     const parent = named === 0 ? this.running.top.directory : named;
@@ -200,20 +211,20 @@ class Staging {
     const inode = record && inodeOfRow(record.row, name);
     const before = inode && view.tree.entryOf(inode.id);
     if (inode !== undefined && before !== undefined) {
-      // The pages may show two directories in the opposite order for a moment.
+      // During concurrent renames, the pages may temporarily show two directories nested in the opposite order.
       if (!this.contains(before.parent, before.name) || !this.contains(parent, name, inode.id)) return false;
       this.remove(before.parent, foreignEntry(view, before.parent, before.name) as Inode);
     }
     const displaced = foreignEntry(view, parent, name);
     if (displaced !== undefined) this.remove(parent, displaced);
-    // A displaced directory keeps its entries, because the sender goes on following it.
+    // A displaced directory keeps its entries, because the source nameservice keeps sending its changes.
     if (displaced?.kind === InodeKind.DIRECTORY)
       putForeignEntry(view, this.running.looseId, `${displaced.id}`, displaced);
     if (record !== undefined && inode !== undefined) this.put(parent, inode, record);
     return true;
   }
 
-  /** Removes an inode, unless it is not part of the import. */
+  /** Removes an inode if it is part of the import. */
   withdraw(id: number): void {
     const place = this.view.tree.entryOf(id);
     if (place === undefined || !this.contains(place.parent, place.name)) return;
@@ -273,8 +284,8 @@ class Staging {
         redundancy: file.redundancy,
         expected: block.state === BlockState.COMPLETE ? null : expected,
         replicas: replicas.map((replica, at) => ({
-          storage: storageAt(Math.floor(replica / UNITS_PER_STORAGE)),
-          unit: replica % UNITS_PER_STORAGE,
+          storage: storageAt(Math.floor(replica / INDEXES_PER_STORAGE)),
+          blockIndex: replica % INDEXES_PER_STORAGE,
           progress: progress[at],
           content: contents[at],
         })),

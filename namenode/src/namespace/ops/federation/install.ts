@@ -57,8 +57,8 @@ export const installCommands = {
 };
 
 /**
- * The root group's decision about a procedure, and the only way in which the mount table changes. The first one begins the
- * federation. Refused with `BUSY` if another decision has come first.
+ * Applies the root group's decision about a procedure, which is the only way to change the mount table. The first
+ * decision creates the federation. Fails with `BUSY` if another decision came first.
  */
 function decide(context: OpContext, { table, directories }: DecideCommand): true | Refusal {
   const { view } = context;
@@ -66,8 +66,8 @@ function decide(context: OpContext, { table, directories }: DecideCommand): true
   const before = view.tree.federation ?? Federation.empty((table.nameservices[ROOT_GROUP] as Nameservice).name);
   if (table.epoch !== before.epoch + 1) return BUSY;
   const floor = before.table.floor ?? { lastInodeId, lastBlockId, lastStamp };
-  const version = before.part.attributesVersion + (directories.length > 0 || before.epoch === 0 ? 1 : 0);
-  // An abort, new addresses and the list of moves change no entry.
+  const version = before.participation.attributesVersion + (directories.length > 0 || before.epoch === 0 ? 1 : 0);
+  // An abort, an address update or a change of the list of moves affects no entry, and is allowed in safe mode.
   const commits = table.nameservices.some(({ decision }) => decision?.epoch === table.epoch);
   return (
     (commits ? checkSafeMode(context, 'Cannot change what the nameservices own') : undefined) ??
@@ -76,14 +76,17 @@ function decide(context: OpContext, { table, directories }: DecideCommand): true
   );
 }
 
-/** Another group learns the decisions and the shared attributes. Older ones than it has change nothing. */
+/**
+ * Installs the mount table and the shared attributes in a nameservice other than the root group. Older versions are
+ * ignored.
+ */
 function installTable(context: OpContext, { table, attributes }: InstallTableCommand): true | Refusal {
   const { view } = context;
   const before = view.tree.federation;
   if (
     before === undefined ||
     before.self === ROOT_GROUP ||
-    !table.nameservices.some(({ name }) => name === before.part.name)
+    !table.nameservices.some(({ name }) => name === before.participation.name)
   ) {
     return failure('IOException', 'This group is not a nameservice of the federation that has sent its mount table');
   }
@@ -92,8 +95,8 @@ function installTable(context: OpContext, { table, attributes }: InstallTableCom
 }
 
 /**
- * An outdated group takes the newest table. It turns safe mode on, so no replica is deleted before an operator has seen what is
- * lost. Repeating it changes nothing.
+ * Installs the newest mount table in an outdated nameservice. Turns safe mode on, so that no replica is deleted before
+ * an operator has reviewed the losses. Idempotent.
  */
 function recover(context: OpContext, command: RecoverCommand): true | Refusal {
   const { view } = context;
@@ -103,7 +106,7 @@ function recover(context: OpContext, command: RecoverCommand): true | Refusal {
   const before = old.hasMissed(table) ? reshape(view, old, command) : old;
   const adopted = isFailure(before) ? before : follow(context, before, table, attributes);
   if (adopted !== true) return adopted;
-  // Others may have inodes with ids that this group has given out and forgotten.
+  // Other nameservices may have inodes with ids that this nameservice issued in its lost history.
   skipTo(context, table.floor as IdCounters);
   view.state.lastInodeId = Math.max(view.state.lastInodeId, lastInodeId);
   view.state.safeMode = true;
@@ -117,13 +120,14 @@ function follow(
   attributes: SharedAttributes | undefined,
 ): true | Refusal {
   const { view } = context;
-  const newer = attributes !== undefined && attributes.version > before.part.attributesVersion ? attributes : undefined;
+  const newer =
+    attributes !== undefined && attributes.version > before.participation.attributesVersion ? attributes : undefined;
   const adopted = adopt(
     context,
     before,
     table,
     newer?.directories ?? [],
-    newer?.version ?? before.part.attributesVersion,
+    newer?.version ?? before.participation.attributesVersion,
   );
   if (adopted !== true) return adopted;
   // The first byte of a policy's row is its id.
@@ -140,7 +144,7 @@ function adopt(
   attributesVersion: number,
 ): true | Refusal {
   const { view } = context;
-  const { prepared } = before.part;
+  const { prepared } = before.participation;
   const decided = before.decisionIn(table);
   if (decided !== undefined && before.hasMissed(table)) return outdated(before, decided.epoch);
   const described = new Set(directories.map(idOfRecord));
@@ -148,10 +152,10 @@ function adopt(
     return BUSY;
 
   view.flushDirectories();
-  // With the new table, the old path may lead nowhere.
+  // Resolve the path first: under the new mount table, it may no longer resolve.
   const subject = decided && prepared && subjectOf(view.tree, prepared);
-  const thawed = table.epoch > before.epoch ? undefined : prepared;
-  view.setFederation(new Federation(table, { ...before.part, prepared: thawed, attributesVersion }));
+  const released = table.epoch > before.epoch ? undefined : prepared;
+  view.setFederation(new Federation(table, { ...before.participation, prepared: released, attributesVersion }));
   if (before.epoch === 0) skipTo(context, table.floor as IdCounters);
   for (const record of directories) makeCopy(view, record);
   if (decided !== undefined && prepared !== undefined) commit(context, prepared, decided, subject);

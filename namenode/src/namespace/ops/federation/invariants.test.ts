@@ -14,8 +14,8 @@ const TABLE: MountTable = {
   moves: [],
 };
 
-function check(part: Partial<Participation>): void {
-  assertConsistent(new Federation(TABLE, { ...Federation.empty('ns1').part, ...part }));
+function check(participation: Partial<Participation>): void {
+  assertConsistent(new Federation(TABLE, { ...Federation.empty('ns1').participation, ...participation }));
 }
 
 function importOf(procedureId: number, first: number, end: number): Participation['imports'][number] {

@@ -4,14 +4,14 @@ import type { Federation } from '../../mounts/federation.js';
 import { overlap } from '../../mounts/hash-ranges.js';
 
 /**
- * Asserts what holds between two commands for a nameservice's part in procedures:
- * - A procedure is prepared only in the epoch in which it was asked for. Any later table has committed or aborted it.
+ * Asserts the invariants of a nameservice's procedure state, which hold between commands:
+ * - A procedure is prepared only in the epoch in which it was requested. Any later table has committed or aborted it.
  * - A procedure has at most one import.
- * - A range that is being imported or evicted belongs to another nameservice, so no path leads to its rows.
+ * - A range that is being imported or evicted belongs to another nameservice, so no path resolves to its rows.
  * - No two of these ranges overlap, so an eviction never removes what an import has stored.
  */
 export function assertConsistent(federation: Federation): void {
-  const { name, prepared, imports, evictions } = federation.part;
+  const { name, prepared, imports, evictions } = federation.participation;
   assert(
     prepared === undefined || prepared.command.intent === Intent.JOIN || prepared.command.epoch === federation.epoch,
     `${name} is still prepared for a procedure of epoch ${prepared?.command.epoch} in epoch ${federation.epoch}`,
@@ -26,7 +26,7 @@ export function assertConsistent(federation: Federation): void {
   }
 }
 
-/** The nameservices that own a part of the range; none if its directory is not shared. */
+/** The nameservices that own any of the range; none if its directory is not shared. */
 export function ownersOf({ shared }: Federation, { directory, range }: DirectoryRange): number[] {
   return (shared.get(directory)?.ranges ?? []).filter((each) => overlap(each, range)).map(({ owner }) => owner);
 }

@@ -8,8 +8,8 @@ import {
   type EntryRecord,
   type Import,
   Intent,
-  type PrepareAnswer,
   PrepareCommand,
+  type PrepareResponse,
 } from '../../../generated/mounts.js';
 import { checkSafeMode, type OpContext } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
@@ -39,19 +39,19 @@ import { notReplaceable } from './guard.js';
 import { COPY_LOST } from './import.js';
 import { assertConsistent } from './invariants.js';
 
-/** What a group promises: the paths that it freezes, of which the first is the one that it will change. */
-type Vote = Partial<PrepareAnswer> & { readonly frozen: string[] };
-/** A boolean is the answer to a client's call that changes nothing. */
+/** A nameservice's vote to commit: the paths that it freezes, the first of which is the one that it will change. */
+type Vote = Partial<PrepareResponse> & { readonly frozen: string[] };
+/** Checks one intent. A boolean result is the response to a client call that changes nothing. */
 type Voter = (context: OpContext, command: PrepareCommand, federation: Federation) => Vote | boolean | Refusal;
 
-/** These change no row that a client can reach in this group. */
+/** The intents that change no row that a client can access in this nameservice. */
 const WITHOUT_SUBJECT: readonly Intent[] = [Intent.JOIN, Intent.COPY_SHARED, Intent.INHERIT];
 
 export const prepareCommands = {
   [CommandKind.PREPARE]: command({
     codec: PrepareCommand,
     ranges: NO_RANGES,
-    // A prepare checks the owners of its paths by itself, and it is what freezes them.
+    // A prepare checks the ownership of its paths itself, because it is the command that freezes them.
     footprint: () => SCAN,
     reply: NOT_CACHED,
     apply: prepare,
@@ -59,22 +59,22 @@ export const prepareCommands = {
 };
 
 /**
- * Checks this group's part of a procedure, and freezes what it relies on. The freeze ends only with a table of a later
- * epoch, never after a time. Repeating it does no harm.
+ * Validates this nameservice's side of a procedure, and freezes the paths that it depends on. The freeze ends only with
+ * a mount table of a later epoch, never with a timeout. Idempotent.
  */
-function prepare(context: OpContext, command: PrepareCommand): PrepareAnswer | Refusal {
+function prepare(context: OpContext, command: PrepareCommand): PrepareResponse | Refusal {
   const { view } = context;
   const { federation } = view.tree;
   if (federation === undefined)
     return failure('IOException', 'This group was not created as a nameservice of a federation');
-  const other = federation.part.prepared?.command;
+  const other = federation.participation.prepared?.command;
   if (command.intent === Intent.JOIN) {
     const advice = 'If it is this one, the root group was started from an old directory. Start it from its newest one';
     if (federation.self >= 0)
-      return failure('IOException', `${federation.part.name} belongs to a federation already. ${advice}`);
+      return failure('IOException', `${federation.participation.name} belongs to a federation already. ${advice}`);
   } else if (command.epoch !== federation.epoch || (other && other.procedureId !== command.procedureId)) return BUSY;
   const isForClient = (command.rename ?? command.rename2 ?? command.deletion) !== undefined;
-  // For a client's call the voter refuses, in the words of HDFS.
+  // For a client call, the voter checks safe mode itself and returns HDFS's message.
   const refusal = isForClient ? undefined : checkSafeMode(context, 'Cannot change what the nameservices own');
   if (refusal !== undefined) return refusal;
   view.flushDirectories();
@@ -84,17 +84,17 @@ function prepare(context: OpContext, command: PrepareCommand): PrepareAnswer | R
     assert(isForClient, `procedure ${command.procedureId} has an answer for a client, but no client`);
     return { verdict: vote, directories: [] };
   }
-  const { frozen, ...answer } = vote;
+  const { frozen, ...response } = vote;
   // `commit` does nothing without a subject.
   assert(
     frozen.length > 0 || WITHOUT_SUBJECT.includes(command.intent),
     `procedure ${command.procedureId} is prepared without freezing what it will change`,
   );
   const user = command.rename2?.overwrite ? context.caller.user : command.user;
-  const promised = federation.withPart({ prepared: { command: { ...command, user }, frozen } });
+  const promised = federation.withParticipation({ prepared: { command: { ...command, user }, frozen } });
   assertConsistent(promised);
   view.setFederation(promised);
-  return { directories: [], ...answer };
+  return { directories: [], ...response };
 }
 
 const share: Voter = (context, { path = '' }, federation) => {
@@ -108,7 +108,10 @@ const share: Voter = (context, { path = '' }, federation) => {
   return isFailure(directories) ? directories : { frozen: [resolved.text], directories };
 };
 
-/** A user causes this move, so it takes only a small directory of that user, and no mount point of an operator. */
+/**
+ * Shares a trash directory. A user triggers this move, so it applies only to a small directory of that user, and never
+ * to an operator's mount point.
+ */
 const shareTrash: Voter = (context, command, federation) => {
   const { tree } = context.view;
   const { path = '', user = '', maxEntries = 0 } = command;
@@ -117,7 +120,7 @@ const shareTrash: Voter = (context, command, federation) => {
   if (federation.ownerOf(resolved.components) !== federation.self) return NOT_HERE;
   const trash = asDirectory(resolved.last, path);
   if (isFailure(trash)) return trash;
-  // A quota needs all that is below it in one nameservice.
+  // A quota requires its whole subtree to be in one nameservice.
   const top = resolved.dirs.find(hasQuota) ?? trash;
   const isOwn = top.owner === tree.names.find(user) && !federation.shared.has(top.id);
   const hasSnapshots = rootsBelow(tree, top).length > 0 || resolved.dirs.some(({ id }) => tree.snapshots.isRoot(id));
@@ -125,8 +128,8 @@ const shareTrash: Voter = (context, command, federation) => {
     return share(context, { ...command, path: pathOf(top) }, federation);
   const why = hasSnapshots ? 'is snapshotted' : `is a mount point, too large, or not owned by ${user}`;
   return needsOneNameservice(
-    `what is deleted cannot leave its nameservice, and ${pathOf(top)} cannot come to it, because it ${why}. Use -skipTrash, ` +
-      'or give the trash to that nameservice with "rfs federation move"',
+    `deleted entries cannot leave their nameservice, and ${pathOf(top)} cannot be moved to that nameservice ` +
+      `because it ${why}. Use -skipTrash, or move the trash to that nameservice with "rfs federation move"`,
   );
 };
 
@@ -213,14 +216,15 @@ const exportEntry: Voter = (context, command, federation) => {
   const { tree } = context.view;
   const source = checkDeparture(context, command);
   if (source === false || isFailure(source)) return source;
-  if (!federation.serves(source.components, 'ENTRY') && federation.part.prepared === undefined) return NOT_HERE;
+  if (!federation.serves(source.components, 'ENTRY') && federation.participation.prepared === undefined)
+    return NOT_HERE;
   const inode = source.last as Inode;
   const entryCount = inode.kind === InodeKind.DIRECTORY ? 1 + countBelow(inode) : 1;
   const { maxEntries = 0 } = command;
   if (entryCount > maxEntries) {
     return needsOneNameservice(
-      `${source.text} has ${entryCount} entries, and rfs.federation.rename.max-entries allows ${maxEntries}. Rename it in ` +
-        'parts, or first give it to the nameservice of the destination with "rfs federation move"',
+      `${source.text} has ${entryCount} entries, and rfs.federation.rename.max-entries allows ${maxEntries}. ` +
+        'Rename it in parts, or first move it to the nameservice of the destination with "rfs federation move"',
     );
   }
   return (
@@ -240,13 +244,13 @@ const importEntry: Voter = (context, command, federation) => {
   const running = importOf(federation, command);
   const [inode] = running === undefined ? [] : entriesOf(view, running.top.directory, undefined);
   if (inode === undefined) return COPY_LOST;
-  // Only the quotas of the root count both places, and it has none.
+  // Only the root's quotas would count both the source and the destination, and the root has none.
   inode.parent = view.tree.root() as Directory;
   const destination = checkArrival(context, command, federation, elsewhere(command.path, inode));
-  // The checks may have read directories below it.
+  // The checks may have cached directories below the imported one.
   if (inode.kind === InodeKind.DIRECTORY) view.tree.drop(inode);
   if (typeof destination === 'boolean' || isFailure(destination)) return destination;
-  // Nothing else may use up the room that was checked.
+  // Also freeze the directory with the quota, so that no other call uses up the checked space.
   const limited = destination.dirs.find(hasQuota);
   return { frozen: [destination.text, ...(limited ? [pathOf(limited)] : [])] };
 };
@@ -269,11 +273,11 @@ const VOTERS: Readonly<Record<Intent, Voter>> = {
   [Intent.IMPORT_ENTRY]: importEntry,
 };
 
-export function importOf({ part }: Federation, { procedureId }: PrepareCommand): Import | undefined {
-  return part.imports.find((each) => each.procedureId === procedureId);
+export function importOf({ participation }: Federation, { procedureId }: PrepareCommand): Import | undefined {
+  return participation.imports.find((each) => each.procedureId === procedureId);
 }
 
-/** A path whose directories another group has. */
+/** A resolved path for directories that another nameservice stores. */
 function elsewhere(path = '/', last?: Inode): ResolvedPath {
   return new ResolvedPath(splitPath(path), [], last);
 }
@@ -310,7 +314,10 @@ function checkArrival(
   return federation.ownerOf(destination.components) === federation.self ? destination : NOT_HERE;
 }
 
-/** The records of the directories that are not shared yet. `divided` will have shared directories in them, and `last` is in the last one. */
+/**
+ * The records of the directories that are not shared yet. `divided` are the directories that will contain shared
+ * directories, and `last` is a child of the last of them.
+ */
 function newlyShared(
   context: OpContext,
   federation: Federation,
@@ -326,7 +333,9 @@ function newlyShared(
   return checkQuiet(federation, [parent]) ?? added.map((directory) => directoryRecord(context.view.tree, directory));
 }
 
-/** This group must be able to make copies of the directories: it has no rows of them, or at their place. */
+/**
+ * Checks that this nameservice can create copies of the directories: it must have no rows for them, or at their paths.
+ */
 function checkCopies(
   { view }: OpContext,
   federation: Federation,
@@ -336,7 +345,7 @@ function checkCopies(
   return checkQuiet(federation, [federation.shared.get(directories[0]?.parent ?? 0)]);
 }
 
-/** Which entries of a directory are shared must not change while foreign rows are in it. */
+/** The set of a directory's shared children must not change while the directory contains foreign rows. */
 function checkQuiet(
   federation: Federation,
   directories: readonly (SharedDirectory | undefined)[],

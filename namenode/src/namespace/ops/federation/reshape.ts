@@ -16,14 +16,14 @@ import { makeCopy, setOwnerAttributes } from './shared-copies.js';
 const ALL = Number.POSITIVE_INFINITY;
 
 /**
- * Makes the tree of a group that has missed decisions fit the newest table: the shared directories are at their places, and the
- * entries that it no longer owns are evicted. So their replicas stay. Returns the group's state with that table. Refused if a
- * snapshot has such an entry.
+ * Reshapes the tree of a nameservice that has missed decisions to match the newest mount table. Shared directories move
+ * to their paths, and entries that the nameservice no longer owns are evicted, which keeps their replicas. Returns the
+ * nameservice's state under that table. Fails if a snapshot contains such an entry.
  */
 export function reshape(view: BatchView, old: Federation, command: RecoverCommand): Federation | Refusal {
   const { tree } = view;
   view.flushDirectories();
-  const wanted = new Federation(command.table, old.part);
+  const wanted = new Federation(command.table, old.participation);
   const shared = [...wanted.shared.values()];
   const divided = shared.filter((each) => !each.isUndivided || each.owners[0] !== wanted.self);
   const surplus = [...command.doubledIds, ...shared.flatMap((each) => foreignIds(view, wanted, each))].filter(
@@ -31,23 +31,23 @@ export function reshape(view: BatchView, old: Federation, command: RecoverComman
   );
   const snapshotted =
     divided.find(({ id }) => tree.snapshots.isRoot(id))?.id ?? surplus.find((id) => isSnapshotted(view, id));
-  if (snapshotted !== undefined) return inSnapshot(old.part.name, tree.byIdOrRetained(snapshotted) as Inode);
+  if (snapshotted !== undefined) return inSnapshot(old.participation.name, tree.byIdOrRetained(snapshotted) as Inode);
 
-  // Without hidden rows and without shared directories, it is an ordinary tree.
-  view.setFederation(old.withPart({ prepared: undefined }));
-  for (const running of old.part.imports) endImport(view, running, false);
+  // Remove all foreign rows and shared directories, which leaves an ordinary tree.
+  view.setFederation(old.withParticipation({ prepared: undefined }));
+  for (const running of old.participation.imports) endImport(view, running, false);
   evict(view, ALL);
-  const part = { ...old.part, prepared: undefined, imports: [], evictions: [], attributesVersion: 0 };
-  view.setFederation(new Federation({ ...command.table, directories: [] }, part));
+  const participation = { ...old.participation, prepared: undefined, imports: [], evictions: [], attributesVersion: 0 };
+  view.setFederation(new Federation({ ...command.table, directories: [] }, participation));
 
-  // They wait in the root, because they may be below a surplus entry, or in each other's way.
+  // Misplaced shared directories are parked in the root, because they may be below a surplus entry or block each other.
   const misplaced = shared.filter((each) => isMisplaced(tree.byIdOrRetained(each.id), each));
   for (const id of new Set([...misplaced.map((each) => each.id), ...surplus])) {
     const retained = retainedById(tree, id);
     if (retained !== undefined) forgetDeletion(view, retained.record);
   }
   for (const { id } of misplaced) view.relocate(tree.byIdOrRetained(id) as Inode, tree.root() as Directory, `:${id}`);
-  // The next id of this group may be that of a directory which it has forgotten.
+  // The next inode id of this nameservice may belong to a directory from its lost history.
   view.state.lastInodeId = Math.max(view.state.lastInodeId, command.lastInodeId);
   const directory = view.newInodeId();
   for (const id of surplus) setAside(view, id, directory);
@@ -59,10 +59,13 @@ export function reshape(view: BatchView, old: Federation, command: RecoverComman
   }
   for (const { id } of divided) setOwnerAttributes(view, tree.byIdOrRetained(id) as Directory, undefined);
   view.feed.pathsChanged();
-  return wanted.withPart({ ...part, evictions: [{ top: { directory, range: wholeRange(wanted.self) } }] });
+  return wanted.withParticipation({
+    ...participation,
+    evictions: [{ top: { directory, range: wholeRange(wanted.self) } }],
+  });
 }
 
-/** The entries of a shared directory that belong to another group, or have the name of a shared one. */
+/** The entries of a shared directory that belong to another nameservice, or that have the name of a shared child. */
 function foreignIds(view: BatchView, wanted: Federation, directory: SharedDirectory): number[] {
   if (view.tree.byIdOrRetained(directory.id) === undefined) return [];
   return entriesOf(view, directory.id, undefined, ALL)
@@ -90,7 +93,10 @@ function isSnapshotted(view: BatchView, id: number): boolean {
   return false;
 }
 
-/** Takes an inode out of the tree, and puts it under an id that no inode has. It may have left with a directory above it. */
+/**
+ * Unlinks an inode and stores it under a directory id that no inode has. The inode may already have been unlinked with
+ * an ancestor.
+ */
 function setAside(view: BatchView, id: number, directory: number): void {
   const inode = view.tree.byIdOrRetained(id);
   if (inode === undefined) return;
@@ -103,7 +109,8 @@ function setAside(view: BatchView, id: number, directory: number): void {
 function inSnapshot(name: string, inode: Inode): Refusal {
   return failure(
     'IOException',
-    `${name} cannot give up ${pathOf(inode)}, because it is snapshottable or a snapshot has it. Restore all nameservices from ` +
-      `one backup. Or copy what you need from ${name}, stop it, and run "rfs federation remove ${name} --lost"`,
+    `${name} cannot discard ${pathOf(inode)}, because it is snapshottable or a snapshot has it. Restore all ` +
+      `nameservices from one backup. Or copy what you need from ${name}, stop it, and run "rfs federation remove ` +
+      `${name} --lost"`,
   );
 }

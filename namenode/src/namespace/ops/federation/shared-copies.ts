@@ -6,7 +6,10 @@ import { Directory, InodeFlag, NO_QUOTA } from '../../inodes/inode.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
 import { idOfRecord, inodeOfRow, inodeRecord } from '../../transfer/inode-records.js';
 
-/** Makes this group's copy of a shared directory, unless it has one. No user has changed anything, so there is no event. */
+/**
+ * Creates this nameservice's copy of a shared directory, unless it exists. Records no event, because no user made a
+ * change.
+ */
 export function makeCopy(view: BatchView, record: EntryRecord): void {
   const { id, mode, mtimeMs } = inodeOfRow((record.inode as InodeRecord).row);
   if (view.tree.byId(id) !== undefined) return;
@@ -25,7 +28,7 @@ export function removeCopy(view: BatchView, directory: Directory): void {
   view.deleteInodeIndex(directory.id);
 }
 
-/** Gives the copy what permission checks and new entries depend on. */
+/** Copies the attributes that permission checks and new entries depend on. */
 export function copyAttributes(view: BatchView, record: EntryRecord): void {
   const directory = view.tree.byId(idOfRecord(record)) as Directory;
   const wanted = record.inode as InodeRecord;
@@ -42,7 +45,10 @@ export function copyAttributes(view: BatchView, record: EntryRecord): void {
   view.save(directory);
 }
 
-/** Sets what only the owner of an undivided directory has: its quotas and its key. Without a record they are removed. */
+/**
+ * Sets the attributes that only the owner of an undivided directory has: quotas and the encryption zone. Without a
+ * record, they are removed.
+ */
 export function setOwnerAttributes(view: BatchView, directory: Directory, record: InodeRecord | undefined): void {
   const from = record && (inodeOfRow(record.row) as Directory);
   directory.namespaceQuota = from?.namespaceQuota ?? NO_QUOTA;
@@ -52,7 +58,7 @@ export function setOwnerAttributes(view: BatchView, directory: Directory, record
   view.save(directory);
 }
 
-/** A text that is the same when `copyAttributes` has nothing to do. */
+/** A fingerprint of the attributes, which is equal for two records if `copyAttributes` has nothing to do. */
 function attributesOf({ row, owner, group, acl, xattrs }: InodeRecord): string {
   const { mode, storagePolicy, ecPolicy } = inodeOfRow(row) as Directory;
   const rows = [acl, xattrs].map((bytes) => bytes && Buffer.from(bytes).toString('latin1'));

@@ -19,14 +19,14 @@ export const abandonBlockCommands = {
     codec: AbandonBlockCommand,
     ranges: (c) => blockRanges(c.block),
     footprint: ({ fileId, path }) => entryAt(fileId || path),
-    // The command names a block that exists only once, so it recognizes a repetition.
+    // The command specifies a unique block, so it detects a retry without the retry cache.
     reply: NOT_CACHED,
     apply: abandonBlock,
   }),
 };
 
 /**
- * Removes the last block if it is the one that the client gives up. Any other block is not an error (FSDirWriteFileOp).
+ * Removes the last block if it is the one that the client abandons. Any other block is not an error (FSDirWriteFileOp).
  */
 function abandonBlock(context: OpContext, command: AbandonBlockCommand): true | Refusal {
   const { view } = context;
@@ -39,11 +39,11 @@ function abandonBlock(context: OpContext, command: AbandonBlockCommand): true | 
   if (isFailure(path)) return path;
   const file = checkLease(context, path, command.clientName, command.fileId);
   if (isFailure(file)) return file;
-  // The writer of one internal block cannot give up the whole group.
+  // The writer of one internal block cannot abandon the whole block group.
   if (isStriped(file.redundancy)) return true;
   const last = blockFromEnd(view.tree, file, 1);
   const open = openRow(view, file);
-  // While a block is being copied, it belongs only to snapshots.
+  // During a copy-on-truncate, the original block belongs only to snapshots.
   if (last === undefined || last.id !== command.block.blockId || open.copyId > 0) return true;
 
   const edit = new FileEdit(view, file);

@@ -37,7 +37,7 @@ export const addBlockCommands = {
     codec: AddBlockCommand,
     ranges: (c) => blockRanges(c.previous),
     footprint: ({ fileId, path }) => entryAt(fileId || path),
-    // The command names the block before the new one, so it recognizes a repetition.
+    // The command specifies the previous block, so it detects a retry without the retry cache.
     reply: NOT_CACHED,
     apply: addBlock,
   }),
@@ -45,8 +45,8 @@ export const addBlockCommands = {
 
 /**
  * Commits the block that the client has finished, and adds the next one (FSDirWriteFileOp.validateAddBlock and
- * storeAllocatedBlock). A repeated call names the block before the last one while the last one is still empty. It gets
- * the same block with the same storages.
+ * storeAllocatedBlock). A retry is detected because it specifies the penultimate block while the last block is still
+ * empty. The retry gets the same block with the same storages.
  */
 function addBlock(context: OpContext, command: AddBlockCommand): AllocatedBlock | Refusal {
   const { view } = context;
@@ -75,7 +75,7 @@ function addBlock(context: OpContext, command: AddBlockCommand): AllocatedBlock 
   }
   const denied = checkProgress(context, command, path.text, file, last, before);
   if (denied !== undefined) return denied;
-  // The leader has chosen no storages because the file was in another nameservice, from which it has come since.
+  // The leader chose no storages because the file was in another nameservice at the time, and has moved here since.
   if (command.targets.length === 0 && view.tree.federation !== undefined) return NOT_HERE;
 
   const edit = new FileEdit(view, file);
@@ -95,8 +95,8 @@ function addBlock(context: OpContext, command: AddBlockCommand): AllocatedBlock 
 }
 
 /**
- * After an append to a file whose last block is full, the first call names no previous block. When this call is
- * repeated, its block already exists after the full one and is still empty. HDFS refuses the repeated call.
+ * After an append to a file whose last block is full, the first call specifies no previous block. When this call is
+ * retried, its block already exists after the full one and is still empty. HDFS refuses the retry.
  */
 function repeatsFirst(
   { previous }: AddBlockCommand,
@@ -109,7 +109,7 @@ function repeatsFirst(
   return emptyLast && before?.state === BlockState.COMPLETE && before.lengthBytes >= file.blockCapacityBytes;
 }
 
-/** Returns the last block again. It gets the new storages if the first call found none. */
+/** Returns the last block again. The block gets the new storages if the first call found none. */
 function repeat({ view }: OpContext, command: AddBlockCommand, file: File, last: BlockRow): AllocatedBlock | Refusal {
   if (last.lengthBytes !== 0) {
     return failure(

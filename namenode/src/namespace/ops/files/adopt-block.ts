@@ -12,8 +12,8 @@ import { isInSnapshot } from './copy-on-truncate.js';
 import { FileEdit } from './file-edit.js';
 
 /**
- * Opens a closed file again, with the version of its last block that the datanodes have after a restore. The lease recovery
- * that follows leaves out all older replicas. Quotas are not checked, because the bytes are already there.
+ * Reopens a closed file, with the version of its last block that the datanodes have after a restore. The lease recovery
+ * that follows excludes all older replicas. Quotas are not checked, because the bytes are already stored.
  */
 export function reopenWithNewerBlock(
   { view, caller, clientMachine }: OpContext,
@@ -32,7 +32,7 @@ export function reopenWithNewerBlock(
   if (lengthBytes < last.lengthBytes && isInSnapshot(view, file, last))
     return refuse('they are shorter than the block in its snapshots. Delete these snapshots first');
 
-  // The stamp may be one of another nameservice, and that of the recovery must be higher.
+  // The stamp may have been issued by another nameservice, and the recovery stamp must be higher.
   view.state.lastStamp = Math.max(view.state.lastStamp, stamp);
   const edit = new FileEdit(view, file);
   const state = BlockState.UNDER_CONSTRUCTION;

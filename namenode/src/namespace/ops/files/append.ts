@@ -65,7 +65,7 @@ export const appendCommands = {
   }),
 };
 
-/** Opens a file to write after its end, in its last block or in a new one (FSDirAppendOp.appendFile). */
+/** Opens a file for appending, in its last block or in a new one (FSDirAppendOp.appendFile). */
 function append(context: OpContext, command: AppendCommand): AppendedFile | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot append to file', command.path);
@@ -97,11 +97,11 @@ function append(context: OpContext, command: AppendCommand): AppendedFile | Refu
   }
   const last = blockFromEnd(view.tree, file, 1);
   const { clientName, expiredHolder } = command;
-  const unfit =
+  const invalid =
     checkNotOpen(context, 'APPEND_FILE', file, path.text, clientName, expiredHolder) ??
     checkLastBlock(command, path.text, last) ??
     checkFileGrowth(file, last === undefined ? 0 : file.blockCapacityBytes - last.lengthBytes);
-  if (unfit !== undefined) return unfit;
+  if (invalid !== undefined) return invalid;
 
   const edit = new FileEdit(view, file);
   let lastBlock: AllocatedBlock | undefined;

@@ -26,9 +26,8 @@ export const synchronizationCommands = {
 };
 
 /**
- * A datanode has given all replicas of the last block the same length and stamp, or found that there is no data. So the
- * recovery that was started with this stamp has ended (FSNamesystem.commitBlockSynchronization). Repeating the command
- * is harmless.
+ * Completes the block recovery that was started with this stamp: the primary datanode has given all replicas of the
+ * last block the same length and stamp, or found no data (FSNamesystem.commitBlockSynchronization). Idempotent.
  */
 function commitBlockSynchronization(context: OpContext, command: CommitBlockSynchronizationCommand): true | Refusal {
   const { view } = context;
@@ -64,7 +63,7 @@ function commitBlockSynchronization(context: OpContext, command: CommitBlockSync
     if (copyId > 0) recovered = commitCopy(view, file, edit, last, copyId, stamp, lengthBytes);
     else edit.replace(file.blockCount - 1, last, recovered);
     view.events.blockReopened(recovered.id, stamp, lengthBytes, command.storages);
-    // A recovered block counts as complete with any number of replicas. More replicas are copied later.
+    // A recovered block counts as complete with any number of replicas. It is re-replicated later.
     if (command.closeFile) edit.commit(file.blockCount - 1, recovered, lengthBytes, true);
   }
   if (command.closeFile) {

@@ -22,19 +22,20 @@ export const completeCommands = {
     codec: CompleteCommand,
     ranges: (c) => blockRanges(c.last),
     footprint: ({ fileId, path }) => entryAt(fileId || path),
-    // After an append by the same client, the lease and the last block are as before, and a duplicate would close the file again.
+    // Cached, because after an append by the same client the lease and the last block are unchanged, and a duplicate
+    // call would close the file again.
     reply: SUCCESS,
     apply: complete,
   }),
 };
 
 /**
- * Commits the last block and closes the file. Returns false while a block does not have its minimum of replicas. If the
- * file is already closed and ends with the same block, the result is true (FSDirWriteFileOp.completeFileInternal,
+ * Commits the last block and closes the file. Returns false while a block is below its minimum replication. If the file
+ * is already closed and ends with the same block, the result is true (FSDirWriteFileOp.completeFileInternal,
  * HDFS-3031).
  *
- * A client that names no last block although one is being written is refused. HDFS would return false forever.
- * hdfs-native does this for each file that it could not write, and would wait for 15 s as if it only had to be patient.
+ * A client that specifies no last block although one is being written is refused. HDFS would return false forever.
+ * hdfs-native does this for each file that it could not write, and would then retry for 15 s to no effect.
  */
 export function complete(context: OpContext, command: CompleteCommand): boolean | Refusal {
   const { view } = context;
@@ -77,7 +78,7 @@ export function complete(context: OpContext, command: CompleteCommand): boolean 
   return done;
 }
 
-/** True when the client has missed the reply to the call that closed the file. */
+/** True for a retry by a client that did not receive the response to the call that closed the file. */
 function isRepeated({ view }: OpContext, command: CompleteCommand, path: ResolvedPath, refusal: Refusal): boolean {
   const { last } = path;
   if (refusal.code !== 'LeaseExpiredException' || last?.kind !== InodeKind.FILE || last.underConstruction) return false;

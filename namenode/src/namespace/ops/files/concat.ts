@@ -28,8 +28,8 @@ import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkNotInSnapshot } from './snapshot-check.js';
 
 /**
- * The most blocks of a file after concat, unless the limit for written files is higher. HDFS has no limit here. But concat,
- * truncate and setReplication handle all blocks of a file in one log entry.
+ * The maximum number of blocks of a file after concat, unless the limit for written files is higher. HDFS has no such
+ * limit, but here concat, truncate and setReplication handle all blocks of a file in one log entry.
  */
 const MAX_CONCAT_BLOCKS = 100_000;
 
@@ -85,12 +85,12 @@ function concat(context: OpContext, command: ConcatCommand): true | Refusal {
   return true;
 }
 
-/** The bytes by which the source's blocks grow when they get the target's replication. */
+/** The additional space that the source's blocks use when they get the target's replication. */
 function growthOf(source: File, target: File): number {
   return source.reservedBytes * (target.replication - source.replication);
 }
 
-/** Afterwards all blocks follow the target's policy and replication. */
+/** The growth of the usage by storage type. After the concat, all blocks have the target's policy and replication. */
 function growthByJoining(target: File, sources: readonly File[]): TypeSpaces | undefined {
   if (!hasTypeQuota(target.parent)) return undefined;
   const growth = new TypeSpaces();
@@ -121,7 +121,7 @@ function checkNames({ target, sources }: ConcatCommand): Refusal | undefined {
 function checkTarget({ view, caller }: OpContext, text: string, path: ResolvedPath): File | Refusal {
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
-  // Each file has its own key.
+  // Each encrypted file has its own key, so their blocks cannot be joined.
   if (zoneOf(view.tree, path.dirs.at(-1))) return illegal('concat can not be called for files in an encryption zone.');
   const file = fileAt(path, text);
   if (isFailure(file) || !file.underConstruction) return file;

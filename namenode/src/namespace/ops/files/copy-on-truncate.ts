@@ -6,7 +6,7 @@ import { type BlockRow, BlockState, type OpenFileRow } from '../../rows/records.
 import { blockIdIn, oldestVersion } from '../../snapshots/row-versions.js';
 import type { FileEdit } from './file-edit.js';
 
-/** Stands for no copy: the block itself is cut. */
+/** Means that there is no copy: the block is truncated in place. */
 export const NO_COPY = 0 as BlockId;
 
 /**
@@ -22,18 +22,20 @@ export function isInSnapshot({ tree, copyOnWrite }: BatchView, file: File, block
   return shown === undefined || blockIdIn(shown.value) === block.id;
 }
 
-/** Allocates the new block. Its stamp is also the stamp of the recovery that copies the bytes. */
-export function orderCopy(view: BatchView, file: File): BlockRow {
+/**
+ * Allocates the target block of a copy-on-truncate. Its stamp is also the stamp of the recovery that copies the bytes.
+ */
+export function allocateCopy(view: BatchView, file: File): BlockRow {
   const copy = view.reserveBlock();
   view.events.blockAllocated(copy.id, copy.stamp, file.id, file.replication, []);
   return copy;
 }
 
 /** Allocates another new block when the recovery is started again. Copies from the first attempt are deleted. */
-export function orderCopyAgain(view: BatchView, file: File, { copyId }: OpenFileRow): BlockRow | undefined {
+export function reallocateCopy(view: BatchView, file: File, { copyId }: OpenFileRow): BlockRow | undefined {
   if (copyId === 0) return undefined;
   view.events.blockRemoved(copyId as BlockId);
-  return orderCopy(view, file);
+  return allocateCopy(view, file);
 }
 
 /** Replaces `whole`, the last block of the file, by its copy. `whole` is deleted if no snapshot has it any more. */
@@ -57,7 +59,7 @@ export function commitCopy(
   return copy;
 }
 
-/** The file is deleted while its last block is being copied. The snapshots in `seen` keep this block as it was. */
+/** Abandons the copy-on-truncate of a file that is being deleted. The snapshots in `seen` keep the original block. */
 export function abandonCopy(view: BatchView, file: File, seen: readonly Span[]): void {
   const last = file.blockCount - 1;
   const whole = last < 0 ? undefined : view.block(file.id, last);

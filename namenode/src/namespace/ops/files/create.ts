@@ -90,11 +90,11 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
   const refusal = checkName(command.path, path) ?? checkSafeMode(context, 'Cannot create file', command.path);
   if (refusal !== undefined) return refusal;
   if (isFailure(path)) return path;
-  const unfit =
+  const invalid =
     checkTarget(context, command, path) ??
     checkBlockSize(context, command.blockSizeBytes) ??
     checkTrialStoragePolicy(view.writer, command.storagePolicy ?? 0);
-  if (unfit !== undefined) return unfit;
+  if (invalid !== undefined) return invalid;
   const ancestor = path.dirs.at(-1) as Directory;
   const redundancy = redundancyAtCreation(context, command, ancestor);
   if (isFailure(redundancy)) return redundancy;
@@ -106,9 +106,9 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
   if (path.last !== undefined) deleteInode(view, path.last, { user: context.caller.user, isReplaced: true });
   const parent = makeAncestors(context, path, ancestor.mode);
   const { owner, group } = ownersOf(context, parent);
-  const asked = command.mode & 0o1777;
-  const inherited = inheritAcl(view.tree, parent, asked, command.unmaskedMode, false);
-  const mode = inherited?.mode ?? asked;
+  const requested = command.mode & 0o1777;
+  const inherited = inheritAcl(view.tree, parent, requested, command.unmaskedMode, false);
+  const mode = inherited?.mode ?? requested;
   const blockSizeBytes = fittingBlockSize(command.blockSizeBytes, redundancy, command.lengthBytes);
   const file = view.makeFile(parent, path.name, mode, owner, group, redundancy, blockSizeBytes);
   if (inherited !== undefined) putAcl(view, file, inherited.stored);
@@ -131,7 +131,7 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
   return statusOf(file, view.tree, '');
 }
 
-/** The erasure coding policy that the client names or the directory has, or else the replication. */
+/** The erasure coding policy that the client specifies or the directory inherits, or else the replication. */
 function redundancyAtCreation(context: OpContext, command: CreateCommand, directory: Directory): Redundancy | Refusal {
   const { path, replication, blockSizeBytes, ecPolicyName } = command;
   const shouldReplicate = (command.flags & CreateFlag.SHOULD_REPLICATE) !== 0;
@@ -154,13 +154,13 @@ function redundancyAtCreation(context: OpContext, command: CreateCommand, direct
 }
 
 /**
- * Only LAZY_PERSIST is copied from the directory. All other policies are looked up there when needed
+ * Only LAZY_PERSIST is copied from the directory. All other policies are inherited at lookup time
  * (setNewINodeStoragePolicy).
  */
 function policyAtCreation(command: CreateCommand, parent: Directory): number {
   if ((command.flags & CreateFlag.LAZY_PERSIST) !== 0) return LAZY_PERSIST_POLICY;
-  const asked = command.storagePolicy ?? 0;
-  if (asked !== 0) return asked;
+  const requested = command.storagePolicy ?? 0;
+  if (requested !== 0) return requested;
   return storagePolicyOf(parent) === LAZY_PERSIST_POLICY ? LAZY_PERSIST_POLICY : 0;
 }
 
@@ -213,14 +213,14 @@ export function checkReplication(
   withClient = true,
 ): Refusal | undefined {
   const { minReplication, maxReplication } = view.limits;
-  // Commands have no sign, so a negative number arrives as a number above 2^31.
-  const asked = replication | 0;
+  // The command's field is unsigned, so a negative replication arrives as a number above 2^31.
+  const requested = replication | 0;
   let why = '';
-  if (asked > maxReplication) why = ` exceeds maximum of ${maxReplication}`;
-  else if (asked < Math.max(minReplication, 1)) why = ` is less than the required minimum of ${minReplication}`;
+  if (requested > maxReplication) why = ` exceeds maximum of ${maxReplication}`;
+  else if (requested < Math.max(minReplication, 1)) why = ` is less than the required minimum of ${minReplication}`;
   else return undefined;
   const client = withClient ? `, clientName=${clientMachine}` : '';
-  return failure('IOException', `Requested replication factor of ${asked}${why} for ${path}${client}`);
+  return failure('IOException', `Requested replication factor of ${requested}${why} for ${path}${client}`);
 }
 
 function checkOverwrite(context: OpContext, command: CreateCommand, path: ResolvedPath): Refusal | undefined {

@@ -7,7 +7,7 @@ import { type Span, spansUpTo } from '../../inodes/snapshot-spans.js';
 import { FileUsage } from '../../inodes/usage.js';
 import { type BlockRow, BlockState } from '../../rows/records.js';
 
-/** Changes the blocks of a file. It updates the file's totals, and writes the file once at the end. */
+/** Changes the blocks of a file. The edit updates the file's totals, and writes the file once at the end. */
 export class FileEdit {
   private readonly view: BatchView;
   private readonly file: File;
@@ -15,7 +15,7 @@ export class FileEdit {
   private readonly frozenUpTo: number;
   /** The snapshots that must not see the changes. */
   private readonly frozen: readonly Span[];
-  /** The block that was written last, and whether the file was closed after it. */
+  /** The id of the block that was written last, and whether the file was closed afterwards. */
   private newest = 0;
   private closed = false;
 
@@ -49,15 +49,14 @@ export class FileEdit {
     if (isKept) countBlock(view, quotaOwner, block, file.redundancy, 1);
   }
 
-  /** Takes the last block out of the file, for another file. No snapshot may have it. */
+  /** Removes the last block from the file, so that another file can take it. No snapshot may reference the block. */
   releaseLast(block: BlockRow): void {
     addToFileTotals(this.file, block, -1);
     this.view.deleteBlock(this.file.id, --this.file.blockCount);
   }
 
   /**
-   * The client has sent all data of block `index`, so its length is final. With its minimum of replicas, the block is
-   * complete.
+   * Commits block `index` with its final length. `complete` is true if the block has reached its minimum replication.
    */
   commit(index: number, block: BlockRow, lengthBytes: number, complete: boolean): void {
     const { events } = this.view;
@@ -90,7 +89,7 @@ export function addToFileTotals(file: File, block: BlockRow, sign: 1 | -1): void
   if (isStriped(file.redundancy)) file.parityBytes += sign * (storedBytes(file.redundancy, reserved) - reserved);
 }
 
-/** The bytes that a block counts for in the file's space: its whole capacity while more data may come. */
+/** The bytes that a block reserves in the file's space: its full capacity until the block is committed. */
 export function reservedBy(file: File, block: BlockRow): number {
   return isFinal(block) ? block.lengthBytes : Math.max(file.blockCapacityBytes, block.lengthBytes);
 }
@@ -100,7 +99,7 @@ export function isFinal(block: BlockRow): boolean {
   return block.state === BlockState.COMMITTED || block.state === BlockState.COMPLETE;
 }
 
-/** True when the command's facts say that the block has its minimum of replicas with this stamp and length. */
+/** True if the command records that the block has reached its minimum replication with this stamp and length. */
 export function isMinimal(facts: readonly LoggedBlock[], block: BlockRow, lengthBytes = block.lengthBytes): boolean {
   return facts.some(
     (fact) => fact.blockId === block.id && fact.stamp === block.stamp && (fact.lengthBytes ?? 0) === lengthBytes,

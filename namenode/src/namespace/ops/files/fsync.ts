@@ -19,7 +19,8 @@ export const fsyncCommands = {
     codec: FsyncCommand,
     ranges: (c) => lastLengthRange(c.lastBlockLengthBytes ?? -1),
     footprint: ({ fileId, path }) => entryAt(fileId || path),
-    // The command has a length and names no block. A late attempt would give this length to the next block.
+    // Cached, because the command has a length but no block id. A delayed retry would apply the length to the next
+    // block.
     reply: SUCCESS,
     apply: fsync,
   }),
@@ -37,9 +38,9 @@ function fsync(context: OpContext, command: FsyncCommand): true | Refusal {
   const lengthBytes = command.lastBlockLengthBytes ?? -1;
   const last = blockFromEnd(view.tree, file, 1);
   if (lengthBytes <= 0 || last === undefined || isFinal(last)) return true;
-  // Flushed data is never removed. A shorter length belongs to an earlier call that came late or was repeated.
+  // Flushed data is never removed. A shorter length belongs to an earlier call that was delayed or retried.
   if (last.lengthBytes >= lengthBytes) return true;
-  // Nobody writes to a block that is being truncated.
+  // No client writes to a block that is being truncated.
   if (openRow(view, file).truncateBytes >= 0) return true;
 
   const edit = new FileEdit(view, file);

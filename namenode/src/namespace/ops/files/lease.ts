@@ -22,7 +22,7 @@ export function checkLease(
   return fileOfHolder(view, caller, path, holder, fileId);
 }
 
-/** The row of open files for a file whose lease was checked. */
+/** The open-file row of a file whose lease was checked. */
 export function openRow(view: BatchView, file: File): OpenFileRow {
   const open = view.openFile(file.id);
   assert(open !== undefined, `the file ${file.id} has a lease and no row of open files`);
@@ -55,7 +55,7 @@ export function openingText(
 
 /**
  * Refuses to open a file that is being written (FSNamesystem.recoverLeaseInternal without force). `expiredHolder` is
- * the holder whose soft limit has expired, as the leader found. The release of its lease was proposed before this
+ * the holder whose soft limit has expired, according to the leader. The release of its lease was proposed before this
  * command, so if the file is still open, it is being recovered.
  */
 export function checkNotOpen(

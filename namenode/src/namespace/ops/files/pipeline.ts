@@ -22,7 +22,7 @@ import { blockFromEnd } from '../../tree/last-blocks.js';
 import { FileEdit } from './file-edit.js';
 import { blockText, clientBlockText } from './lease.js';
 
-/** A block, and the stamp for setting up its pipeline again. */
+/** A block with the new generation stamp for its pipeline recovery. */
 export interface StampedBlock {
   readonly id: BlockId;
   readonly stamp: GenerationStamp;
@@ -37,7 +37,7 @@ export const pipelineCommands = {
     codec: UpdateBlockForPipelineCommand,
     ranges: (c) => blockRanges(c.block),
     footprint: ({ inodeId }) => entryAt(inodeId),
-    // A repetition only uses up another stamp.
+    // A retry only consumes another stamp.
     reply: NOT_CACHED,
     apply: updateBlockForPipeline,
   }),
@@ -50,7 +50,7 @@ export const pipelineCommands = {
   }),
 };
 
-/** Takes a new stamp for a pipeline that must be set up again (FSNamesystem.bumpBlockGenerationStamp). */
+/** Issues a new generation stamp for a pipeline recovery (FSNamesystem.bumpBlockGenerationStamp). */
 function updateBlockForPipeline(context: OpContext, command: UpdateBlockForPipelineCommand): StampedBlock | Refusal {
   const found = checkBlockBeingWritten(context, command.block, command.inodeId, command.clientName);
   if (isFailure(found)) return found;
@@ -65,7 +65,7 @@ function updateBlockForPipeline(context: OpContext, command: UpdateBlockForPipel
   };
 }
 
-/** The pipeline is running again, with a new stamp and on these storages (FSNamesystem.updatePipelineInternal). */
+/** Records the new stamp and storages of a recovered pipeline (FSNamesystem.updatePipelineInternal). */
 function updatePipeline(context: OpContext, command: UpdatePipelineCommand): true | Refusal {
   const { view } = context;
   const { oldBlock, newBlock } = command;
@@ -94,9 +94,12 @@ function updatePipeline(context: OpContext, command: UpdatePipelineCommand): tru
       `Update ${oldText} (size=${oldBlock.lengthBytes ?? 0}) to a smaller size block ${newText} (size=${lengthBytes})`,
     );
   }
-  // No datanode could recover a group with such a list.
+  // No datanode could recover a block group with more storages than internal blocks.
   if (isStriped(file.redundancy) && command.storages.length > widthOf(file.redundancy)) {
-    return failure('IOException', `Update ${oldText} with more datanodes than ${file.redundancy.name} has units`);
+    return failure(
+      'IOException',
+      `Update ${oldText} with more datanodes than ${file.redundancy.name} has internal blocks`,
+    );
   }
 
   const edit = new FileEdit(view, file);

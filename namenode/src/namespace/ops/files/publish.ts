@@ -24,13 +24,16 @@ import { complete } from './complete.js';
 import { blockSizeRange } from './create.js';
 import { replaceContent } from './replace-content.js';
 
-/** How far a publication has come. Without any field, the last block has too few replicas so far. */
+/** The progress of a publish command. If no field is set, the last block does not have enough replicas yet. */
 export interface Published {
-  /** It is done, and the target has this content version. */
+  /** Set if the file was published: the target's new content version. */
   readonly version?: string;
-  /** The file is complete, but another nameservice has the target. It also has this path, which is beside the target. */
+  /**
+   * Set if the file is complete but another nameservice owns the target: a sibling path of the target with the same
+   * owner.
+   */
   readonly besideTarget?: string;
-  /** The file is complete, and a later step was refused. The target is unchanged. */
+  /** Set if the file is complete but a later step failed. The target is unchanged. */
   readonly refusal?: Refusal;
 }
 
@@ -46,7 +49,7 @@ export const publishCommands = {
       modeRange(c.mode) ??
       xattrCountRange(c.xattrs.length) ??
       firstOf(c.xattrs, ({ name, value }) => xattrSizeRange(xattrSize(name, value))),
-    // The command itself checks who owns the target, because its first steps do not depend on that.
+    // The command checks the target's owner itself, because its first steps do not depend on the target.
     footprint: ({ path, mode }) => ({ ...subtreeAt(path), ...(mode === Mode.REPLACE_CONTENT && { scans: true }) }),
     reply: {
       isCached: ({ version }: Published) => version !== undefined,
@@ -58,8 +61,8 @@ export const publishCommands = {
 };
 
 /**
- * Completes a staged file, sets its extended attributes and puts it in the place of the target. Each step has the checks and
- * the effect of its own command, and the first refusal ends the sequence. The steps before it can be repeated.
+ * Completes a staged file, sets its extended attributes and replaces the target with it. Each step has the checks and
+ * the effect of its own command, and the first refusal ends the sequence. The preceding steps can be retried.
  */
 function publish(context: OpContext, command: PublishCommand): Published | Refusal {
   const refusal = checkSafeMode(context, 'Cannot publish ', command.path);
@@ -80,7 +83,7 @@ function publish(context: OpContext, command: PublishCommand): Published | Refus
   return isFailure(file) ? { refusal: file } : { version: contentVersion(tree, file) };
 }
 
-/** The path of the staged file, unless somebody has moved or deleted it. Only its owner may publish it. */
+/** The path of the staged file, unless the file was moved or deleted. Only its owner may publish it. */
 function findStaged({ view, caller }: OpContext, { path, fileId }: PublishCommand): ResolvedPath | Refusal {
   const source = resolvePath(view.tree, caller, path, PathUse.CHANGE_LINK);
   if (isFailure(source)) return source;
@@ -89,7 +92,7 @@ function findStaged({ view, caller }: OpContext, { path, fileId }: PublishComman
   return failure('FileNotFoundException', `The staged file ${path} was moved or deleted`);
 }
 
-/** Returns false while a block has too few replicas. */
+/** Closes the staged file. Returns false while a block has too few replicas. */
 function close(context: OpContext, command: PublishCommand): boolean | Refusal {
   const source = findStaged(context, command);
   if (isFailure(source)) return source;
@@ -106,21 +109,24 @@ function close(context: OpContext, command: PublishCommand): boolean | Refusal {
   return true;
 }
 
-/** Undefined if this nameservice may change the target. Otherwise a path beside it that has the same owner. */
+/**
+ * Undefined if this nameservice may change the target. Otherwise a sibling path of the target that has the same owner.
+ */
 function pathInOtherNameservice(tree: Tree, target: string, stagedName: string): string | undefined {
   const { federation } = tree;
   if (federation === undefined) return undefined;
   const components = parsePath(tree, target);
-  // The last step refuses an invalid path.
+  // The last step rejects an invalid path.
   if (isFailure(components) || federation.serves(components, 'SUBTREE')) return undefined;
   const directory = components.slice(0, -1);
   const nameOf = (number: number): string => `${stagedName}-${number}`;
-  // If there is no such name, any will do: a rename needs none, and new content fails after some attempts.
+  // If there is no such name, use any: a rename does not need one, and a content replacement fails after a few
+  // attempts.
   const name = nameOwnedBy(federation, federation.ownerOf(components), directory, nameOf) ?? nameOf(MAX_NAMES);
   return `/${[...directory, name].join('/')}`;
 }
 
-/** Returns the file that is at the target afterwards. */
+/** Moves the staged file to the target. Returns the file that is at the target afterwards. */
 function moveToTarget(context: OpContext, command: PublishCommand, source: ResolvedPath): File | Refusal {
   const { path, target, mode, ifVersion } = command;
   if (mode === Mode.REPLACE_CONTENT) return replaceContent(context, source, target, ifVersion);

@@ -15,7 +15,7 @@ import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState, type OpenFileRow } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
 import { reopenWithNewerBlock } from './adopt-block.js';
-import { NO_COPY, orderCopyAgain } from './copy-on-truncate.js';
+import { NO_COPY, reallocateCopy } from './copy-on-truncate.js';
 import { FileEdit, isMinimal } from './file-edit.js';
 
 export const releaseLeaseCommands = {
@@ -94,7 +94,7 @@ function recover(
     if (holder !== open.holder) view.putOpenFile(file.id, { ...open, holder, user });
     return false;
   }
-  const copy = orderCopyAgain(view, file, open);
+  const copy = reallocateCopy(view, file, open);
   const recoveryStamp = copy?.stamp ?? view.newStamp();
   edit.replace(file.blockCount - 1, last, { ...last, state: BlockState.UNDER_RECOVERY });
   view.putOpenFile(file.id, { ...open, holder, user, expected, recoveryStamp, copyId: copy?.id ?? 0 });
@@ -126,8 +126,8 @@ function findFile(
   const { last } = path;
   if (last === undefined) return failure('FileNotFoundException', `File does not exist: ${path.text}`);
   if (last.kind !== InodeKind.FILE) return failure('FileNotFoundException', `Path is not a file: ${path.text}`);
-  const unfit = command.adopted && reopenWithNewerBlock(context, command, command.adopted, last);
-  if (unfit !== undefined) return unfit;
+  const invalid = command.adopted && reopenWithNewerBlock(context, command, command.adopted, last);
+  if (invalid !== undefined) return invalid;
   const open = last.underConstruction ? view.openFile(last.id) : undefined;
   if (open === undefined) return true;
   return checkAccess(view.tree, caller, path, Access.WRITE) ?? { file: last, open };

@@ -29,8 +29,8 @@ import { checkNotOpen } from './lease.js';
 import { checkNotInSnapshot } from './snapshot-check.js';
 
 /**
- * Gives a file the content of a closed staged file, which is removed. It is a truncate to 0 and a concat in one step. So
- * the file keeps its inode id and attributes, and snapshots keep its old content. Returns the file.
+ * Gives a file the content of a closed staged file, which is removed. The operation is a truncate to 0 and a concat in
+ * one step. So the file keeps its inode id and attributes, and snapshots keep its old content. Returns the file.
  */
 export function replaceContent(
   context: OpContext,
@@ -59,7 +59,7 @@ export function replaceContent(
     checkQuotaForRename(context, staged, target, file.parent);
   if (refusal !== undefined) return refusal;
 
-  // The blocks that a snapshot has cannot go to another inode.
+  // Blocks that a snapshot references cannot move to another inode.
   const isRetained = view.limits.deleteRetentionMs > 0 && file.blockCount > 0 && !checkNotInSnapshot(tree, file, '');
   const former = isRetained ? formerFile(view, file, staged.id) : undefined;
   const edit = new FileEdit(view, file);
@@ -82,7 +82,7 @@ export function replaceContent(
   return file;
 }
 
-/** A file as it was before its content was replaced. It is not in the tree yet. */
+/** A file as it was before its content was replaced. The inode is not linked yet. */
 interface FormerFile {
   readonly file: File;
   readonly blocks: readonly BlockRow[];
@@ -90,7 +90,7 @@ interface FormerFile {
   readonly xattrs: readonly XAttr[];
 }
 
-/** @param id that of the staged file, which becomes free */
+/** @param id the staged file's inode id, which becomes free */
 function formerFile(view: BatchView, file: File, id: InodeId): FormerFile {
   const { parent, name, mode, owner, group, mtimeMs, atimeMs, redundancy, blockSizeBytes } = file;
   const copy = new File(id, parent, name, mode, owner, group, mtimeMs, atimeMs, redundancy, blockSizeBytes);
@@ -102,7 +102,7 @@ function formerFile(view: BatchView, file: File, id: InodeId): FormerFile {
   };
 }
 
-/** Makes it a retained file, as if a rename had replaced it. */
+/** Retains the former file, as if a rename had replaced it. */
 function retain({ view, caller }: OpContext, { file, blocks, acl, xattrs }: FormerFile): void {
   const name = recordDeletion(view, file, { user: caller.user, isReplaced: true });
   view.link(file, retainedRootOf(view), name);

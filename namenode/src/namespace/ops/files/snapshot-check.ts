@@ -5,7 +5,10 @@ import type { Refusal } from '../../refusal.js';
 import { newestRowVersion } from '../../snapshots/row-versions.js';
 import type { Tree } from '../../tree/tree.js';
 
-/** Blocks that a snapshot has must stay in their file. `what` names the file in the refusal. */
+/**
+ * Fails if a snapshot references the file's blocks, which must then stay in the file. `what` names the file in the
+ * refusal.
+ */
 export function checkNotInSnapshot(tree: Tree, file: File, what: string): Refusal | undefined {
   const { snapshots, keys, store } = tree;
   if (snapshots.idle) return undefined;

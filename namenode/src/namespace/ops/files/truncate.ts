@@ -16,7 +16,7 @@ import { checkFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
-import { isInSnapshot, NO_COPY, orderCopy } from './copy-on-truncate.js';
+import { allocateCopy, isInSnapshot, NO_COPY } from './copy-on-truncate.js';
 import { FileEdit, sameBlock } from './file-edit.js';
 import { checkNotOpen, openingText } from './lease.js';
 
@@ -34,9 +34,9 @@ export const truncateCommands = {
 };
 
 /**
- * Truncates a file. Returns true when the new end is between two blocks, and everything is done. Returns false when the
- * datanodes must first truncate the last block, and also for repeated calls with the same length while they do that
- * (FSDirTruncateOp.truncate).
+ * Truncates a file. Returns true when the new end is on a block boundary, so that the truncate is complete. Returns
+ * false when the datanodes must first truncate the last block, and also for retries with the same length while they do
+ * that (FSDirTruncateOp.truncate).
  */
 function truncate(context: OpContext, command: TruncateCommand): boolean | Refusal {
   const { view, caller } = context;
@@ -52,8 +52,8 @@ function truncate(context: OpContext, command: TruncateCommand): boolean | Refus
   if (isStriped(file.redundancy)) {
     return failure('UnsupportedOperationException', `Cannot truncate file with striped block ${path.text}`);
   }
-  const going = alreadyCutting(context, command, file, path.text);
-  if (going !== undefined) return going;
+  const inProgress = alreadyCutting(context, command, file, path.text);
+  if (inProgress !== undefined) return inProgress;
   const { clientName, expiredHolder, newLengthBytes } = command;
   const open = checkNotOpen(context, 'TRUNCATE_FILE', file, path.text, clientName, expiredHolder);
   if (open !== undefined) return open;
@@ -66,8 +66,8 @@ function truncate(context: OpContext, command: TruncateCommand): boolean | Refus
   }
   const cut = whereToCut(context, file, newLengthBytes);
   if (cut.keepBytes > 0) {
-    const unfit = checkCutBlock(context, command, file, cut.block as BlockRow, path.text);
-    if (unfit !== undefined) return unfit;
+    const refusal = checkCutBlock(context, command, file, cut.block as BlockRow, path.text);
+    if (refusal !== undefined) return refusal;
   }
 
   const edit = new FileEdit(view, file);
@@ -80,7 +80,7 @@ function truncate(context: OpContext, command: TruncateCommand): boolean | Refus
   return cut.keepBytes === 0;
 }
 
-/** The answer when the file is already being truncated. */
+/** The result for a file that is already being truncated; undefined if it is not. */
 function alreadyCutting(
   context: OpContext,
   command: TruncateCommand,
@@ -147,9 +147,9 @@ function startCut(
   block: BlockRow,
   keepBytes: number,
 ): void {
-  const copy = isInSnapshot(view, file, block) ? orderCopy(view, file) : undefined;
+  const copy = isInSnapshot(view, file, block) ? allocateCopy(view, file) : undefined;
   const recoveryStamp = copy?.stamp ?? view.newStamp();
-  // Datanodes may cut the block at any time from now on, so no later snapshot may promise more of it.
+  // From now on, datanodes may truncate the block at any time, so no later snapshot may record the old length.
   const lengthBytes = copy === undefined ? keepBytes : block.lengthBytes;
   edit.replace(file.blockCount - 1, block, { ...block, lengthBytes, state: BlockState.UNDER_RECOVERY });
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;

@@ -146,8 +146,8 @@ export function takeSnapshot(view: BatchView, root: Directory, name: string, cap
 }
 
 /**
- * Checks the limits. The numbers of snapshots are never reused, and one directory and the filesystem may only have a
- * certain number of snapshots (SnapshotManager.createSnapshot).
+ * Checks the limits. Snapshot ids are never reused, and the number of snapshots is limited per directory and per
+ * filesystem (SnapshotManager.createSnapshot).
  */
 function checkRoom(snapshots: SnapshotManager, root: number, command: CreateSnapshotCommand): Refusal | undefined {
   const { directoryLimit = SNAPSHOT_QUOTA, totalLimit = SNAPSHOT_QUOTA } = command;
@@ -225,7 +225,7 @@ function deleteSnapshot(context: OpContext, { path, name }: DeleteSnapshotComman
   view.flushDirectories();
   snapshots.remove(view.writer, keys, snapshot);
   view.state.detachedCount++;
-  // Quotas stop counting what only this snapshot has when the purge gets there.
+  // Quotas stop counting this snapshot's exclusive data when the purge reaches that data.
   purge(context, { limit: PURGED_AT_ONCE });
   return true;
 }
@@ -242,17 +242,17 @@ function ownRoot(context: OpContext, path: string, what: string, name?: string, 
   if (isFailure(resolved)) return resolved;
   const denied = checkOwner(view.tree.names, caller, resolved);
   if (denied !== undefined) return denied;
-  const unfit = name === undefined ? undefined : checkSnapshotName(context, name, resolved, isNew);
-  if (unfit !== undefined) return unfit;
+  const invalid = name === undefined ? undefined : checkSnapshotName(context, name, resolved, isNew);
+  if (invalid !== undefined) return invalid;
   const directory = asDirectory(resolved.last, resolved.text);
   if (isFailure(directory) || directory.parent === null || view.tree.snapshots.isRoot(directory.id)) return directory;
   return notSnapshottable(resolved.text);
 }
 
-/** The name of a new snapshot is checked more strictly than a later new name. */
+/** Validates a snapshot name. The checks are stricter for a new snapshot than for a rename. */
 function checkSnapshotName({ view }: OpContext, name: string, path: ResolvedPath, isNew: boolean): Refusal | undefined {
-  const unfit = !isValidComponent(name) || name.includes('/') || name === '.snapshot' || name === '.reserved';
-  if (name === '' || (isNew && unfit)) return invalidPath(`Invalid snapshot name: ${name}`);
+  const refusal = !isValidComponent(name) || name.includes('/') || name === '.snapshot' || name === '.reserved';
+  if (name === '' || (isNew && refusal)) return invalidPath(`Invalid snapshot name: ${name}`);
   if (name.includes('/')) return failure('HadoopIllegalArgumentException', 'Snapshot name cannot contain "/"');
   return checkName(name, view.limits.maxComponentLengthBytes, path, path.depth);
 }

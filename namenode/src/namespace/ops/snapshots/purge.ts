@@ -20,21 +20,22 @@ import {
 /** The position of the row's own key in a key of the table that lists the row versions of a snapshot. */
 const ROW_KEY_AT = 5;
 
-/** For the limit of a purge, a large row counts once more for each so many bytes. */
+/** For the limit of a purge, a large row counts as one additional row per this many bytes. */
 export const BYTES_PER_ROW = 1024;
 
-/** Continues to remove rows that were kept for deleted snapshots, at most about `limit` rows. */
+/** Continues to remove rows that were preserved for deleted snapshots, at most about `limit` rows. */
 export function purgeSnapshots(view: BatchView, limit: number): void {
   const { snapshots, keys } = view.tree;
   let left = limit;
   while (left > 0 && snapshots.deleted.size > 0) {
-    // Newest first: the row that names the quota owner of a deleted directory must outlive the entries of that directory.
+    // Newest first: the row that names the quota owner of a deleted directory must outlive the entries of that
+    // directory.
     const number = maxOf(snapshots.deleted);
     const rows = keptFor(view, number, left);
     for (const key of rows) {
       const kept = oldestVersion(view.writer, key, number, number) as RowVersion;
       left -= 1 + Math.floor((kept.value?.length ?? 0) / BYTES_PER_ROW);
-      letGo(view, key, kept, number);
+      release(view, key, kept, number);
       if (left <= 0) return;
     }
     left--;
@@ -55,20 +56,20 @@ function keptFor(view: BatchView, number: number, limit: number): Uint8Array[] {
 }
 
 /**
- * Handles a row that was kept for a deleted snapshot. If an older snapshot needs it, it is now kept for that one.
- * Otherwise it is deleted.
+ * Releases a row that was preserved for a deleted snapshot. The row passes to an older snapshot that needs it, or is
+ * deleted.
  */
-function letGo(view: BatchView, key: Uint8Array, kept: RowVersion, number: number): void {
+function release(view: BatchView, key: Uint8Array, kept: RowVersion, number: number): void {
   const { writer, tree } = view;
   view.changes++;
   const older = newestRowVersion(writer, key, number - 1);
-  const heir = tree.snapshots.newestIn(kept.seen, number);
+  const successor = tree.snapshots.newestIn(kept.seen, number);
   deleteVersion(writer, key, number);
-  if (heir > (older?.number ?? 0)) {
+  if (successor > (older?.number ?? 0)) {
     // An older snapshot may need the row although quotas do not count the entry for it.
     const isLeft = kept.mark !== QuotaMark.NONE && !isCounted(view, idInKey(key), inodeIn(kept), kept, number);
     if (isLeft) stopCounting(view, key, kept);
-    putVersion(writer, key, { ...kept, number: heir, mark: isLeft ? QuotaMark.NONE : kept.mark });
+    putVersion(writer, key, { ...kept, number: successor, mark: isLeft ? QuotaMark.NONE : kept.mark });
     return;
   }
   if (kept.mark !== QuotaMark.NONE) dropEntry(view, key, kept, older);
@@ -79,7 +80,10 @@ function letGo(view: BatchView, key: Uint8Array, kept: RowVersion, number: numbe
   if (dropSnapshotBlock(view, block)) view.freeBlock(block);
 }
 
-/** The newest snapshot that had a removed entry is deleted. Quotas count what the next older one has, if it has any. */
+/**
+ * Handles the deletion of the newest snapshot that had a removed entry. Quotas then count the next older snapshot's
+ * version, if any.
+ */
 function dropEntry(view: BatchView, key: Uint8Array, kept: RowVersion, older: RowVersion | undefined): void {
   const directory = idInKey(key);
   const inode = inodeIn(kept);

@@ -16,7 +16,7 @@ import type { Refusal } from '../../refusal.js';
 import { invalidPath, isReserved, isValidName, splitPath } from '../../tree/path.js';
 import { checkNewEntries, checkParentDirectory, makeAncestors, ownersOf } from './new-entries.js';
 
-/** A link has all permissions, because the permissions of its target count. */
+/** A link has all permissions, because the permissions of its target apply. */
 const LINK_MODE = 0o777;
 
 export const symlinkCommands = {

@@ -40,7 +40,7 @@ function remove(context: OpContext, command: DeleteCommand): boolean | Refusal {
   return true;
 }
 
-/** All checks of a delete. Returns what it removes. */
+/** Runs all checks of a delete. Returns the inode to remove. */
 export function planRemoval(context: OpContext, command: DeleteCommand): Inode | false | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot delete ', command.path);

@@ -7,12 +7,12 @@ import { MAX_PATH_DEPTH, MAX_PATH_LENGTH } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 
 /**
- * No directory has a longer or deeper path than this. It is twice the limit for new paths, so that whatever could be
- * created can also be moved to the trash.
+ * The maximum length and depth of any directory's path. Each is twice the limit for new paths, so that anything that
+ * could be created can also be moved to the trash.
  */
 const MAX_TREE_LENGTH = 2 * MAX_PATH_LENGTH;
 const MAX_TREE_DEPTH = 2 * MAX_PATH_DEPTH;
-/** The most entries that a rename reads to find out whether the stored bounds are too high. */
+/** The maximum number of entries that a rename reads to find out whether the stored bounds are too high. */
 const MAX_SEARCHED_ENTRIES = 16_384;
 
 /** A directory, and how many levels and characters the paths below it may add. */
@@ -23,8 +23,9 @@ interface Allowance {
 }
 
 /**
- * Refuses a rename that would make the path of `source`, or of a directory below it, too long or too deep. HDFS has no such
- * limit. Here it bounds the work for a change, which updates all ancestors, and the size of an event, which has the path.
+ * Refuses a rename that would make the path of `source`, or of a directory below it, too long or too deep. HDFS has no
+ * such limit. Here it bounds the work for a change, which updates all ancestors, and the size of an event, which has
+ * the path.
  */
 export function checkHeight(view: BatchView, source: Inode, destination: ResolvedPath): Refusal | undefined {
   const levels = MAX_TREE_DEPTH - destination.depth;
@@ -36,8 +37,8 @@ export function checkHeight(view: BatchView, source: Inode, destination: Resolve
 }
 
 /**
- * The bounds in a directory's row only fall when it becomes empty. So where they are too high, this looks at the entries.
- * It returns false, too, when there are too many to look at.
+ * True if the subtree fits the allowance. The bounds in a directory's row decrease only when it becomes empty, so where
+ * they are too high, the entries are scanned. Also returns false if there are too many entries to scan.
  */
 function fits(view: BatchView, top: Allowance): boolean {
   if (isWithinBounds(top)) return true;

@@ -14,8 +14,8 @@ const USER_WRITE_EXECUTE = 0o300;
 
 /**
  * Checks whether the missing components of a path may be created: their names, their lengths and the number of entries
- * (FSDirectory.addLastINode, verifyINodeName, verifyMaxComponentLength, verifyMaxDirItems). The path is the resolved one:
- * through `/.reserved/.inodes`, a short and valid path in a request can stand for any other.
+ * (FSDirectory.addLastINode, verifyINodeName, verifyMaxComponentLength, verifyMaxDirItems). The path is the resolved
+ * one: through `/.reserved/.inodes`, a short and valid path in a request can stand for any other.
  */
 export function checkNewEntries({ view, caller }: OpContext, path: ResolvedPath): Refusal | undefined {
   const { limits } = view;

@@ -33,9 +33,9 @@ export const purgeCommands = {
 };
 
 /**
- * Removes rows of deleted files and directories, at most about `limit` of them. It works entry by entry, and child
- * directories become detached directories themselves. Returns the number of detached inodes that are left. Which rows
- * are removed depends only on the store. In safe mode it removes nothing.
+ * Removes rows of deleted files and directories, at most about `limit` of them. The purge works entry by entry, and
+ * child directories become detached directories themselves. Returns the number of detached inodes that are left. Which
+ * rows are removed depends only on the store. Nothing is removed in safe mode.
  */
 export function purge({ view }: OpContext, command: PurgeCommand): number {
   if (view.state.safeMode) return view.state.detachedCount;
@@ -50,12 +50,13 @@ export function purge({ view }: OpContext, command: PurgeCommand): number {
   return view.state.detachedCount;
 }
 
-/** The number of rows that a deletion removes at once if there are snapshots. */
+/** The number of rows that a deletion removes immediately if there are snapshots. */
 const AT_ONCE = 500;
 
 /**
- * Purges the deleted inode `top` if there are snapshots. Quotas count what snapshots still have only when the purge gets
- * there. So after most deletions, they are right at once. What was deleted before is left to the purge commands.
+ * Purges the deleted inode `top` immediately if there are snapshots. Quotas count the data that snapshots retain only
+ * when the purge reaches it, so this keeps quotas exact after most deletions. Earlier deletions are left to the purge
+ * commands.
  */
 export function purgeNow({ view }: OpContext, top: InodeId): void {
   const { state, tree } = view;
@@ -116,7 +117,7 @@ function purgeEntries(view: BatchView, { id, seen }: Detached, limit: number, fo
   const { quotaOwner, counted } = findQuotaOwner(writer, tree.keys, id);
   for (let i = 0; i < names.length; i++) {
     const name = names[i] as string;
-    // No path leads to the entry any more, so only the inode's own fields matter, and not its parent.
+    // No path resolves to the entry any more, so only the inode's own fields matter, and not its parent.
     const inode = tree.decodeDetached(name, rows[i] as Buffer);
     view.changes++;
     const { here, anywhere } = view.copyOnWrite.visibilityBelow(inode, seen);
@@ -150,7 +151,7 @@ function purgeEntries(view: BatchView, { id, seen }: Detached, limit: number, fo
   return cost;
 }
 
-/** The quota owner of what is in an entry of a deleted directory. The entry may have its own storage policy. */
+/** The quota owner for an entry of a deleted directory. The entry may have its own storage policy. */
 function quotaOwnerBelow({ directory, policy }: QuotaOwner, inode: Inode): QuotaOwner {
   const blockBytes = inode.kind === InodeKind.FILE ? inode.blockCapacityBytes : 0;
   return { directory, policy: (inode.kind !== InodeKind.SYMLINK && inode.storagePolicy) || policy, blockBytes };

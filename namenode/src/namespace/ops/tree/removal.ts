@@ -27,8 +27,8 @@ import { abandonCopy } from '../files/copy-on-truncate.js';
 const BLOCKS_AT_ONCE = 256;
 
 /**
- * Removes an inode and everything below it from the namespace. A small one is removed at once. For a large one, the
- * rows stay until purge commands remove them, so a delete never takes long. Counts and quotas are right at once.
+ * Removes an inode and its subtree from the namespace. A small inode is removed immediately. The rows of a large one
+ * stay until purge commands remove them, so a delete never takes long. Counts and quotas are updated immediately.
  */
 export function removeInode(view: BatchView, inode: Inode): void {
   const { here, anywhere } = view.copyOnWrite.visibilityOf(inode);
@@ -52,7 +52,7 @@ export function removeInode(view: BatchView, inode: Inode): void {
   else view.deleteInodeIndex(inode.id, anywhere, inode.flags);
 }
 
-/** What snapshots still have of a deleted directory is counted by the directories above it from now on. */
+/** Charges the snapshot-only usage of a deleted directory to its ancestors. */
 function passUsageUp(
   view: BatchView,
   directory: Directory,
@@ -72,8 +72,8 @@ function forgetRoots(view: BatchView, directory: Directory): void {
 }
 
 /**
- * Removes the rows of a file that has no entry any more. `seen` are the snapshots that still see the file, and quotas
- * count at `quotaOwner` what they keep.
+ * Removes the rows of a file that has no entry any more. `seen` are the snapshots that still see the file, and the data
+ * that they retain is charged to `quotaOwner`.
  */
 export function removeFileRows(view: BatchView, file: File, seen: readonly Span[], quotaOwner: QuotaOwner): void {
   if ((file.flags & InodeFlag.UNDER_CONSTRUCTION) !== 0) {
@@ -92,7 +92,7 @@ export function removeFileRows(view: BatchView, file: File, seen: readonly Span[
   view.deleteInodeIndex(file.id, seen, file.flags);
 }
 
-/** Removes one block of a deleted file, if it has one there. */
+/** Removes the block at `index` of a deleted file, if there is one. */
 export function removeBlock(
   view: BatchView,
   inode: number,

@@ -33,8 +33,9 @@ export const renameCommands = {
 };
 
 /**
- * The old rename call. If the destination is a directory, the source is moved into it. It never overwrites anything.
- * For most errors it returns false, where the new call gives a reason (FSDirRenameOp.renameToInt without options).
+ * The legacy rename call. If the destination is a directory, the source is moved into it. The call never overwrites
+ * anything. For most errors it returns false, where rename2 throws an exception (FSDirRenameOp.renameToInt without
+ * options).
  */
 function rename(context: OpContext, command: RenameCommand): boolean | Refusal {
   const { view, caller } = context;
@@ -48,7 +49,10 @@ function rename(context: OpContext, command: RenameCommand): boolean | Refusal {
   return true;
 }
 
-/** All checks of the call after its source was resolved. Returns the new path, or the answer if nothing changes. */
+/**
+ * Runs all checks of a rename after its source was resolved. Returns the new path, or the call's result if nothing
+ * changes.
+ */
 export function planRename(
   context: OpContext,
   source: ResolvedPath,
@@ -61,7 +65,7 @@ export function planRename(
   const destination = intoDirectory(tree, source, named);
   const denied =
     checkMayLeave(context, source) ??
-    // This is checked again, because if the destination is a directory, the new path now leads through it.
+    // Check traversal again: if the destination is a directory, the new path now passes through it.
     checkTraverse(tree, caller, destination) ??
     checkAncestor(tree, caller, destination, Access.WRITE) ??
     checkKeepsDenials(tree, caller, source.last, source.text, destination);

@@ -51,7 +51,7 @@ export function rename2(context: OpContext, command: Rename2Command): true | Ref
   return true;
 }
 
-/** All checks of the call after its source was resolved. Returns the new path. */
+/** Runs all checks of a rename2 after its source was resolved. Returns the new path. */
 export function planRename2(context: OpContext, source: ResolvedPath, command: Rename2Command): ResolvedPath | Refusal {
   const { view, caller } = context;
   const destination = resolvePath(view.tree, caller, command.destination, PathUse.CREATE_LINK);
@@ -64,7 +64,7 @@ export function planRename2(context: OpContext, source: ResolvedPath, command: R
     checkNoSnapshots(view.tree, source.last) ??
     checkVersion(view.tree, destination, command.ifVersion) ??
     checkPair(source, destination, command.overwrite === true) ??
-    // HDFS does not look at the sticky bit here, so there anybody can replace the files of others in /tmp.
+    // HDFS does not check the sticky bit here, so in HDFS any user can replace other users' files in /tmp.
     (destination.last && checkParentForRemoval(view.tree, caller, destination)) ??
     checkMayReplace(view.tree, caller, destination) ??
     checkParentForRename(destination) ??

@@ -18,7 +18,10 @@ import { checkHeight } from './height.js';
 import { checkDirectoryItems, checkName } from './new-entries.js';
 import { checkSubtreeRemoval } from './removal.js';
 
-/** The caller may take the source out of its directory. A move to the trash needs the permissions of a delete. */
+/**
+ * Checks that the caller may remove the source from its directory. A move to the trash needs the permissions of a
+ * delete.
+ */
 export function checkMayLeave(context: OpContext, source: ResolvedPath, command?: Rename2Command): Refusal | undefined {
   const { view, caller } = context;
   return (
@@ -83,8 +86,8 @@ export function checkQuotaForRename(
 }
 
 /**
- * True when the newest snapshot above `parent` has the directory `common`, which is above it too. Then it may still have
- * what is moved, so quotas must have room for it a second time (FSDirectory.verifyQuota).
+ * True if the newest snapshot above `parent` contains the common ancestor `common`. The snapshot may then retain the
+ * moved inode, so quotas must have room for it a second time (FSDirectory.verifyQuota).
  */
 function isInSnapshot({ tree, copyOnWrite }: BatchView, common: Directory | null, parent: Directory): boolean {
   const { snapshots } = tree;
@@ -98,7 +101,9 @@ function isInSnapshot({ tree, copyOnWrite }: BatchView, common: Directory | null
   return false;
 }
 
-/** Inodes without their own storage policy follow that of their new directory. */
+/**
+ * The growth of the usage by storage type. Inodes without their own storage policy inherit that of their new directory.
+ */
 function growthByMoving(source: Inode, parent: Directory, replaced: Inode | undefined): TypeSpaces | undefined {
   if (!hasTypeQuota(parent) || source.kind === InodeKind.SYMLINK) return undefined;
   const growth = new TypeSpaces().addTree(source, source.storagePolicy || storagePolicyOf(parent));
@@ -116,7 +121,7 @@ function spaceBelow(inode: Inode): number {
   return inode.kind === InodeKind.FILE ? spaceOf(inode) : 0;
 }
 
-/** Null if one of the two is retained. */
+/** The deepest common ancestor of two directories; null if one of them is retained. */
 function commonAncestor(a: Directory, b: Directory): Directory | null {
   let left = a;
   let right = b;

@@ -17,17 +17,20 @@ import { byParentKey, cursorOf, permissionsDigestOf, retainedName } from '../../
 import { rootsBelow } from '../../tree/snapshottable.js';
 import { removeInode } from './removal.js';
 
-/** Who takes an entry out of the tree, and whether another one takes its place. */
+/** The user who deletes an entry, and whether another entry replaces it. */
 export type Deletion = Pick<DeletionRecord, 'user' | 'isReplaced'>;
 
-/** Takes an inode out of the tree. It is retained if rfs.delete.retention is set, and otherwise removed. At most once for a command. */
+/**
+ * Removes an inode from the tree. The inode is retained if rfs.delete.retention is set. May be called at most once per
+ * command.
+ */
 export function deleteInode(view: BatchView, inode: Inode, deletion: Deletion): void {
   if (view.limits.deleteRetentionMs === 0) {
     removeInode(view, inode);
     return;
   }
   const { tree } = view;
-  // They have no snapshots. Without the mark, no undelete can put one into another.
+  // These directories have no snapshots. Clearing the flag keeps an undelete from nesting snapshottable directories.
   for (const root of inode.kind === InodeKind.DIRECTORY ? rootsBelow(tree, inode) : []) {
     root.flags &= ~InodeFlag.SNAPSHOTTABLE;
     view.touch(root);
@@ -37,7 +40,10 @@ export function deleteInode(view: BatchView, inode: Inode, deletion: Deletion): 
   view.relocate(inode, retainedRootOf(view), name);
 }
 
-/** Writes the rows about the deletion of an inode from its present place. Returns its name in the root of retained inodes. */
+/**
+ * Writes the rows that record an inode's deletion from its current path. Returns its name in the root of retained
+ * inodes.
+ */
 export function recordDeletion(view: BatchView, inode: Inode, deletion: Deletion): string {
   const { tree, state, limits } = view;
   const parent = inode.parent as Directory;
@@ -60,13 +66,13 @@ export function recordDeletion(view: BatchView, inode: Inode, deletion: Deletion
   return retainedName(record);
 }
 
-/** Deletes those rows, because the inode is undeleted or purged. */
+/** Deletes the deletion rows of an inode that is undeleted or purged. */
 export function forgetDeletion(view: BatchView, record: DeletionRecord): void {
   view.setRow(view.tree.keys.ofInode(Table.DELETIONS, record.inodeId), undefined, NO_SPANS);
   view.setRow(byParentKey(view.tree, record.parentId, cursorOf(record)), undefined, NO_SPANS);
 }
 
-/** The root of retained inodes. It is made for the first one. */
+/** The root of retained inodes, created on first use. */
 export function retainedRootOf(view: BatchView): Directory {
   const existing = view.tree.retainedRoot();
   if (existing !== undefined) return existing;

@@ -22,7 +22,7 @@ import { checkSubtreeRemoval, removeInode } from './removal.js';
 import { checkQuotaForRename } from './renaming.js';
 import { forgetDeletion } from './retention.js';
 
-/** The most entries in one command. Each may remove 256 blocks at once. */
+/** The maximum number of entries in one command. Each entry may remove 256 blocks immediately. */
 export const MAX_PURGED_ENTRIES = 100;
 
 const countRange = range('number of purged entries', 0, MAX_PURGED_ENTRIES);
@@ -44,7 +44,10 @@ export const undeleteCommands = {
   }),
 };
 
-/** Moves a retained entry back into the tree, with its inode id and all its attributes. It has the checks of a rename. */
+/**
+ * Moves a retained entry back into the tree, with its inode id and all its attributes. The checks are those of a
+ * rename.
+ */
 function undelete(context: OpContext, command: UndeleteCommand): true | Refusal {
   const { view, caller } = context;
   const found =
@@ -75,20 +78,20 @@ function checkZone({ tree }: BatchView, { record }: Retained, target: ResolvedPa
   const refuse = (why: string): Refusal => failure('IOException', `Cannot undelete ${target.text}: ${why}`);
   if (zone?.root.id !== record.zoneId) {
     const where = record.zoneId === undefined ? 'outside of all encryption zones' : 'in its own encryption zone';
-    return refuse(`it can only come back ${where}. Give its id and a path there`);
+    return refuse(`it can only be restored ${where}. Specify its id and a path there`);
   }
   return zone && isBeingReencrypted(zone)
-    ? refuse('its zone is being re-encrypted. Wait until that has ended')
+    ? refuse('its zone is being re-encrypted. Wait until the re-encryption has finished')
     : undefined;
 }
 
-/** The leader stops the re-encryption of a zone that is deleted. */
+/** Resumes the re-encryptions that the leader stopped when their zones were deleted. */
 function resumeReencryptions(view: BatchView): void {
   for (const { root } of listZones(view.tree, 0, Number.POSITIVE_INFINITY, isBeingReencrypted).zones)
     view.setRow(view.tree.keys.ofInode(Table.REENCRYPTIONS, root.id), new Uint8Array(0), NO_SPANS);
 }
 
-/** Removes retained entries as a delete does without retention. Returns how many of them were still there. */
+/** Permanently removes retained entries, like a delete without retention. Returns the number that still existed. */
 function purgeDeleted(context: OpContext, { entries }: PurgeDeletedCommand): number | Refusal {
   const { view, caller } = context;
   const refusal = checkSuperuser(caller, 'purgeDeleted') ?? checkSafeMode(context, 'Cannot purge deleted files');

@@ -17,9 +17,9 @@ import { SnapshotDiff } from './snapshot-diff.js';
 import { DOT_SNAPSHOT, treeAt } from './snapshot-tree.js';
 import { TreeVersion } from './tree-version.js';
 
-/** A requested comparison. Its steps must still be done. */
+/** A requested comparison, whose steps have not run yet. */
 export interface Comparison {
-  /** The same for the same directory and the same two snapshots. Undefined when one side is the present state. */
+  /** A cache key for the directory and the two snapshots. Undefined if one side is the current state. */
   readonly key: string | undefined;
   /** The path of the directory that the snapshots belong to. */
   readonly root: string;
@@ -30,7 +30,7 @@ export interface Comparison {
 }
 
 /**
- * Compares two snapshots of a directory, or a snapshot and the present state (an empty name). `path` may also be a
+ * Compares two snapshots of a directory, or a snapshot and the current state (an empty name). `path` may also be a
  * directory below it (SnapshotManager.diff). `store` must not change until all steps are done.
  */
 export function compareSnapshots(
@@ -43,7 +43,7 @@ export function compareSnapshots(
 ): Comparison | Refusal {
   const resolved = resolvePath(tree, caller, path, PathUse.USE);
   if (isFailure(resolved)) return resolved;
-  // The path continues in a snapshot. Scans check whether the caller may read there.
+  // The path continues in a snapshot. Scans check whether the caller may read the snapshot.
   const denied = checkTraverse(tree, caller, resolved);
   if (denied !== undefined) return denied;
   // First the snapshottable directory is searched. If the directory itself does not exist, the search starts at its
@@ -76,7 +76,7 @@ export function compareSnapshots(
 
 /**
  * Scans that check whether the caller may read every directory in these snapshots
- * (FSDirSnapshotOp.checkSubtreeReadPermission). Superusers need no scan. The present state, whose name is empty, needs
+ * (FSDirSnapshotOp.checkSubtreeReadPermission). Superusers need no scan. The current state, whose name is empty, needs
  * none either: Apache searches it below ".snapshot", where it does not exist.
  */
 export function readersOf(
@@ -103,8 +103,8 @@ export function readersOf(
 }
 
 /**
- * Policies match the text of paths, so the scans get the resolved ones. A difference shows names from both states. So unlike
- * in HDFS, the present state is scanned too, and so is a directory below the snapshottable one.
+ * Policies match the text of paths, so the scans get the resolved ones. A diff shows names from both states. So unlike
+ * in HDFS, the current state is scanned too, and so is a directory below the snapshottable one.
  */
 function readersUnderPolicies(
   tree: Tree,

@@ -52,7 +52,7 @@ export function listSnapshots(tree: Tree, caller: Caller, path: string): ListedS
   const parent = pathOf(directory);
   const listed = tree.snapshots.of(directory.id).map(({ name, row, number }) => {
     const root = tree.decodeDetached(name, row) as Directory;
-    // Apache reports the present number of entries.
+    // Apache reports the current number of entries.
     root.childCount = directory.childCount;
     return { status: statusOf(root, tree, name), parent, id: number - 1 };
   });

@@ -16,11 +16,13 @@ const ATTRIBUTE_FLAGS = InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS | InodeFlag.ENC
 
 /** The position of the row's own key in a key of the table that lists the row versions of a snapshot. */
 const ROW_KEY_AT = 5;
-/** The most keys of row versions that are stored in memory: about 10 MB. */
+/** The maximum number of keys of row versions that are stored in memory: about 10 MB. */
 const MAX_KNOWN_KEYS = 100_000;
-/** The most inodes and names that may have changed. Those in the snapshots of other directories count too. */
+/**
+ * The maximum number of inodes and names that may have changed. Those in the snapshots of other directories count too.
+ */
 const MAX_CANDIDATES = 4_000_000;
-/** The most memory for the paths of changed inodes, in both states together. */
+/** The maximum memory for the paths of changed inodes, in both states together. */
 const MAX_PATH_BYTES = 256 * 2 ** 20;
 
 /** A file or directory that exists in both states and has changed. */
@@ -41,7 +43,7 @@ export interface CreatedEntry extends Entry {
 }
 
 export interface DeletedEntry extends Entry {
-  /** Its path in the later state; undefined when it is no longer below the top. */
+  /** The entry's path in the later state; undefined if it is no longer below the top of the comparison. */
   readonly target: Names | undefined;
 }
 
@@ -53,7 +55,7 @@ export interface DeletedEntry extends Entry {
 export class SnapshotDiff {
   /** The result after all steps, starting with the topmost path. */
   readonly changes: Change[] = [];
-  /** Is set instead of `changes` if the comparison needs too much memory. */
+  /** Set instead of `changes` if the comparison needs too much memory. */
   refusal: Refusal | undefined;
   private readonly earlier: TreeVersion;
   private readonly later: TreeVersion;
@@ -119,7 +121,7 @@ export class SnapshotDiff {
     );
   }
 
-  /** Tells both states which rows are kept for them, unless there are too many to store. */
+  /** Loads the keys of the rows that are preserved for each state, unless there are too many to hold in memory. */
   private *loadVersions(store: StoreReader, from: number, to: number): Generator<void, void> {
     const forEarlier = new Map<string, number>();
     const forLater = new Map<string, number>();
@@ -212,8 +214,9 @@ export class SnapshotDiff {
   }
 
   /**
-   * True for a file that was truncated and appended to. HDFS does not report it if it has its old length again, and a copy that follows
-   * diffs then keeps the old bytes. A truncate never changes a block that a snapshot has, so the file has another last block.
+   * True for a file that was truncated and appended to. HDFS does not report it if the file has its old length again,
+   * and a diff-based copy then keeps the old bytes. A truncate never changes a block that a snapshot has, so the file
+   * has another last block.
    */
   private isRewritten(before: Inode, after: Inode): boolean {
     if (before.kind !== InodeKind.FILE || after.kind !== InodeKind.FILE || before.mtimeMs === after.mtimeMs)
@@ -259,7 +262,7 @@ export class SnapshotDiff {
       const before = this.earlier.idAt(id, name);
       const after = this.later.idAt(id, name);
       if (before !== after) {
-        if (after !== undefined) created.push({ name, id: after, moved: this.cameFromBelow(after) });
+        if (after !== undefined) created.push({ name, id: after, moved: this.wasInSubtree(after) });
         if (before !== undefined) deleted.push({ name, id: before, target: this.later.pathOf(before) });
       }
       yield;
@@ -267,7 +270,7 @@ export class SnapshotDiff {
   }
 
   /** True when the inode was already below the top, in a directory that is also compared. */
-  private cameFromBelow(id: number): boolean {
+  private wasInSubtree(id: number): boolean {
     if (id > this.earlier.lastInodeId || this.earlier.pathOf(id) === undefined) return false;
     const place = this.earlier.entryOf(id);
     return place !== undefined && this.isCompared(place.parent);
@@ -275,7 +278,7 @@ export class SnapshotDiff {
 }
 
 /**
- * Whether both are the same except for their times (metadataEquals of INodeFileAttributes and
+ * Whether two inodes are equal except for their times (metadataEquals of INodeFileAttributes and
  * INodeDirectoryAttributes).
  */
 function isSame(a: Inode, b: Inode): boolean {

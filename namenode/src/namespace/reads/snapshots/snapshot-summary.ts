@@ -23,11 +23,11 @@ import { TreeVersion } from './tree-version.js';
 const NOTHING = 0;
 
 /**
- * What some snapshots saw under one key: an entry of a directory, or a block of a file. The ones for the same key follow
- * each other, the oldest first.
+ * The value that some snapshots saw under one key: a directory entry, or a block of a file. The versions of one key are
+ * consecutive, oldest first.
  */
 interface FoundVersion {
-  /** The key of the place in the table of the present rows. */
+  /** The key of the row in the table of current rows. */
   readonly key: Uint8Array;
   /** The inode or the block. */
   readonly id: number;
@@ -101,7 +101,7 @@ export class SnapshotSummary {
     yield* this.findGone(...tableBounds(Table.BLOCKS), (block) => this.addBlock(block));
   }
 
-  /** Passes everything to `add` that is not at its entry any more after the last snapshot that has it there. */
+  /** Passes to `add` every inode or block that is no longer under its key after the last snapshot that has it there. */
   private *findGone(from: Uint8Array, to: Uint8Array, add: (gone: FoundVersion) => void): Generator<void, void> {
     let versions: FoundVersion[] = [];
     let last: FoundVersion | undefined;
@@ -115,7 +115,7 @@ export class SnapshotSummary {
         last = version;
         if (before === undefined || !this.isGone(before, version)) continue;
         add(before);
-        // PERF: finding out whether a directory still existed can take a part of a millisecond.
+        // PERF: finding out whether a directory still existed can take a fraction of a millisecond.
         yield;
       }
       versions = [];
@@ -124,12 +124,13 @@ export class SnapshotSummary {
     if (last !== undefined && this.isGone(last, undefined)) add(last);
   }
 
-  /** What one of these snapshots has under a key; undefined when none of them sees this row. */
+  /** The version of a key in one of the scope's snapshots; undefined if none of them sees this row. */
   private versionOf(kept: Uint8Array, value: Uint8Array): FoundVersion | undefined {
     const number = snapshotOfVersion(kept);
     const { seen, value: row } = decodeRowVersion(number, value);
     const key = rowKeyOfVersion(kept);
-    // Older snapshots see the row before this one. So a row that was kept for a deleted snapshot may be seen by nobody.
+    // Older snapshots see the row before this one. So a row that was kept for a deleted snapshot may be visible in no
+    // snapshot.
     const older = Buffer.compare(key, this.keyBefore) === 0 ? this.numberBefore : 0;
     this.keyBefore = key;
     this.numberBefore = number;
@@ -185,7 +186,7 @@ export class SnapshotSummary {
     if (block !== undefined) this.truncatedSpaceBytes += storedBytes(block.redundancy, block.lengthBytes);
   }
 
-  /** The state of the directory's next snapshot, or the present state. */
+  /** The state of the directory's next snapshot, or the current state. */
   private versionAfter(root: number, number: number): TreeVersion {
     const { top, snapshots } = this.scopes.byRoot.get(root) as Scope;
     const next = snapshots.find((snapshot) => snapshot.number > number);
@@ -208,8 +209,8 @@ export class SnapshotSummary {
 }
 
 /**
- * The snapshots that may contain more of a directory or a file than it has now: its own or those of a directory above
- * it, otherwise those of directories below it. Undefined when there are none.
+ * The snapshots that may contain former content of a directory or a file: its own or those of a directory above it,
+ * otherwise those of directories below it. Undefined when there are none.
  */
 export function snapshotScopes(tree: Tree, inode: Directory | File): SnapshotScopes | undefined {
   const { snapshots } = tree;

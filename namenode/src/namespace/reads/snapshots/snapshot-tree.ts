@@ -31,7 +31,10 @@ class SnapshotTree extends Tree {
   /** `top` in its state in the snapshot, or in the newest snapshot. */
   private readonly topThen: Directory;
   private readonly own = new WeakSet<Directory>();
-  /** Directories are left out, because a check of permissions reads all of them. */
+  /**
+   * The non-directory inodes that were read from the snapshot. Directories are omitted, because a permission check
+   * reads all of them.
+   */
   private readonly seen = new Map<number, Inode>();
   private readonly entry: Directory;
 
@@ -66,8 +69,8 @@ class SnapshotTree extends Tree {
   }
 
   /**
-   * HDFS always shows the newest policy, also of a path in a snapshot (INodeFile.getStoragePolicyID). That of a deleted
-   * inode is the one that it had at the end.
+   * HDFS always shows the newest policy, also of a path in a snapshot (INodeFile.getStoragePolicyID). A deleted inode
+   * shows its last policy.
    */
   override policyOf(inode: Inode): number {
     const { live } = this;
@@ -81,7 +84,7 @@ class SnapshotTree extends Tree {
     return 0;
   }
 
-  /** Which quotas count what a deleted inode had. This is also where its last policy is written. */
+  /** The quota owner of a deleted inode, which also records the inode's last storage policy. */
   private lastQuotaOwnerOf({ id, kind }: Inode): QuotaOwner {
     const { store, keys } = this.live;
     if (kind !== InodeKind.FILE) return findQuotaOwner(store, keys, id).quotaOwner;
@@ -167,7 +170,7 @@ export function treeAt(live: Tree, path: string): Tree {
   let top: Inode | undefined = live.root();
   for (let i = 0; i < at && top?.kind === InodeKind.DIRECTORY; i++) top = live.child(top, components[i] as string);
   if (at < 0 || top?.kind !== InodeKind.DIRECTORY) return live;
-  // The directories above are in their present state, so their access control lists must not be read from the old rows.
+  // The directories above are in their current state, so their access control lists must not be read from the old rows.
   for (let above: Directory | null = top; above !== null; above = above.parent) aclOf(live, above);
   if (top.parent !== null && !snapshots.isRoot(top.id)) return live;
   const name = components[at + 1];

@@ -26,7 +26,7 @@ export interface Entry {
 }
 
 /**
- * The tree below one directory, in the state of a snapshot or in the present state. A comparison reads each side
+ * The tree below one directory, in the state of a snapshot or in the current state. A comparison reads each side
  * through this class.
  */
 export class TreeVersion {
@@ -39,7 +39,7 @@ export class TreeVersion {
   private readonly snapshot: Snapshot | undefined;
   private readonly paths = new Map<number, Names | null>();
 
-  /** Paths start at the inode `top`. Without `snapshot`, this is the present state. */
+  /** Paths start at the inode `top`. Without `snapshot`, this is the current state. */
   constructor(store: StoreReader, top: number, snapshot: Snapshot | undefined) {
     this.rows = snapshot === undefined ? store : new SnapshotRows(store, snapshot);
     this.top = top;
@@ -65,7 +65,7 @@ export class TreeVersion {
     return decodeInodeId(this.reader);
   }
 
-  /** The place of the inode; undefined when it did not exist. */
+  /** The parent and name of the inode; undefined if it did not exist. */
   entryOf(id: number): { readonly parent: number; readonly name: string } | undefined {
     const row = this.rows.get(this.keys.ofInode(Table.INODES, id));
     if (row === undefined) return undefined;
@@ -129,7 +129,10 @@ export class TreeVersion {
   }
 }
 
-/** The path that an inode has in a snapshot, from its directory on (`/a/b`); undefined when it is not in there. */
+/**
+ * The path that an inode has in a snapshot, relative to the snapshot's directory (`/a/b`); undefined when the snapshot
+ * does not contain the inode.
+ */
 export function pathInSnapshot(tree: Tree, snapshot: Snapshot, id: number): string | undefined {
   const names = new TreeVersion(tree.store, snapshot.root, snapshot).pathOf(id);
   return names?.map((name) => `/${name}`).join('');

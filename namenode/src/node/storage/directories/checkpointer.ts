@@ -5,16 +5,16 @@ import type { Replicator } from '../../../consensus/replicator/index.js';
 import { type ExchangeableStore, LMDB_FILE } from '../../../store/index.js';
 import { settled } from '../storage.js';
 import { moveOver, removeDirectory, sync } from './copy.js';
-import type { Mirrors } from './mirrored-disk.js';
+import type { RedundantDirectories } from './redundant-disk.js';
 
 const CHECK_MS = 1000;
-/** A checkpoint is written here, and then takes the place of the store. */
+/** The staging directory. A checkpoint is written to it, and then replaces the store. */
 const STAGING = 'checkpoint.new';
 
 type Member = Pick<Replicator, 'appliedIndex' | 'journalBytes'>;
 
 export interface CheckpointerDeps {
-  readonly directories: Mirrors & { readonly checkpointIndex: number };
+  readonly directories: RedundantDirectories & { readonly checkpointIndex: number };
   readonly store: ExchangeableStore;
   /** A checkpoint is due after this many log entries, or when the journal has grown by this many bytes. */
   readonly dueAfter: { readonly entries: number; readonly bytes: number };
@@ -22,7 +22,10 @@ export interface CheckpointerDeps {
   readonly log: Pick<Logger, 'info'>;
 }
 
-/** Copies the store into the mirrors from time to time, so that their journals can be compacted (as HDFS saves an fsimage). */
+/**
+ * Periodically copies the store into the redundant name directories, so that their journals can be compacted (as HDFS
+ * saves an fsimage).
+ */
 export class Checkpointer {
   private readonly deps: CheckpointerDeps;
   private index: number;
@@ -37,9 +40,11 @@ export class Checkpointer {
     this.index = deps.directories.checkpointIndex;
   }
 
-  /** All mirrors have a store with the entries up to this one. The journal must keep the later ones. */
+  /**
+   * Every redundant name directory has a store with the entries up to this index. The journal must keep later entries.
+   */
   get checkpointIndex(): number {
-    return this.deps.directories.mirrors.length === 0 ? Number.POSITIVE_INFINITY : this.index;
+    return this.deps.directories.redundant.length === 0 ? Number.POSITIVE_INFINITY : this.index;
   }
 
   /** Waits for a running checkpoint. */
@@ -49,9 +54,9 @@ export class Checkpointer {
     return this.running;
   }
 
-  /** Does nothing without a mirror. */
+  /** Does nothing without a redundant name directory. */
   start(member: Member): void {
-    if (this.isClosed || this.deps.directories.mirrors.length === 0) return;
+    if (this.isClosed || this.deps.directories.redundant.length === 0) return;
     this.timer = this.deps.clock.setTimer(CHECK_MS, () => {
       this.running = this.checkpointIfDue(member).then(() => this.start(member));
     });
@@ -63,26 +68,26 @@ export class Checkpointer {
     const hasGrown = index > this.index && journalBytes - this.journalBytes >= dueAfter.bytes;
     if (index - this.index < dueAfter.entries && !hasGrown) return;
     const source = store.directory;
-    for (const mirror of directories.mirrors) {
-      const error = await this.copy(source, mirror).catch((cause: Error) => cause);
+    for (const directory of directories.redundant) {
+      const error = await this.copy(source, directory).catch((cause: Error) => cause);
       // A snapshot from another member has replaced the store in all directories, or the store's own disk is full.
       if (store.directory !== source || store.isDiskFull) return;
-      if (error !== undefined) directories.fail(mirror, error);
+      if (error !== undefined) directories.fail(directory, error);
     }
     this.index = index;
     this.journalBytes = journalBytes;
-    log.info('wrote a checkpoint of the store', { index, directories: directories.mirrors });
+    log.info('wrote a checkpoint of the store', { index, directories: directories.redundant });
   }
 
-  private async copy(source: string, mirror: string): Promise<undefined> {
+  private async copy(source: string, directory: string): Promise<undefined> {
     const { store } = this.deps;
-    const staging = join(mirror, STAGING);
+    const staging = join(directory, STAGING);
     await removeDirectory(staging);
     try {
       await settled((done) => store.hotCopy(staging, done));
       await sync(join(staging, LMDB_FILE));
       if (store.directory === source)
-        await moveOver(join(staging, LMDB_FILE), join(mirror, basename(source), LMDB_FILE));
+        await moveOver(join(staging, LMDB_FILE), join(directory, basename(source), LMDB_FILE));
     } finally {
       await removeDirectory(staging);
     }

@@ -13,7 +13,7 @@ export function removeDirectory(path: string): Promise<void> {
   return rm(path, { recursive: true, force: true });
 }
 
-/** Moves a durable file to `to`, whose file it replaces. After a crash, the old or the new one is there. */
+/** Moves a durable file to `to`, replacing any file there. After a crash, `to` is either the old or the new file. */
 export async function moveOver(from: string, to: string): Promise<void> {
   await rename(from, to);
   await sync(dirname(to));

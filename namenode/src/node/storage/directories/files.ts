@@ -9,25 +9,25 @@ export const JOURNAL = 'journal';
 /** The small text files of a name directory. Each directory has a copy of them. */
 export const NODE_FILES = {
   secret: 'cluster-secret',
-  /** The node has run in a secure cluster. */
+  /** Marks that the node has run in a secure cluster. */
   secure: 'closed',
-  /** The namenode has run with a remote store. */
+  /** Marks that the namenode has run with a remote store. */
   remoteStore: 'remote-store',
-  /** The nameservice that a spare was given to. */
+  /** The nameservice that a spare was assigned to. */
   assignment: 'assignment',
-  /** The namespace was given to Apache HDFS. */
+  /** Marks that the namespace was handed back to Apache HDFS with `rfs namenode --export`. */
   exported: 'exported',
   /** The console's links to monitoring. */
   monitoring: 'monitoring.json',
 } as const;
 
-/** Is in a name directory that has missed changes, until it is filled again. */
+/** Marks a name directory that has missed changes, until it is restored. */
 export const OUT_OF_DATE = 'out-of-date';
 
-/** Is in a name directory from the first write of a restore to its last. */
+/** Marks a name directory while a restore is writing to it. */
 export const RESTORING = 'restoring';
 
-/** Is in a name directory from the first write of a cutover until Apache is fenced, or the cutover is aborted. */
+/** Marks a name directory from the first write of a cutover until Apache HDFS is fenced or the cutover is aborted. */
 export const ADOPTING = 'adopting';
 
 /** Why the journal of this directory must not be used; undefined when it may. */
@@ -35,9 +35,9 @@ export function checkUpToDate(disk: Disk, directory: string): StartRefused | und
   const marker = join(directory, OUT_OF_DATE);
   if (!disk.exists(marker)) return undefined;
   return new StartRefused(
-    `${directory} has missed changes, and no other name directory has a journal. Bring the other directory back. If it ` +
-      'is lost, empty all name directories of a member of a group. A single namenode goes on without these changes ' +
-      `when you remove ${marker}`,
+    `${directory} has missed changes, and no other name directory has a journal. Restore the other directory. If ` +
+      'it is lost, empty all name directories of a member of a group. To start a single namenode without these ' +
+      `changes, remove ${marker}`,
   );
 }
 
@@ -45,8 +45,8 @@ export function checkUpToDate(disk: Disk, directory: string): StartRefused | und
 export function checkNotExported(disk: Disk, directory: string): void {
   if (!disk.exists(join(directory, NODE_FILES.exported))) return;
   throw new StartRefused(
-    'this file system was exported to Apache HDFS, and rfs would delete the blocks that were written since. To move in ' +
-      'again, see "Moving in again" in docs/guides/clusters/moving-in.md',
+    'this file system was exported to Apache HDFS, and rfs would delete the blocks written since the export. To ' +
+      'migrate again, see docs/guides/clusters/migration.md',
   );
 }
 

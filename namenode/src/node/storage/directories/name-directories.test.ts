@@ -6,7 +6,7 @@ import { silentLogger } from '@rfs/base/log';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { NameDirectories } from './name-directories.js';
 
-test('a name directory that hangs is probed once, and again after it has answered', () => {
+test('a name directory that hangs is probed once, and again after it has responded', () => {
   const clock = new VirtualClock();
   const disk = new SimulatedDisk();
   for (const directory of ['/a/journal', '/b/journal']) disk.makeDirectory(directory);

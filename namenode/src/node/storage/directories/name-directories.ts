@@ -6,44 +6,47 @@ import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { OfflineEnv } from '../../env.js';
 import { ADOPTING, checkUpToDate, copyNodeFiles, JOURNAL, OUT_OF_DATE, RESTORING } from './files.js';
-import { inMirrors, MirroredDisk, type Mirrors } from './mirrored-disk.js';
+import { inRedundantDirectories, type RedundantDirectories, RedundantDisk } from './redundant-disk.js';
 import { restoreDirectories } from './restore.js';
 
-/** Writes to the open files of a directory that was removed still succeed, so it is looked for this often. */
+/** How often to check that the directories exist, because writes to open files of a removed directory still succeed. */
 const PROBE_MS = 5000;
 
 /**
- * The directories of dfs.namenode.name.dir (NNStorage). The node works in the first one. Each further one is a mirror: it
- * gets every write of the journal, and checkpoints of the store
+ * The directories of dfs.namenode.name.dir (NNStorage). The node works in the first one. Each additional one is a
+ * redundant name directory, which receives every write of the journal, and checkpoints of the store
  * (`docs/explanation/decisions/namenodes/name-directories.md`).
  */
-export class NameDirectories implements Mirrors {
+export class NameDirectories implements RedundantDirectories {
   readonly first: string;
-  mirrors: readonly string[];
-  /** The mirrors that have failed since the start. */
+  redundant: readonly string[];
+  /** The redundant name directories that have failed since startup. */
   failed: readonly string[] = [];
-  /** For what all directories must have: the journal, and snapshots from other members. */
+  /** The disk for data that all directories must have: the journal, and Raft snapshots from other members. */
   readonly disk: Disk;
-  /** The log index that the stores of the mirrors had at the start. */
+  /** The log index that the stores in the redundant name directories had at startup. */
   readonly checkpointIndex: number;
   private readonly config: Config;
   private readonly env: OfflineEnv;
-  /** The directories whose probe has not ended. Each probe of a disk that hangs would hold another thread. */
+  /**
+   * The directories with a probe in flight. They are not probed again, because each probe of a hung disk blocks a
+   * thread.
+   */
   private readonly probing = new Set<string>();
   private timer: Timer | undefined;
 
-  constructor(first: string, mirrors: readonly string[], checkpointIndex: number, config: Config, env: OfflineEnv) {
+  constructor(first: string, redundant: readonly string[], checkpointIndex: number, config: Config, env: OfflineEnv) {
     this.first = first;
-    this.mirrors = mirrors;
+    this.redundant = redundant;
     this.checkpointIndex = checkpointIndex;
     this.config = config;
     this.env = env;
-    this.disk = mirrors.length === 0 ? env.disk : new MirroredDisk(env.disk, this);
+    this.disk = redundant.length === 0 ? env.disk : new RedundantDisk(env.disk, this);
   }
 
-  /** The first directory, and the mirrors that have not failed. */
+  /** The first directory, and the redundant name directories that have not failed. */
   get working(): readonly string[] {
-    return [this.first, ...this.mirrors];
+    return [this.first, ...this.redundant];
   }
 
   /** The directory of the journal, for `disk`. */
@@ -53,16 +56,16 @@ export class NameDirectories implements Mirrors {
 
   /** Must be called after a change of one of the `NODE_FILES` in the first directory. */
   copyFiles(): void {
-    inMirrors(this, (mirror) => copyNodeFiles(this.env.disk, this.first, mirror));
+    inRedundantDirectories(this, (directory) => copyNodeFiles(this.env.disk, this.first, directory));
   }
 
-  /** @inheritdoc Mirrors */
+  /** @inheritdoc RedundantDirectories */
   fail(directory: string, error: Error): void {
-    if (!this.mirrors.includes(directory)) return;
+    if (!this.redundant.includes(directory)) return;
     const { log } = this.env;
-    this.mirrors = this.mirrors.filter((mirror) => mirror !== directory);
+    this.redundant = this.redundant.filter((redundantDirectory) => redundantDirectory !== directory);
     this.failed = [...this.failed, directory];
-    log.error('a name directory has failed; repair it and restart this node to fill it again', { directory, error });
+    log.error('a name directory has failed; repair it and restart this node to restore it', { directory, error });
     try {
       writePrivateFile(join(directory, OUT_OF_DATE), '');
     } catch (cause) {
@@ -78,9 +81,9 @@ export class NameDirectories implements Mirrors {
     this.watch();
   }
 
-  /** Looks for directories that have disappeared, as long as there is a mirror. */
+  /** Checks for directories that have disappeared, as long as there is a redundant name directory. */
   private watch(): void {
-    if (this.mirrors.length === 0) return;
+    if (this.redundant.length === 0) return;
     this.timer = this.env.clock.setTimer(PROBE_MS, () => {
       for (const directory of this.working) if (!this.probing.has(directory)) this.probe(directory);
       this.watch();
@@ -103,12 +106,15 @@ export class NameDirectories implements Mirrors {
   }
 }
 
-/** The node's directories, with those for edits. */
+/** The node's name directories, including the edits directories. */
 export function nameDirectoriesOf(config: Config): string[] {
   return [...new Set([...pathsOf(config.get(options.nameDirs)), ...pathsOf(config.get(options.editsDirs))])];
 }
 
-/** Creates the node's directories, closes them to other users, and locks them against other processes. Returns their paths. */
+/**
+ * Creates the node's directories, makes them inaccessible to other users, and locks them against other processes.
+ * Returns their paths.
+ */
 export async function lockNameDirectories(config: Config, env: OfflineEnv, lifecycle: Lifecycle): Promise<string[]> {
   const paths = nameDirectoriesOf(config);
   const unmet = unmetRequirement(config, paths);
@@ -125,28 +131,28 @@ export async function lockNameDirectories(config: Config, env: OfflineEnv, lifec
   return paths;
 }
 
-/** Locks the node's directories, and fills those that lack something. Throws StartRefused or JournalCorruption. */
+/** Locks the node's directories, and restores those that are incomplete. Throws StartRefused or JournalCorruption. */
 export async function openNameDirectories(
   config: Config,
   env: OfflineEnv,
   lifecycle: Lifecycle,
 ): Promise<NameDirectories> {
   const paths = await lockNameDirectories(config, env, lifecycle);
-  const [first, ...mirrors] = paths;
+  const [first, ...redundant] = paths;
   if (first === undefined) throw new Error(`${options.nameDirs.key} does not name a directory`);
   const unfinished = paths.find((path) => env.disk.exists(join(path, RESTORING)));
   if (unfinished !== undefined)
-    throw new StartRefused(`a restore into ${unfinished} has not ended. Run "rfs restore FILE" again`);
+    throw new StartRefused(`a restore into ${unfinished} has not finished. Run "rfs restore FILE" again`);
   const adopting = paths.find((path) => env.disk.exists(join(path, ADOPTING)));
   if (adopting !== undefined)
     throw new StartRefused(
-      `the import into ${adopting} has not ended. Run "rfs namenode --adopt" again, or "rfs adopt --abort"`,
+      `the import into ${adopting} has not finished. Run "rfs namenode --adopt" again, or "rfs adopt --abort"`,
     );
   const hasStore = config.get(options.role) !== 'journal' && config.get(options.store) === '';
-  const checkpointIndex = mirrors.length === 0 ? 0 : await restoreDirectories(paths, hasStore, env);
+  const checkpointIndex = redundant.length === 0 ? 0 : await restoreDirectories(paths, hasStore, env);
   const refusal = checkUpToDate(env.disk, first);
   if (refusal !== undefined) throw refusal;
-  const directories = new NameDirectories(first, mirrors, checkpointIndex, config, env);
+  const directories = new NameDirectories(first, redundant, checkpointIndex, config, env);
   lifecycle.add('name directories', () => directories.close());
   return directories;
 }
@@ -163,7 +169,7 @@ export async function openUsedNameDirectories(
   const paths = nameDirectoriesOf(config);
   // An unfinished import or restore gets its own refusal.
   if (!paths.some((path) => [JOURNAL, ADOPTING, RESTORING].some((name) => env.disk.exists(join(path, name)))))
-    throw new StartRefused(`no namenode of rfs has run in ${paths.join(', ')}. Check ${options.nameDirs.key}`);
+    throw new StartRefused(`no rfs namenode has run in ${paths.join(', ')}. Check ${options.nameDirs.key}`);
   return openNameDirectories(config, env, lifecycle);
 }
 
@@ -171,7 +177,7 @@ function pathsOf(directories: readonly { readonly path: string }[] = []): string
   return directories.map(({ path }) => resolve(path));
 }
 
-/** What the settings ask for that these directories do not give; undefined when they are enough. */
+/** The configured requirement that these directories do not meet; undefined if they meet all. */
 function unmetRequirement(config: Config, working: readonly string[]): string | undefined {
   const lacking = pathsOf(config.get(options.requiredDirs)).find((path) => !working.includes(path));
   if (lacking !== undefined)

@@ -25,7 +25,7 @@ interface StoreCopy {
   readonly applied: Record<keyof StateIndex, number>;
 }
 
-/** What one name directory holds. An error says why a part cannot be used. */
+/** What one name directory holds. An error says why its journal or store cannot be used. */
 interface Found {
   readonly directory: string;
   readonly journal: JournalCopy | Error | undefined;
@@ -35,11 +35,11 @@ interface Found {
 type Source = Found & { readonly journal: JournalCopy };
 
 /**
- * Before a start: gives all name directories the newest journal, and a store from which that journal goes on
- * (FSImage.recoverTransitionRead). A crash in between takes nothing from the directories that are copied. Throws
- * StartRefused or JournalCorruption when no directory is known to have all changes.
+ * Before startup, gives all name directories the newest journal and a store from which that journal continues
+ * (FSImage.recoverTransitionRead). A crash in between does not affect the source directories. Throws StartRefused or
+ * JournalCorruption if no directory is known to have all changes.
  * @param hasStore false for a journal node, and with a remote store
- * @returns the lowest log index that the stores in the directories after the first have
+ * @returns the lowest log index of the stores in the redundant name directories
  */
 export async function restoreDirectories(
   directories: readonly string[],
@@ -66,13 +66,17 @@ export async function restoreDirectories(
   const indexes: number[] = [];
   for (const { directory, journal, store } of all) {
     if (!isUsable(journal) || journal.fingerprint !== source.journal.fingerprint) {
-      log.warn('filling the journal of a name directory', { directory, from: source.directory, ...reasonOf(journal) });
+      log.warn('restoring the journal of a name directory', {
+        directory,
+        from: source.directory,
+        ...reasonOf(journal),
+      });
       const from = join(source.directory, JOURNAL);
       await replaceDirectory(from, disk.list(from), join(directory, JOURNAL));
     }
     const isKept = fits(store) && store.installed?.name === best?.installed?.name;
     if (best !== undefined && !isKept) {
-      log.warn('filling the store of a name directory', { directory, from: best.directory, ...reasonOf(store) });
+      log.warn('restoring the store of a name directory', { directory, from: best.directory, ...reasonOf(store) });
       await copyStore(best, directory, env);
     }
     indexes.push((isKept ? store : best)?.applied.index ?? 0);
@@ -128,8 +132,9 @@ function checkNothingIsNewer(all: readonly Found[], source: Source | undefined):
   for (const { directory, store } of all) {
     if (!isUsable(store) || store.applied.index <= lastIndex) continue;
     throw new StartRefused(
-      `the store in ${directory} holds log entry ${store.applied.index}, but the newest journal of the name directories ends ` +
-        `with ${lastIndex}. Bring the directory with the newest journal back, or empty ${directory} to go on without these entries`,
+      `the store in ${directory} holds log entry ${store.applied.index}, but the newest journal of the name ` +
+        `directories ends with ${lastIndex}. Restore the directory with the newest journal, or empty ${directory} to ` +
+        'continue without these entries',
     );
   }
 }
@@ -146,25 +151,26 @@ async function copyStore({ directory: from, installed }: StoreCopy, to: string, 
 
 function noStore({ directory, journal }: Source): StartRefused {
   return new StartRefused(
-    `the journal in ${directory} begins with entry ${journal.log.firstIndex}, and no name directory has a store that ` +
-      'reaches it. Restore a backup, or empty all name directories of a member of a group',
+    `the journal in ${directory} begins with entry ${journal.log.firstIndex}, and no name directory has a store ` +
+      'from which it can be replayed. Restore a backup. Alternatively, if the other members of the group are healthy, ' +
+      'empty all name directories of this node and restart it',
   );
 }
 
-/** What a newer release has written is not damaged, and must not be replaced. */
+/** Rethrows NewerRelease, because data from a newer release is not damaged and must not be replaced. */
 function unlessNewer(error: Error): Error {
   if (error instanceof NewerRelease) throw error;
   return error;
 }
 
-function isUsable<T>(part: T | Error | undefined): part is T {
-  return part !== undefined && !(part instanceof Error);
+function isUsable<T>(component: T | Error | undefined): component is T {
+  return component !== undefined && !(component instanceof Error);
 }
 
-function errorIn(parts: readonly unknown[]): Error | undefined {
-  return parts.find((part) => part instanceof Error);
+function errorIn(components: readonly unknown[]): Error | undefined {
+  return components.find((component) => component instanceof Error);
 }
 
-function reasonOf(part: unknown): { reason?: string } {
-  return part instanceof Error && !(part instanceof StartRefused) ? { reason: part.message } : {};
+function reasonOf(component: unknown): { reason?: string } {
+  return component instanceof Error && !(component instanceof StartRefused) ? { reason: component.message } : {};
 }

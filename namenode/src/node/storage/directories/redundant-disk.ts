@@ -2,24 +2,25 @@ import type { Disk, DiskFile } from '@rfs/base/env';
 
 type Done = (error: Error | null) => void;
 
-/** The directories that get a copy of what is written to the first one. */
-export interface Mirrors {
+/** The redundant name directories, which receive a copy of everything written to the first one. */
+export interface RedundantDirectories {
   readonly first: string;
-  /** Those that have not failed. */
-  readonly mirrors: readonly string[];
-  /** Takes a directory out of `mirrors`, because it has missed a change. */
-  fail(mirror: string, error: Error): void;
+  /** The redundant name directories that have not failed. */
+  readonly redundant: readonly string[];
+  /** Removes a redundant name directory from `redundant`, because it has missed a change. */
+  fail(directory: string, error: Error): void;
 }
 
 /**
- * Repeats each change below the first directory in all mirrors, at the same time. A change is done when all have it. Reads
- * and errors are those of the first directory. A mirror that fails is left out from then on (JournalSet).
+ * Applies each change below the first name directory to all redundant name directories concurrently. A change completes
+ * when all have it. Reads and errors come from the first directory. A redundant directory that fails is excluded from
+ * then on (JournalSet).
  */
-export class MirroredDisk implements Disk {
+export class RedundantDisk implements Disk {
   private readonly disk: Disk;
-  private readonly set: Mirrors;
+  private readonly set: RedundantDirectories;
 
-  constructor(disk: Disk, set: Mirrors) {
+  constructor(disk: Disk, set: RedundantDirectories) {
     this.disk = disk;
     this.set = set;
   }
@@ -39,13 +40,13 @@ export class MirroredDisk implements Disk {
   open(path: string): DiskFile {
     const files = new Map<string, DiskFile>();
     inEach(this.set, (root) => files.set(root, this.disk.open(this.below(root, path))));
-    return new MirroredFile(files, this.set);
+    return new RedundantFile(files, this.set);
   }
 
   openSynced(path: string): DiskFile {
     const files = new Map<string, DiskFile>();
     inEach(this.set, (root) => files.set(root, this.disk.openSynced(this.below(root, path))));
-    return new MirroredFile(files, this.set);
+    return new RedundantFile(files, this.set);
   }
 
   createSynced(path: string, done: (error: Error | null, file: DiskFile | null) => void): void {
@@ -56,7 +57,7 @@ export class MirroredDisk implements Disk {
         created(error);
       });
     inAll(this.set, create, (error) => {
-      const file = new MirroredFile(files, this.set);
+      const file = new RedundantFile(files, this.set);
       if (error !== null) file.close();
       done(error, error === null ? file : null);
     });
@@ -82,18 +83,18 @@ export class MirroredDisk implements Disk {
     inEach(this.set, (root) => this.disk.syncDirectorySync(this.below(root, directory)));
   }
 
-  /** The place of a path of the first directory in the directory `root`. */
+  /** Translates a path in the first directory to the corresponding path in `root`. */
   private below(root: string, path: string): string {
     return root + path.slice(this.set.first.length);
   }
 }
 
-class MirroredFile implements DiskFile {
+class RedundantFile implements DiskFile {
   private readonly files: ReadonlyMap<string, DiskFile>;
-  private readonly set: Mirrors;
+  private readonly set: RedundantDirectories;
 
   /** @param files by their name directory */
-  constructor(files: ReadonlyMap<string, DiskFile>, set: Mirrors) {
+  constructor(files: ReadonlyMap<string, DiskFile>, set: RedundantDirectories) {
     this.files = files;
     this.set = set;
   }
@@ -128,32 +129,35 @@ class MirroredFile implements DiskFile {
 }
 
 /** Runs a synchronous step in one directory after the other. Throws only the error of the first. */
-function inEach(set: Mirrors, step: (root: string) => unknown): void {
+function inEach(set: RedundantDirectories, step: (root: string) => unknown): void {
   step(set.first);
-  inMirrors(set, step);
+  inRedundantDirectories(set, step);
 }
 
-/** Runs a synchronous step in each mirror. A mirror in which it throws has failed. */
-export function inMirrors(set: Mirrors, step: (mirror: string) => unknown): void {
-  for (const mirror of set.mirrors) {
+/** Runs a synchronous step in each redundant name directory. A directory in which it throws is marked as failed. */
+export function inRedundantDirectories(set: RedundantDirectories, step: (directory: string) => unknown): void {
+  for (const directory of set.redundant) {
     try {
-      step(mirror);
+      step(directory);
     } catch (error) {
-      set.fail(mirror, error as Error);
+      set.fail(directory, error as Error);
     }
   }
 }
 
-/** Runs a step in all directories at once. A step that has failed in the first one too was missed by no mirror. */
-function inAll(set: Mirrors, step: (root: string, done: Done) => void, done: Done): void {
-  const roots = [set.first, ...set.mirrors];
+/**
+ * Runs a step in all directories concurrently. If the step also fails in the first directory, no redundant directory
+ * has missed a change.
+ */
+function inAll(set: RedundantDirectories, step: (root: string, done: Done) => void, done: Done): void {
+  const roots = [set.first, ...set.redundant];
   const errors = new Map<string, Error>();
   let running = roots.length;
   for (const root of roots) {
     step(root, (error) => {
       if (error !== null) errors.set(root, error);
       if (--running > 0) return;
-      if (!errors.has(set.first)) for (const [mirror, cause] of errors) set.fail(mirror, cause);
+      if (!errors.has(set.first)) for (const [directory, cause] of errors) set.fail(directory, cause);
       done(errors.get(set.first) ?? null);
     });
   }

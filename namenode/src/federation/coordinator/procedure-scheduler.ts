@@ -2,18 +2,27 @@ import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Task, wait } from '../../runtime/index.js';
 
-/** The most procedures that wait, of one user and of all users. Those of the coordinator itself count as one more user's. */
+/**
+ * The maximum number of waiting procedures, per user and in total. The coordinator's own procedures count as one more
+ * user.
+ */
 const MAX_WAITING_OF_USER = 256;
 const MAX_WAITING = 4096;
 
-/** Lets procedures run one at a time. Users take turns (round robin), so many calls of one delay the others by only one. */
-export class Turns {
-  /** By user. The first user is next. */
+/**
+ * Schedules procedures one at a time, round-robin among users, so that one user's backlog delays another user by at
+ * most one procedure.
+ */
+export class ProcedureScheduler {
+  /** The waiting procedures by user. The first user in the map is scheduled next. */
   private readonly queues = new Map<string | undefined, (() => void)[]>();
   private waitingCount = 0;
   private isTaken = false;
 
-  /** Waits for a turn, which must be ended with `pass`. Throws RetriableException if too many wait. */
+  /**
+   * Waits until the caller is scheduled. The caller must then call `pass`. Throws RetriableException if too many are
+   * waiting.
+   */
   *take(user: string | undefined): Task<void> {
     if (!this.isTaken) {
       this.isTaken = true;
@@ -21,7 +30,7 @@ export class Turns {
     }
     const queue = this.queues.get(user) ?? [];
     if (queue.length >= MAX_WAITING_OF_USER || (user !== undefined && this.waitingCount >= MAX_WAITING))
-      throw new FailureError(failure('RetriableException', 'Too many renames between nameservices wait'));
+      throw new FailureError(failure('RetriableException', 'Too many renames between nameservices are queued'));
     this.queues.set(user, queue);
     this.waitingCount++;
     yield* wait<void>((done) => queue.push(done));

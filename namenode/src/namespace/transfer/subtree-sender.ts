@@ -17,9 +17,9 @@ import type { Tree } from '../tree/tree.js';
 import { inodeOfRow, inodeRecord } from './inode-records.js';
 import { checkMovable } from './movable.js';
 
-/** A record names a replica by this multiple of its storage's position, plus its internal block. */
-export const UNITS_PER_STORAGE = 16;
-/** The tables besides the entries whose rows go with an inode. */
+/** A record encodes a replica as its storage's position times this number, plus the index of its internal block. */
+export const INDEXES_PER_STORAGE = 16;
+/** The tables, other than ENTRIES, whose rows are exported with an inode. */
 const ROWS_OF_INODES: ReadonlySet<number> = new Set([
   Table.BLOCKS,
   Table.OPEN_FILES,
@@ -27,38 +27,38 @@ const ROWS_OF_INODES: ReadonlySet<number> = new Set([
   Table.ACLS,
   Table.ENCRYPTION_ZONES,
 ]);
-/** With more changes that wait than this, the copy does not catch up. */
+/** The maximum number of pending changes. With more, the copy is considered unable to catch up. */
 const MAX_CHANGES = 500_000;
-/** A block or so many bytes of attributes cost as much as an entry. */
+/** In a page's budget, a block or this many bytes of attributes cost as much as an entry. */
 const BYTES_PER_ENTRY = 256;
-/** The entries that one range of the store reads. */
+/** The number of entries that one range scan reads. */
 const SCAN_ROWS = 128;
 
 /** What is exported: a range of a shared directory, or one entry, each with everything below. */
-export type ExportScope = DirectoryRange | Place;
+export type SendScope = DirectoryRange | Place;
 type Place = Pick<EntryRecord, 'parent' | 'name'>;
 
-export interface ExportSource {
+export interface SendSource {
   readonly misses: MissScope;
   readonly tree: Tree;
   readonly state: Readonly<StateRow>;
 }
 
 /**
- * Reads a subtree page by page while it changes. It follows every directory that it has once sent, even out of the
- * subtree, and sends each entry of these again that was written since. So a receiver that applies the pages in order has the
- * same rows after a page that has caught up.
+ * Exports a subtree page by page while it changes. The exporter tracks every directory that it has sent, even after the
+ * directory leaves the subtree, and resends each of their entries that is written later. A receiver that applies the
+ * pages in order therefore has the same rows after a page that has caught up.
  */
-export class Exporter {
-  private readonly source: ExportSource;
-  private readonly scope: ExportScope;
+export class SubtreeSender {
+  private readonly source: SendSource;
+  private readonly scope: SendScope;
   private readonly replicasOf: (block: BlockId) => readonly ReplicaRef[];
   private readonly keys = new Keys();
   private readonly followed = new IdMap();
   /** The followed directories whose entries were not read yet, and the one that is being read. */
   private readonly unread: number[] = [];
   private reading: { readonly directory: number; after: string | undefined } | undefined;
-  /** "parent/name" */
+  /** The changed entries that must be resent, as "parent/name". */
   private readonly changedEntries = new Set<string>();
   private readonly changedInodes = new Set<number>();
   private withdrawing: { readonly key: number; readonly steps: Generator<number[], undefined> } | undefined;
@@ -70,7 +70,7 @@ export class Exporter {
   private budget = 0;
 
   /** `rowWritten` must be called for every row from now on. */
-  constructor(source: ExportSource, scope: ExportScope, replicasOf: Exporter['replicasOf']) {
+  constructor(source: SendSource, scope: SendScope, replicasOf: SubtreeSender['replicasOf']) {
     this.source = source;
     this.scope = scope;
     this.replicasOf = replicasOf;
@@ -97,9 +97,9 @@ export class Exporter {
   }
 
   /**
-   * The next page that takes back an entry and everything below it, which must not change until a page has caught up. If
-   * they are still in the subtree afterwards, they are sent again.
-   * @param key the same for all pages about one entry
+   * The next page of a withdrawal of an entry and its subtree, which must not change until a page has caught up.
+   * Entries that are still in the exported subtree afterwards are sent again.
+   * @param key identifies the withdrawal, and is the same for all its pages
    */
   withdraw(key: number, entry: Place, limit: number): EntryPage | Refusal {
     return this.page(limit, () => this.withdrawSome(key, entry, limit));
@@ -107,7 +107,8 @@ export class Exporter {
 
   private withdrawSome(key: number, entry: Place, limit: number): EntryPage | Refusal {
     if (this.withdrawing?.key !== key) {
-      // Otherwise the receiver may have entries in these directories that are gone here.
+      // Send pending changes first. Otherwise the receiver may keep entries in these directories that no longer exist
+      // here.
       if (!this.addChanges()) return this.endPage(false);
       this.withdrawing = { key, steps: fromLeaves(this.source.tree, entry, limit) };
     }
@@ -120,7 +121,10 @@ export class Exporter {
     return this.endPage(done || (ids.length > 0 && ids.length < limit), ids);
   }
 
-  /** A row that a remote store does not deliver ends the page. If it is still empty, this throws RowMiss, and can be repeated. */
+  /**
+   * Builds one page. A cache miss in a remote store ends the page early. If the page is still empty, this method throws
+   * RowMiss, and can be retried.
+   */
   private page(limit: number, fill: () => EntryPage | Refusal): EntryPage | Refusal {
     this.entries = [];
     this.storages = new Map();
@@ -250,7 +254,7 @@ export class Exporter {
       const known = this.replicasOf(decodeBlock(new ByteReader(row)).id);
       return {
         row,
-        replicas: known.map(({ storage, unit }) => this.positionOf(storage) * UNITS_PER_STORAGE + unit),
+        replicas: known.map(({ storage, blockIndex }) => this.positionOf(storage) * INDEXES_PER_STORAGE + blockIndex),
         progress: known.flatMap(({ progress }) => progress ?? []),
         contents: known.some(({ content }) => content) ? known.map(({ content }) => content ?? {}) : [],
       };
@@ -276,7 +280,10 @@ export class Exporter {
   }
 }
 
-/** The ids of an entry and of all below it, `limit` at a time, each directory after its entries. The first steps only read. */
+/**
+ * The ids of an entry and of all below it, `limit` at a time, each directory after its entries. The first steps only
+ * read rows, and yield no ids.
+ */
 function* fromLeaves({ store }: Tree, { parent, name }: Place, limit: number): Generator<number[], undefined> {
   const keys = new Keys();
   const ids: number[] = [];

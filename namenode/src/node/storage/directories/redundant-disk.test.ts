@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type DiskFault, PowerLost, SimulatedDisk } from '@rfs/base/disk';
 import { seededRandom } from '@rfs/base/system';
 import { entry, hardState, logText, WatchedJournal } from '../../../consensus/journal/journal.fixture.js';
-import { MirroredDisk } from './mirrored-disk.js';
+import { RedundantDisk } from './redundant-disk.js';
 
 const ENTRIES = 12;
 
@@ -14,13 +14,13 @@ function append(seed: number, faultAt: number, fault: DiskFault) {
   const failed: string[] = [];
   const set = {
     first: '/a',
-    mirrors: ['/b'],
-    fail: (mirror: string) => {
-      set.mirrors = [];
-      failed.push(mirror);
+    redundant: ['/b'],
+    fail: (directory: string) => {
+      set.redundant = [];
+      failed.push(directory);
     },
   };
-  const watched = new WatchedJournal(new MirroredDisk(disk, set), seed, {
+  const watched = new WatchedJournal(new RedundantDisk(disk, set), seed, {
     directory: '/a/journal',
     segmentBytes: 4400,
   });
@@ -56,7 +56,7 @@ test('after a power loss at any moment, each directory alone has all entries tha
   }
 });
 
-test('an error in a mirror leaves it out, and an error in the first directory stops the journal', () => {
+test('an error in a redundant name directory excludes it, and an error in the first directory stops the journal', () => {
   for (let at = 1; ; at++) {
     const { watched, failed, faultyPath, entriesIn } = append(at, at, 'EIO');
     if (faultyPath === undefined) break;

@@ -4,27 +4,28 @@ import type { ClientsConfig } from '../../clients/index.js';
 import type { Federation } from '../../namespace/index.js';
 import { runAll, type Task } from '../../runtime/index.js';
 
-/** The `partEpoch` of a call that a group answers whatever mount table it has. */
+/** The `partEpoch` of a request that a nameservice serves regardless of its mount table's epoch. */
 export const ANY_EPOCH = 0;
 
-/** How a gathered call asks single nameservices, in the name of its client. */
+/** Sends the requests of a scatter-gather call to individual nameservices, on behalf of the client. */
 export interface Scatter {
   readonly federation: Federation;
   readonly listings: Pick<ClientsConfig, 'listingLimit' | 'batchedListingLimit'>;
   /**
-   * The answer of a nameservice about its own part. By default no entry at or below the path may have changed its owner
-   * between the two mount tables, so the answers have each entry once. Throws its refusal. If that is retriable, the whole call is tried again.
+   * Requests a nameservice's partial result. By default, no entry at or below the path may have changed owner between
+   * the sender's and the receiver's mount tables, so that each entry appears in exactly one result. Throws the
+   * nameservice's error; a retriable error retries the whole call.
    */
-  ask<M extends ClientMethod>(
+  request<M extends ClientMethod>(
     nameservice: number,
     method: M,
     request: RequestOf<M>,
     epoch?: number,
   ): Task<ResponseOf<M>>;
-  /** The answer to a call that goes wherever its path is. Throws its refusal. */
+  /** Routes a call to the owner of its path, and returns the response. Throws the call's error. */
   route<M extends ClientMethod>(method: M, request: RequestOf<M>): Task<ResponseOf<M>>;
-  /** The answers of all namenodes of a nameservice, to a call that each answers by itself. */
-  askMembers<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>): Task<unknown[]>;
+  /** Sends a call that each namenode serves locally to all namenodes of a nameservice, and returns their responses. */
+  requestMembers<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>): Task<unknown[]>;
 }
 
 /** The numbers of all nameservices. */
@@ -32,28 +33,28 @@ export function everyNameservice({ federation }: Scatter): number[] {
   return federation.numbers;
 }
 
-/** Asks several nameservices side by side. Throws the first refusal. */
-export function* askEach<M extends ClientMethod>(
-  parts: Scatter,
+/** Sends a request to several nameservices in parallel. Throws the first error. */
+export function* requestEach<M extends ClientMethod>(
+  scatter: Scatter,
   nameservices: readonly number[],
   method: M,
   request: RequestOf<M>,
   epoch?: number,
 ): Task<ResponseOf<M>[]> {
-  return yield* runAll(nameservices.map((nameservice) => parts.ask(nameservice, method, request, epoch)));
+  return yield* runAll(nameservices.map((nameservice) => scatter.request(nameservice, method, request, epoch)));
 }
 
-/** The sum of one field over the answers. */
+/** The sum of one field over the responses. */
 export function sumOf<Field extends string>(
-  answers: readonly { readonly [F in Field]?: number | undefined }[],
+  responses: readonly { readonly [F in Field]?: number | undefined }[],
   field: Field,
 ): number {
-  return answers.reduce((sum, answer) => sum + (answer[field] ?? 0), 0);
+  return responses.reduce((sum, response) => sum + (response[field] ?? 0), 0);
 }
 
 /**
- * One page of at most `limit` entries from those of several nameservices. It ends where the first of them ends that has more.
- * Equal entries count once.
+ * Merges the sorted pages of several nameservices into one page of at most `limit` entries, without duplicates. The
+ * result stops at the lowest last entry among the pages that have more entries.
  */
 export function joinSorted<Entry>(
   pages: readonly { readonly entries: readonly Entry[]; readonly hasMore: boolean }[],

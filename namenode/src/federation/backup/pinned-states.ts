@@ -6,30 +6,36 @@ import type { BackedUpState, BackupPageProto, BackupPageRequestProto } from '../
 import { NOT_LEADING } from '../links/index.js';
 import type { StateReader } from './state-reader.js';
 
-/** A pinned state that nobody reads for this long is released. Until then the store cannot use the space of old rows again. */
+/**
+ * A pinned state is released after this long without a read. While pinned, the store cannot reuse the space of old
+ * rows.
+ */
 const IDLE_MS = 120_000;
-/** Each uses a processor core. */
-const MAX_PINS = 4;
+/** The maximum number of concurrent backups. Each one uses a CPU core. */
+const MAX_PINNED_STATES = 4;
 
-const TOO_MANY = failure('RetriableException', `${MAX_PINS} backups are being taken already`);
+const TOO_MANY = failure('RetriableException', `${MAX_PINNED_STATES} backups are already in progress`);
 const RELEASED = failure(
   'RetriableException',
-  `A namenode no longer has the state for this backup: it was restarted, or nobody has read for ${IDLE_MS / 1000} s`,
+  `A namenode no longer has the state for this backup: it was restarted, or the backup was not read for ${IDLE_MS / 1000} s`,
 );
 
-interface Pin {
+interface PinnedState {
   readonly reader: StateReader;
-  /** The log index of the state; undefined while another one is being pinned. */
+  /** The log index of the pinned state; undefined while a new state is being pinned. */
   index: number | undefined;
   idle: Timer | undefined;
 }
 
-/** The states that this namenode keeps for running backups. It pins them as the leader, and keeps them after a failover. */
-export class Pins {
+/**
+ * The store states that this namenode retains for running backups. A state is pinned on the leader, and is retained
+ * after a failover.
+ */
+export class PinnedStates {
   private readonly group: Group;
   private readonly clock: Clock;
   private readonly openReader: () => StateReader;
-  private readonly pins = new Map<number, Pin>();
+  private readonly pinnedStates = new Map<number, PinnedState>();
 
   constructor(group: Group, clock: Clock, openReader: () => StateReader) {
     this.group = group;
@@ -37,21 +43,21 @@ export class Pins {
     this.openReader = openReader;
   }
 
-  /** Pins a state that has all changes which were confirmed before. It replaces an earlier one of this backup. */
+  /** PinnedStates a state that includes all previously acknowledged changes. Replaces any earlier state of the same backup. */
   pin(backupId: number, done: (state: BackedUpState | Failure) => void): void {
-    const { group, pins } = this;
-    if (!pins.has(backupId) && pins.size >= MAX_PINS) {
+    const { group, pinnedStates } = this;
+    if (!pinnedStates.has(backupId) && pinnedStates.size >= MAX_PINNED_STATES) {
       done(TOO_MANY);
       return;
     }
-    const pin = pins.get(backupId) ?? { reader: this.openReader(), index: undefined, idle: undefined };
-    pins.set(backupId, pin);
+    const pin = pinnedStates.get(backupId) ?? { reader: this.openReader(), index: undefined, idle: undefined };
+    pinnedStates.set(backupId, pin);
     pin.index = undefined;
     this.keep(backupId, pin);
     group.readIndex({
       refused: () => done(NOT_LEADING),
       readable: () => {
-        if (pins.get(backupId) !== pin) return done(RELEASED);
+        if (pinnedStates.get(backupId) !== pin) return done(RELEASED);
         pin.reader.pin((state) => {
           if (isFailure(state)) return done(state);
           pin.index = state.index;
@@ -62,28 +68,28 @@ export class Pins {
   }
 
   page({ backupId, index, from }: BackupPageRequestProto, done: (page: BackupPageProto | Failure) => void): void {
-    const pin = this.pins.get(backupId);
+    const pin = this.pinnedStates.get(backupId);
     if (pin?.index !== index) {
       done(RELEASED);
       return;
     }
     this.keep(backupId, pin);
-    // A delayed repetition of `pin` may have replaced the state meanwhile.
+    // A delayed retry of `pin` may have replaced the state in the meantime.
     pin.reader.page(from, (page) => done(pin.index === index ? page : RELEASED));
   }
 
   release(backupId: number): void {
-    const pin = this.pins.get(backupId);
-    this.pins.delete(backupId);
+    const pin = this.pinnedStates.get(backupId);
+    this.pinnedStates.delete(backupId);
     pin?.idle?.cancel();
     pin?.reader.close();
   }
 
   close(): void {
-    for (const backupId of [...this.pins.keys()]) this.release(backupId);
+    for (const backupId of [...this.pinnedStates.keys()]) this.release(backupId);
   }
 
-  private keep(backupId: number, pin: Pin): void {
+  private keep(backupId: number, pin: PinnedState): void {
     pin.idle?.cancel();
     pin.idle = this.clock.setTimer(IDLE_MS, () => this.release(backupId));
   }

@@ -4,14 +4,20 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager } from '../../blocks/index.js';
 import type { FindBlocksRequestProto, LeavingRequestProto } from '../../generated/federation.js';
 import type { EntryPage } from '../../generated/mounts.js';
-import { type StorageRef, UNITS_PER_STORAGE } from '../../namespace/index.js';
+import { INDEXES_PER_STORAGE, type StorageRef } from '../../namespace/index.js';
 
-/** The positions of the blocks that this group has, also for files that it is importing. Its map must be complete. */
+/**
+ * The positions, in the request, of the blocks that this nameservice has, including blocks being imported. The block
+ * map must be complete.
+ */
 export function blocksHere({ pool }: BlockManager, { ids }: FindBlocksRequestProto): number[] {
   return [...ids.keys()].filter((at) => pool.has(ids[at] as BlockId));
 }
 
-/** The positions of the datanodes that this group needs, or has not been asked to take out of service in the same way. */
+/**
+ * The positions, in the request, of the datanodes that this nameservice still needs, or that are not leaving service
+ * here in the same way.
+ */
 export function datanodesNeeded({ pool, datanodes }: BlockManager, request: LeavingRequestProto): number[] {
   return request.datanodes.flatMap(({ uuid, isMaintenance, isAlive }, at) => {
     const datanode = datanodes.get(uuid);
@@ -22,14 +28,14 @@ export function datanodesNeeded({ pool, datanodes }: BlockManager, request: Leav
 }
 
 /**
- * Refuses a page with replicas on datanodes that have not registered here. It waits for a short time for any of them, and
- * without end if a block would have no replica.
+ * Rejects a page with replicas on datanodes that have not registered with this nameservice. The page is rejected for a
+ * short time for any such datanode, and indefinitely if a block would have no known replica.
  */
 export function checkDatanodesKnown({ pool }: BlockManager, page: EntryPage, nowMs: number): Failure | undefined {
-  // An internal block that has failed has no datanode.
+  // A failed internal block has no datanode.
   const unknown = new Set(page.storages.filter((storage) => storage.datanodeUuid !== '' && !pool.knows(storage)));
   if (unknown.size === 0) return undefined;
-  const storageOf = (replica: number) => page.storages[Math.floor(replica / UNITS_PER_STORAGE)] as StorageRef;
+  const storageOf = (replica: number) => page.storages[Math.floor(replica / INDEXES_PER_STORAGE)] as StorageRef;
   const [lost] =
     page.entries
       .flatMap(({ inode }) => inode?.blocks ?? [])
@@ -41,13 +47,13 @@ export function checkDatanodesKnown({ pool }: BlockManager, page: EntryPage, now
     awaited &&
     failure(
       'RetriableException',
-      `The datanode ${awaited.datanodeUuid} has not registered with the nameservice that shall get its blocks. If that ` +
-        'lasts, see in its log why it cannot reach these namenodes',
+      `The datanode ${awaited.datanodeUuid} has not registered with the destination nameservice. If this persists, ` +
+        'check its log for why it cannot reach those namenodes',
     )
   );
 }
 
-/** Refuses to begin a federation while a datanode cannot serve one. */
+/** Refuses to create a federation while any live datanode does not support federation. */
 export function checkDatanodesFederate(blocks: Pick<BlockManager, 'datanodeReport'>): Failure | undefined {
   const names = blocks
     .datanodeReport('LIVE')
