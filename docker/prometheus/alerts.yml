@@ -8,7 +8,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'No namenode leads. Clients cannot change anything.'
+          summary: 'No namenode is the leader. Clients cannot write.'
           action: 'Run "rfs haadmin -status" and start the members that are unreachable.'
           runbook: docs/guides/emergencies/checklist.md
       - alert: RfsFederationNameserviceSilent
@@ -16,32 +16,32 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'A nameservice of the federation has no leader. Its files cannot be used.'
-          action: '"rfs federation status" names it, unless it is the root group. Start its namenodes.'
+          summary: 'A nameservice of the federation has no leader. Its files are unavailable.'
+          action: '"rfs federation status" shows which one, unless it is the root group. Start its namenodes.'
           runbook: docs/guides/emergencies/checklist.md
       - alert: RfsFederationAdvice
         expr: max(rfs_federation_advice) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: 'The controller of the federation has advice that nobody follows.'
-          action: '"rfs federation status" shows it.'
+          summary: 'The federation controller has advice that has not been applied.'
+          action: '"rfs federation status" shows the advice.'
           runbook: docs/guides/emergencies/checklist.md
       - alert: RfsNamenodeDown
         expr: up{job="rfs-namenode"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: 'The namenode {{ $labels.instance }} does not answer.'
-          action: 'Look at the end of its log and start it again. Until then, do not stop another namenode.'
+          summary: 'The namenode {{ $labels.instance }} does not respond.'
+          action: 'Check the end of its log, and restart it. Until then, do not stop another namenode.'
           runbook: docs/guides/emergencies/symptoms.md#namenodes-and-journal-nodes
       - alert: RfsSafeMode
         expr: rfs_safe_mode == 1 and on (instance) rfs_raft_is_leader == 1
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: 'The file system has been in safe mode for 15 minutes. Clients cannot change anything.'
-          action: '"rfs doctor" says why. Usually, start the datanodes that are down.'
+          summary: 'The file system has been in safe mode for 15 minutes. Clients cannot write.'
+          action: '"rfs doctor" shows the cause. The usual remedy is to start the datanodes that are down.'
           runbook: docs/guides/emergencies/checklist.md
       - alert: RfsUserThrottled
         expr: max(rfs_throttled_users) > 0
@@ -49,7 +49,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A user has been throttled for a day.'
-          action: '"rfs throttle" names them. If the cause is gone, run "rfs throttle USER off".'
+          action: '"rfs throttle" lists the throttled users. If the cause is resolved, run "rfs throttle USER off".'
           runbook: docs/guides/operations/fairness.md#throttle-a-user
       - alert: RfsNamenodeBehind
         expr: >-
@@ -59,28 +59,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The namenode {{ $labels.instance }} is {{ $value }} changes behind the others.'
-          action: 'Look at its disk and its processor. If its state is being copied, wait.'
-          runbook: docs/guides/operations/namenodes.md#what-to-expect
+          action: 'Check its disk and CPU. If it is fetching a snapshot, wait.'
+          runbook: docs/guides/operations/namenodes.md#failover-and-behavior-during-failures
       - alert: RfsDiskSilent
         expr: rfs_disk_stall_seconds > 5
         labels: { severity: critical }
         annotations:
-          summary: 'The disk of the namenode {{ $labels.instance }} has not answered for {{ $value | humanizeDuration }}.'
+          summary: 'The disk of the namenode {{ $labels.instance }} has been unresponsive for {{ $value | humanizeDuration }}.'
           action: 'Check the disk or replace it. Other namenodes continue.'
-          runbook: docs/guides/operations/namenodes.md#what-to-expect
+          runbook: docs/guides/operations/namenodes.md#failover-and-behavior-during-failures
       - alert: RfsNameDirectoryFailed
         expr: rfs_name_directories_failed > 0
         labels: { severity: warning }
         annotations:
-          summary: 'A name directory of {{ $labels.instance }} has failed and gets no more changes.'
+          summary: 'A name directory of {{ $labels.instance }} has failed and is no longer written.'
           action: 'Repair or replace its disk, and restart the node.'
-          runbook: docs/guides/emergencies/lost-disk.md#one-of-several-name-directories
+          runbook: docs/guides/emergencies/lost-disk.md#replace-a-redundant-name-directory
       - alert: RfsStoreUnavailable
         expr: rfs_store_available == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'The namenode {{ $labels.instance }} cannot use the store of the namespace. Calls that need it wait.'
+          summary: 'The namenode {{ $labels.instance }} cannot reach the remote store. Requests that need the store are blocked.'
           action: '"rfs doctor" shows the error. Start the servers of rfs.store, or repair the network to them.'
           runbook: docs/guides/clusters/stores.md#when-the-store-fails
       - alert: RfsStoreBehind
@@ -88,8 +88,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Changes pile up in the namenode {{ $labels.instance }}, because the store does not take them fast enough.'
-          action: 'Look at the disks and the load of the servers of rfs.store.'
+          summary: 'The write buffer of the namenode {{ $labels.instance }} is filling up because the remote store is too slow.'
+          action: 'Check the disks and the load of the servers of rfs.store.'
           runbook: docs/guides/clusters/stores.md#when-the-store-fails
       - alert: RfsBackupOld
         expr: min(rfs_backup_age_seconds) > 2 * max(rfs_backup_interval_seconds)
@@ -97,22 +97,22 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'No backup of the namespace has succeeded for more than two intervals.'
-          action: '"rfs doctor" shows the cause. Check that rfs.backup.dir has room, and that safe mode is off.'
-          runbook: docs/guides/emergencies/disaster-recovery.md#backups-by-themselves
+          action: '"rfs doctor" shows the cause. Check that rfs.backup.dir has free space, and that safe mode is off.'
+          runbook: docs/guides/emergencies/disaster-recovery.md#scheduled-backups
       - alert: RfsPoliciesOld
         expr: rfs_policies_age_seconds > 10 * rfs_policies_interval_seconds
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The namenode {{ $labels.instance }} has got no access policies in ten polls, so changes have no effect.'
+          summary: 'The namenode {{ $labels.instance }} has failed to fetch the access policies in ten polls, so policy changes have no effect.'
           action: '"rfs doctor" shows the cause. Check Ranger Admin, or rfs.ranger.policy.file.'
-          runbook: docs/guides/security/ranger.md#when-something-fails
+          runbook: docs/guides/security/ranger.md#when-policies-cannot-be-loaded
       - alert: RfsJournalSlow
         expr: histogram_quantile(0.99, rate(rfs_journal_sync_seconds_bucket[5m])) > 0.25
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The journal of {{ $labels.instance }} needs up to {{ $value | humanizeDuration }} to write a change.'
+          summary: 'The journal of {{ $labels.instance }} takes up to {{ $value | humanizeDuration }} to write a change.'
           action: 'Give the name directory a faster disk, or a disk that no other program uses.'
           runbook: docs/guides/operations/monitoring.md
       - alert: RfsChangesRefused
@@ -120,23 +120,23 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} refuses changes because too many are waiting.'
-          action: 'Look for a slow disk of the journal, and for the busiest users in the console.'
+          summary: '{{ $labels.instance }} rejects changes because too many are queued.'
+          action: 'Check for a slow journal disk, and find the busiest users in the console.'
           runbook: docs/guides/operations/monitoring.md
       - alert: RfsCallsSentBack
         expr: rate(rfs_calls_without_leader_total[5m]) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} finds no leader for the calls of its clients.'
+          summary: '{{ $labels.instance }} cannot reach a leader for client requests.'
           action: 'Check the network between the namenodes and run "rfs haadmin -status".'
-          runbook: docs/guides/operations/namenodes.md#what-to-expect
+          runbook: docs/guides/operations/namenodes.md#failover-and-behavior-during-failures
       - alert: RfsAuditLinesLost
         expr: increase(rfs_audit_lines_lost_total[10m]) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} could not write {{ $value | humanize }} lines of its audit log.'
-          action: 'Make space on the disk of the audit log, or move the log to a faster disk.'
+          action: 'Free space on the disk of the audit log, or move the log to a faster disk.'
           runbook: docs/guides/operations/monitoring.md#audit-log
   - name: rfs-blocks
     rules:
@@ -146,7 +146,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} blocks have no good replica, or too few internal blocks of a block group. Their files cannot be read.'
-          action: 'Start the datanodes that are down, with their old directories. "rfs fsck / --explain" names the files and datanodes.'
+          action: 'Start the datanodes that are down, with their original directories. "rfs fsck / --explain" names the files and datanodes.'
           runbook: docs/guides/emergencies/checklist.md
       - alert: RfsBlocksInDanger
         expr: rfs_blocks_highest_priority > 0 and on (instance) rfs_raft_is_leader == 1
@@ -154,15 +154,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} blocks have had only one replica, or no spare internal block, for 30 minutes.'
-          action: 'Start datanodes that are down, or add new ones. "rfs dfsadmin -metasave" lists the blocks that wait.'
+          action: 'Start datanodes that are down, or add new ones. "rfs dfsadmin -metasave" lists the under-replicated blocks.'
           runbook: docs/guides/emergencies/checklist.md
       - alert: RfsBlocksCorrupt
         expr: rfs_blocks_corrupt + rfs_block_groups_parity_mismatch > 0 and on (instance) rfs_raft_is_leader == 1
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} blocks have had corrupt replicas or wrong parity for an hour. Usually replicas are replaced within minutes.'
-          action: '"rfs fsck / --explain" names them and the next step.'
+          summary: '{{ $value }} blocks have had corrupt replicas or wrong parity for an hour. Corrupt replicas are normally replaced within minutes.'
+          action: '"rfs fsck / --explain" lists the blocks and the remedy.'
           runbook: docs/guides/emergencies/checklist.md
       - alert: RfsSpaceLow
         expr: rfs_remaining_bytes / rfs_capacity_bytes < 0.1 and on (instance) rfs_raft_is_leader == 1
@@ -171,14 +171,14 @@ groups:
         annotations:
           summary: 'Only {{ $value | humanizePercentage }} of the space is free.'
           action: 'Delete files, empty the trash, or add datanodes and run "rfs balancer".'
-          runbook: docs/guides/emergencies/symptoms.md#the-cluster-fills-up
+          runbook: docs/guides/emergencies/symptoms.md#the-cluster-is-running-out-of-space
       - alert: RfsLifecycleFails
         expr: increase(rfs_lifecycle_failures_total[2h]) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Lifecycle rules could not remove {{ $value | humanize }} files.'
           action: 'The log of {{ $labels.instance }} has the cause.'
-          runbook: docs/guides/data/lifecycle.md#whose-rights
+          runbook: docs/guides/data/lifecycle.md#permissions-and-failures
   - name: rfs-datanodes
     rules:
       - alert: RfsDatanodeDown
@@ -186,8 +186,8 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: 'The datanode {{ $labels.instance }} does not answer.'
-          action: 'Look at the end of its log and start it again. Its blocks are copied from other datanodes meanwhile.'
+          summary: 'The datanode {{ $labels.instance }} does not respond.'
+          action: 'Check the end of its log, and restart it. Meanwhile, its blocks are re-replicated from other datanodes.'
           runbook: docs/guides/emergencies/symptoms.md#a-datanode-is-dead
       - alert: RfsVolumeFailed
         expr: rfs_datanode_volumes_failed > 0
@@ -195,7 +195,7 @@ groups:
         annotations:
           summary: '{{ $value }} volumes of the datanode {{ $labels.instance }} have failed.'
           action: 'Replace the disk that its log names, and restart the datanode.'
-          runbook: docs/guides/emergencies/lost-disk.md#a-disk-of-a-datanode
+          runbook: docs/guides/emergencies/lost-disk.md#replace-a-datanode-disk
       - alert: RfsDatanodeFull
         expr: rfs_datanode_available_bytes / rfs_datanode_capacity_bytes < 0.05
         for: 15m
@@ -208,7 +208,7 @@ groups:
         expr: increase(rfs_datanode_scan_damaged_total[1h]) + increase(rfs_datanode_corrupt_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value | humanize }} replicas on {{ $labels.instance }} are damaged. Good copies replace them.'
+          summary: '{{ $value | humanize }} replicas on {{ $labels.instance }} are corrupt. They are re-replicated from good replicas.'
           action: 'If this happens again, the disk is failing: replace it.'
           runbook: docs/guides/emergencies/symptoms.md#a-replica-is-damaged
   - name: rfs-mirrors
@@ -219,8 +219,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The mirror {{ $labels.instance }} is down, skips entries, or is more than 15 minutes behind. A disaster would lose those changes.'
-          action: 'Read its output: it says why it has stopped, or why its rounds fail. If they are only slow, raise --bandwidth or --streams.'
-          runbook: docs/guides/clusters/mirror.md#when-it-stops
+          action: 'Check its output for the reason why it stopped or why its rounds fail. If the rounds are only slow, raise --bandwidth or --streams.'
+          runbook: docs/guides/clusters/mirror.md#when-the-mirror-exits-with-an-error
   - name: rfs-processes
     rules:
       - alert: RfsDaemonBusy
@@ -228,8 +228,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} has more work than its processor can do. Its clients wait.'
-          action: 'Look for other programs on the machine, and for the busiest users with rfs top. If cores are idle, raise rfs.datanode.workers or rfs.s3.workers.'
+          summary: '{{ $labels.instance }} is CPU-bound. Client requests are delayed.'
+          action: 'Check for other processes on the machine, and find the busiest users with rfs top. If cores are idle, raise rfs.datanode.workers or rfs.s3.workers.'
           runbook: docs/guides/operations/monitoring.md
       - alert: RfsFilesRunOut
         expr: process_open_fds{job=~"rfs-.*"} / process_max_fds > 0.8

@@ -5,11 +5,13 @@ import { backupOptions } from './settings.js';
 export const backup: Feature = {
   commands: {
     backup: {
-      summary: 'write the namespace of a running cluster to a file, or check such a file',
+      group: 'admin',
+      summary: 'back up the namespace of a running cluster, or verify a backup',
       load: async () => (await import('./command/backup.js')).backup,
     },
     restore: {
-      summary: 'prepare a stopped namenode from a backup, or after the others are lost, and show what is lost',
+      group: 'admin',
+      summary: 'restore a stopped namenode from a backup, or recover it after the loss of quorum',
       load: async () => (await import('./command/restore.js')).restore,
     },
   },

@@ -7,25 +7,25 @@ import { checkBackup } from '@rfs/namenode/node';
 
 const OWNER_ONLY = 0o600;
 
-/** A sync of more bytes at once would hold up a journal on the same disk. */
+/** Bytes written between syncs. A larger sync would stall a journal on the same disk. */
 const SYNC_BYTES = 4 << 20;
 
-/** The end of the name of a backup that is being written. */
+/** The file name suffix of a backup that is being written. */
 export const UNFINISHED = '.part';
 
 /**
- * Writes a backup into a file that only its owner may read. The file gets its name when it is complete, checked and durable, so
- * a failure leaves an earlier backup of this name as it is. A symbolic link stays.
+ * Writes a backup to a file that only its owner may read. The file is renamed into place once it is complete, verified
+ * and durable, so a failure leaves an earlier backup of the same name intact. A symbolic link is preserved.
  */
 export async function saveBackup(path: string, bytes: AsyncIterable<Uint8Array>): Promise<BackupSummary> {
   if ((await unlessAbsent(stat(path), undefined))?.isFile() === false)
-    throw new StartRefused(`${path} is not a regular file. Name a file, or "-" for standard output`);
+    throw new StartRefused(`${path} is not a regular file. Specify a file, or "-" for standard output`);
   const place = await unlessAbsent(realpath(path), path);
   const unfinished = `${place}.${process.pid}${UNFINISHED}`;
   const file = await open(unfinished, 'wx', OWNER_ONLY);
   try {
     let unsyncedBytes = 0;
-    const summary = await checkBackup('the answer of the namenode', bytes, async (piece) => {
+    const summary = await checkBackup("the namenode's response", bytes, async (piece) => {
       await file.appendFile(piece);
       unsyncedBytes += piece.length;
       if (unsyncedBytes < SYNC_BYTES) return;

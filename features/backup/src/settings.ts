@@ -5,7 +5,7 @@ export const backupOptions = {
   backupDir: optional({
     key: 'rfs.backup.dir',
     type: types.text(),
-    help: 'The directory in which the leader keeps backups of all nameservices. Without it, none is taken by itself.',
+    help: 'Directory in which the leader keeps backups of all nameservices. If unset, no automatic backups are taken.',
   }),
   backupIntervalMs: option({
     key: 'rfs.backup.interval',
@@ -17,6 +17,6 @@ export const backupOptions = {
     key: 'rfs.backup.keep',
     type: types.integer(1),
     default: '8',
-    help: 'How many backups stay in rfs.backup.dir. An older one is removed only after a new one is complete.',
+    help: 'Number of backups to keep in rfs.backup.dir. An older backup is removed only after a new one is complete.',
   }),
 };

@@ -4,7 +4,10 @@ import type { ClusterState } from './cluster-state.js';
 import { proposeMembers } from './members.js';
 import { proposeMoves } from './moves.js';
 
-/** Turns proposals into advice when their problems have lasted. A new leader begins to count again, which only delays advice. */
+/**
+ * Turns a proposal into advice once its problem has persisted for `holdMs`. A new leader restarts the timers, which
+ * only delays advice.
+ */
 export class Advisor {
   private since = new Map<string, number>();
 

@@ -22,19 +22,19 @@ export interface ClusterState {
   readonly federation: Federation;
   /** By nameservice. */
   readonly loads: readonly RfsNameserviceLoadProto[];
-  /** The moves of the table, and those that were refused before they got there. */
+  /** The moves in the mount table, and those that were refused before they were recorded in it. */
   readonly moves: readonly PastMove[];
-  /** That of the last round. */
+  /** The advice of the previous round. */
   readonly advice: readonly RfsAdviceProto[];
-  /** The number of spares that wait. */
+  /** The number of unassigned spare namenodes. */
   readonly spares: number;
   /** The nameservices that were just given a spare, and may not have reported it yet. */
   readonly expecting: ReadonlySet<string>;
 }
 
-/** What would be right if the present load lasted. */
+/** A recommendation that becomes advice if the current load persists. */
 export interface Proposal extends Omit<RfsAdviceProto, 'id'> {
-  /** The problem. It stays the same when another move becomes the best one. */
+  /** Identifies the problem. It stays the same when another move becomes the best remedy. */
   readonly topic: string;
   /** How long the problem must last. */
   readonly holdMs: number;

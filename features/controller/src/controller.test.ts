@@ -12,7 +12,7 @@ import { Controller } from './controller.js';
 const HOST: ControlDeps['host'] = {
   busyMs: () => 0,
   term: () => 1,
-  standingOf: () => ({ votes: true, answers: true }),
+  standingOf: () => ({ votes: true, isResponsive: true }),
   release: () => assert.fail('there is no spare'),
 };
 
@@ -62,7 +62,7 @@ test('by default the controller only advises, leaves out what cannot move, and s
   const request = { id: advice[0]?.id ?? '' };
   assert.equal(federation.call('rfsFollowAdvice', request, { user: 'alice' }).refusal?.code, 'AccessControlException');
   assert.equal(federation.call('rfsFollowAdvice', request).refusal, undefined);
-  assert.match(federation.call('rfsFollowAdvice', request).refusal?.message ?? '', /no longer gives this advice/);
+  assert.match(federation.call('rfsFollowAdvice', request).refusal?.message ?? '', /advice is no longer current/);
   federation.settle();
   assert.deepEqual(
     [federation.table.ownerOf(['free', 'b']), federation.table.sharedAt(['free'])?.isAutomatic],

@@ -60,26 +60,27 @@ export class Controller implements FederationController {
     return { root: (this.nameservices[ROOT_GROUP] as Nameservice).members, assignment: this.spares.announced(spare) };
   }
 
-  /** Does what a piece of the present advice says. A move runs in the background. */
+  /** Executes one item of the current advice. A move runs in the background. */
   *follow(adviceId: string, user: string): Task<void> {
     const { coordinator, logger } = this.deps;
     const advice = this.advice.find(({ id, canBeFollowed }) => id === adviceId && canBeFollowed);
-    if (advice === undefined) throw illegal('The controller no longer gives this advice, or cannot follow it');
+    if (advice === undefined) throw illegal('This advice is no longer current, or cannot be applied');
     this.advice = this.advice.filter((each) => each !== advice);
     const { kind, nameservice, target, action, reason } = advice;
     const number = this.nameservices.findIndex(({ name }) => name === nameservice);
     const move = moveOf(advice, user);
     if (move !== undefined) yield* coordinator.move(move);
     else if (kind === Kind.RELEASE_SPARE)
-      yield* coordinator.groups.ask(this.nameservices[number] as Nameservice, 'releaseSpare', {
+      yield* coordinator.groups.request(this.nameservices[number] as Nameservice, 'releaseSpare', {
         name: target as string,
       });
     else {
       const contacts = (this.nameservices[number] as Nameservice).members.map(({ peer }) => peer);
       const groupId = this.deps.survey.groupIdOf(number) as string;
-      if (!this.spares.give({ nameservice, groupId, contacts, replaces: target })) throw illegal('No spare waits');
+      if (!this.spares.give({ nameservice, groupId, contacts, replaces: target }))
+        throw illegal('No spare is available');
     }
-    logger.info('the controller follows its advice', { action, reason, by: user });
+    logger.info('the controller is applying its advice', { action, reason, by: user });
   }
 
   private get nameservices(): readonly Nameservice[] {
@@ -120,7 +121,7 @@ export class Controller implements FederationController {
     const result = yield* settle(this.follow(advice.id, CONTROLLER));
     this.isActing = false;
     if (!isFailure(result)) return;
-    logger.warn('the controller cannot follow its advice', { action: advice.action, reason: result.message });
+    logger.warn('the controller cannot apply its advice', { action: advice.action, reason: result.message });
     const move = moveOf(advice, CONTROLLER);
     if (move === undefined || result.code === 'RetriableException') return;
     this.refused = [...this.refused, { ...move, state: MoveState.FAILED, endedMs: clock.nowMs() }].slice(

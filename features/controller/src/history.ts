@@ -6,9 +6,9 @@ import type { ClusterState, PastMove } from './cluster-state.js';
 // they hold across a failover.
 /** After any move, until the load reports show its effect. */
 const COOL_DOWN = 4;
-/** Until the controller touches again what it has moved. */
+/** Before the controller may undo one of its own moves. */
 const REST = 60;
-/** Until it touches what an operator has moved, or what has failed or was cancelled. */
+/** Before the controller may undo an operator's move, or retry a failed or cancelled move. */
 export const DAY = 1440;
 
 export function isCoolingDown({ moves, settings, nowMs }: ClusterState): boolean {

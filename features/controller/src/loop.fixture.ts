@@ -44,7 +44,10 @@ export class Loop {
   constructor(count: number) {
     const nameservices = Array.from({ length: count }, (_, at) => ({ name: `ns${at + 1}`, members: [] }));
     const directories = [{ id: 1, parent: 0, name: '', ranges: [wholeRange(0)] }];
-    this.federation = new Federation({ epoch: 1, nameservices, directories, moves: [] }, Federation.empty('ns1').part);
+    this.federation = new Federation(
+      { epoch: 1, nameservices, directories, moves: [] },
+      Federation.empty('ns1').participation,
+    );
     this.popularities = nameservices.map(() => new Popularity());
   }
 
@@ -82,7 +85,7 @@ export class Loop {
     const state = this.failing.has(request.path) ? MoveState.FAILED : MoveState.DONE;
     this.moves.push({ ...request, state, endedMs: this.nowMs });
     if (state === MoveState.FAILED) return;
-    const { table, part } = this.federation;
+    const { table, participation: part } = this.federation;
     const directories = table.directories.map((directory) => ({ ...directory }));
     let top = directories[0] as MountedDirectory;
     let above = 0;

@@ -21,18 +21,18 @@ function proposed(changed: Partial<RfsMemberLoadProto>[], { spares = 1, changes 
 
 test('a member that has been dead for long enough gets one substitute', () => {
   assert.deepEqual(proposed([{}, {}, { deadMs: DEAD.deadMs - 1 }]), []);
-  assert.deepEqual(proposed([{}, {}, DEAD]), ['Replace nn3 of ns1 by a spare.']);
+  assert.deepEqual(proposed([{}, {}, DEAD]), ['Replace nn3 of ns1 with a spare.']);
   assert.deepEqual(proposed([{}, {}, DEAD], { expecting: 'ns1' }), []);
   const substitute = { votes: false, replaces: 'nn3' };
   assert.deepEqual(proposed([{}, {}, DEAD, substitute]), []);
-  assert.deepEqual(proposed([{}, {}, DEAD, { ...substitute, ...DEAD }]), ['Take the spare nn4 out of ns1.']);
+  assert.deepEqual(proposed([{}, {}, DEAD, { ...substitute, ...DEAD }]), ['Remove the spare nn4 from ns1.']);
 });
 
 test('without a spare, a busy reader makes room for a vote', () => {
   const busy = { cpu: 1 };
   assert.deepEqual(proposed([busy, busy, DEAD, { ...READER, ...busy }], { spares: 0 }), [
     'Start nn3 of ns1 again, or start a spare.',
-    'Take the spare nn4 out of ns1.',
+    'Remove the spare nn4 from ns1.',
   ]);
 });
 

@@ -1,7 +1,10 @@
 import { RfsAdviceKindProto as Kind, type RfsGroupFactsProto, type RfsMemberLoadProto } from '@rfs/protocol/messages';
 import { type ClusterState, type Proposal, percent } from './cluster-state.js';
 
-/** A group gets a reader above the first share of CPU, and loses one if the rest would stay under the second. */
+/**
+ * A group gains a reader above `ADD_READER_CPU` average CPU usage, and loses one if the remaining namenodes would stay
+ * below `REMOVE_READER_CPU`.
+ */
 const ADD_READER_CPU = 0.95;
 const REMOVE_READER_CPU = 0.85;
 /** A reader has to copy the whole state, so it is taken away only after this many times the stabilization window. */
@@ -13,20 +16,28 @@ interface Reporting {
   readonly facts: RfsGroupFactsProto;
 }
 
-/** Dead members that spares should replace, and more or fewer readers. A group without a leader cannot change its members. */
+/**
+ * Proposes to replace dead members with spares, and to add or remove readers. Groups without a leader are skipped,
+ * because they cannot change their members.
+ */
 export function proposeMembers(clusterState: ClusterState): Proposal[] {
   const groups = clusterState.loads.flatMap(({ name, calls, facts, silentMs }) =>
     facts === undefined || silentMs !== undefined || clusterState.expecting.has(name) ? [] : [{ name, calls, facts }],
   );
   const repairs = groups.flatMap((group) => repair(clusterState, group));
   const isSpareNeeded = repairs.some(({ kind }) => kind === Kind.REPLACE_MEMBER);
-  // A vote counts more than a reader.
+  // Replacing a voter takes priority over keeping a reader, so a reader's spare is released.
   const lender = isSpareNeeded && clusterState.spares === 0 ? groups.find(liveReader) : undefined;
   if (lender !== undefined) {
     const reader = liveReader(lender) as RfsMemberLoadProto;
     return [
       ...repairs,
-      release(lender, reader, 'It is needed to replace a dead member.', clusterState.settings.stabilizationWindowMs),
+      release(
+        lender,
+        reader,
+        'The spare is needed to replace a dead member.',
+        clusterState.settings.stabilizationWindowMs,
+      ),
     ];
   }
   return isSpareNeeded ? repairs : [...repairs, ...groups.flatMap((group) => readers(clusterState, group))];
@@ -36,12 +47,12 @@ function repair({ settings, spares }: ClusterState, group: Reporting): Proposal[
   const { name, facts } = group;
   return facts.members.flatMap((member): Proposal[] => {
     if (member.deadMs === undefined || member.deadMs < settings.deadMemberMs) return [];
-    const reason = `${member.name} has not answered for ${Math.round(member.deadMs / 1000)} s.`;
+    const reason = `${member.name} has not responded for ${Math.round(member.deadMs / 1000)} s.`;
     if (member.isReader || member.replaces !== undefined) return [release(group, member, reason, 0)];
     if (!member.votes || facts.members.some(({ replaces }) => replaces === member.name)) return [];
     const action =
       spares > 0
-        ? `Replace ${member.name} of ${name} by a spare.`
+        ? `Replace ${member.name} of ${name} with a spare.`
         : `Start ${member.name} of ${name} again, or start a spare.`;
     const advice = { kind: Kind.REPLACE_MEMBER, nameservice: name, target: member.name, action, reason };
     return [{ ...advice, canBeFollowed: spares > 0, topic: `dead ${name} ${member.name}`, holdMs: 0 }];
@@ -64,7 +75,7 @@ function readers({ settings, spares }: ClusterState, group: Reporting): Proposal
     {
       kind: Kind.ADD_READER,
       nameservice: name,
-      action: spares > 0 ? `Give ${name} a spare as a reader.` : `Start a spare, so that ${name} can get a reader.`,
+      action: spares > 0 ? `Add a spare to ${name} as a reader.` : `Start a spare, so that ${name} can get a reader.`,
       reason: `Its namenodes use ${percent(total / namenodes.length)} of their CPU, mostly for reads.`,
       canBeFollowed: spares > 0,
       topic: `readers ${name} ${namenodes.length}`,
@@ -82,7 +93,7 @@ function release({ name }: Reporting, member: RfsMemberLoadProto, reason: string
     kind: Kind.RELEASE_SPARE,
     nameservice: name,
     target: member.name,
-    action: `Take the spare ${member.name} out of ${name}.`,
+    action: `Remove the spare ${member.name} from ${name}.`,
     reason,
     canBeFollowed: true,
     topic: `release ${name} ${member.name}`,

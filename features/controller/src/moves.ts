@@ -6,22 +6,28 @@ import { RfsAdviceKindProto as Kind, type RfsSubtreeLoadProto } from '@rfs/proto
 import { type ClusterState, type Proposal, percent } from './cluster-state.js';
 import { DAY, isCoolingDown, mayTouch } from './history.js';
 
-// Shares of what a nameservice should have at most. It is split above 1. The gaps between them are the hysteresis.
-/** Below this it may get a subtree. */
+// Fractions of a nameservice's load limits. A nameservice above 1 is split. The gaps between the thresholds provide
+// hysteresis.
+/** A nameservice below this load may receive a subtree. */
 const ROOM = 0.8;
-/** A merge must leave it below this. */
+/** A merge must leave the destination below this load. */
 const MERGE_ROOM = 0.5;
-/** A mount point below this is cold and small. */
+/** A mount point below this load is a candidate for a merge. */
 const NEGLIGIBLE = 0.01;
 
-/** After a move, the busiest group that takes part must have at most this share of what the source had before. */
+/** After a move, the busiest participating group must have at most this fraction of the source's previous load. */
 const IMPROVED = 0.9;
-/** A leader with more CPU is overloaded, whatever the settings say, if it has at least `FEW_CALLS` of the most calls. */
+/**
+ * A leader above this CPU usage is overloaded regardless of the settings, if its call rate is at least `FEW_CALLS` of
+ * the limit.
+ */
 const BUSY_CPU = 0.8;
 const FEW_CALLS = 0.1;
-/** A spread directory cannot have quotas, and listing it asks all groups. So it must be this much better than a move. */
+/**
+ * A spread directory cannot have quotas, and listing it queries all groups. So it must be this much better than a move.
+ */
 const SPREAD_COST = 1.25;
-/** Deep directories live shorter, and more renames leave them. */
+/** The cost penalty per path level: deep directories are shorter-lived, and more renames cross their boundary. */
 const LEVEL_COST = 0.02;
 /** The advised move stays until another is clearly better. Otherwise it would change while an operator reads it. */
 const ADVISED_COST = 0.85;
@@ -39,7 +45,7 @@ interface Host extends Amounts {
   readonly subtrees: readonly RfsSubtreeLoadProto[];
 }
 
-/** A move, or without a target a spread. */
+/** A candidate subtree move or, without a target, a spread of the directory over all nameservices. */
 interface Split {
   readonly subtree: RfsSubtreeLoadProto;
   readonly target: Host | undefined;
@@ -49,9 +55,9 @@ interface Split {
 /** A split for each overloaded nameservice, the most overloaded first, and the merges. */
 export function proposeMoves(clusterState: ClusterState): Proposal[] {
   const hosts = hostsOf(clusterState);
-  // Every group gets a copy of a new mount point.
+  // Every group must be available, because each stores a copy of a new mount point.
   if (hosts.length < clusterState.federation.numbers.length) return [];
-  // Merges wait for a day, which a cool-down must not begin again.
+  // Keep proposing merges during a cool-down, so that their one-day hold time does not restart.
   if (isCoolingDown(clusterState))
     return merges(clusterState, hosts).map((merge) => ({ ...merge, holdMs: Number.POSITIVE_INFINITY }));
   const problems = hosts
@@ -73,7 +79,7 @@ function hostsOf({ loads, settings: { maxCalls, maxEntries } }: ClusterState): H
 
 function relieve(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): Proposal {
   const { settings } = clusterState;
-  const amount = (value: number): string => `${grouped(Math.round(value))} ${by === 'calls' ? 'calls a second' : by}`;
+  const amount = (value: number): string => `${grouped(Math.round(value))} ${by === 'calls' ? 'calls/s' : by}`;
   const limit =
     source.limits.calls < settings.maxCalls && by === 'calls'
       ? `its leader uses ${percent(source.cpu)} of its CPU`
@@ -86,7 +92,8 @@ function relieve(clusterState: ClusterState, hosts: readonly Host[], source: Hos
     const { path } = subtree;
     const move = {
       ...common,
-      // A group may be overloaded for good. Then noise must not make a move look right for a moment.
+      // A separate topic restarts the hold time. Otherwise brief noise could trigger a move in a permanently overloaded
+      // group.
       topic: `split ${common.topic}`,
       path,
       reason: `${problem} This subtree has ${amount(subtree[by])}.`,
@@ -106,12 +113,15 @@ function relieve(clusterState: ClusterState, hosts: readonly Host[], source: Hos
   }
   const most = source.subtrees.filter((subtree) => subtree[by] > source[by] / 2);
   const { path } = most.sort((a, b) => b.path.length - a.path.length)[0] ?? {};
-  const action = `Look at what uses ${path ?? source.name}.`;
-  const reason = `${problem} No move that the controller may make would divide that.`;
+  const action = `Check which clients use ${path ?? source.name}.`;
+  const reason = `${problem} No move that is available to the controller would divide this load.`;
   return { ...common, kind: Kind.REDUCE_LOAD, path, action, reason, canBeFollowed: false };
 }
 
-/** Each one lowers the highest load among the groups that take part. So under a steady load the moves come to an end. */
+/**
+ * The lowest-cost split of an overloaded nameservice. Every split lowers the highest load of the participating groups,
+ * so moves converge under a steady load.
+ */
 function bestSplit(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): Split | undefined {
   const { federation } = clusterState;
   const other = by === 'calls' ? 'entries' : 'calls';
@@ -134,7 +144,7 @@ function bestSplit(clusterState: ClusterState, hosts: readonly Host[], source: H
       const cost = highest * weight * (1 + LEVEL_COST * components.length);
       if (hasRoom && highest <= IMPROVED * source[by]) found.push({ subtree, target, cost });
     };
-    // The mount points below it would stay where they are.
+    // A subtree with nested mount points is not moved, because those would stay behind.
     if (federation.sharedAt(components)?.isUndivided !== false)
       for (const target of targets) consider(target, subtree, [[target, 1]]);
     if (spreadable(subtree)[by] > subtree[by] / 2) consider(undefined, spreadable(subtree), shares(source, targets));
@@ -163,7 +173,10 @@ function shares(source: Host, targets: readonly Host[]): [Host, number][] {
   );
 }
 
-/** The controller's mount points that were cold and small for a day, so that the night does not undo what the day needs. */
+/**
+ * Proposes to merge the controller's mount points that have been cold and small for a day. The long hold time prevents
+ * merges during nightly lulls.
+ */
 function merges(clusterState: ClusterState, hosts: readonly Host[]): Proposal[] {
   return [...clusterState.federation.shared.values()].flatMap((directory): Proposal[] => {
     const { parent, name, path, components, owners } = directory;
@@ -181,7 +194,7 @@ function merges(clusterState: ClusterState, hosts: readonly Host[]): Proposal[] 
         nameservice: target.name,
         path,
         action: `Merge ${path} into ${target.name}.`,
-        reason: 'It has been cold and small for a long time, and renames across a mount point are slow.',
+        reason: 'The directory has been cold and small for a long time, and renames across a mount point are slow.',
         canBeFollowed: true,
         topic: `cold ${directory.id}`,
         holdMs: DAY * clusterState.settings.stabilizationWindowMs,

@@ -2,16 +2,16 @@ import type { Clock } from '@rfs/base/env';
 import { REPORT_LIFETIME_MS } from '@rfs/namenode/federation';
 import type { AssignmentProto } from '@rfs/namenode/generated/load';
 
-/** A group that was given a spare gets no other for so long. By then it reports the first one. */
+/** After a group is assigned a spare, it gets no other for this long, which gives it time to report the first. */
 const JOIN_MS = 15_000;
 const MAX_SPARES = 1000;
 
-/** The spares that wait. They announce themselves every second, so a new leader needs to remember nothing. */
+/** The unassigned spare namenodes. They announce themselves every second, so a new leader needs no stored state. */
 export class Spares {
   private readonly clock: Clock;
   /** By name. */
   private readonly known = new Map<string, { readonly seenMs: number; assignment?: AssignmentProto }>();
-  /** By nameservice, when it was last given one. */
+  /** By nameservice: when it was last assigned a spare. */
   private readonly givenMs = new Map<string, number>();
 
   constructor(clock: Clock) {
@@ -30,7 +30,9 @@ export class Spares {
     return new Set([...this.givenMs].flatMap(([name, atMs]) => (nowMs - atMs < JOIN_MS ? [name] : [])));
   }
 
-  /** Returns the assignment once. If that answer is lost, the spare waits again, and the advice comes back. */
+  /**
+   * Returns the assignment once. If that response is lost, the spare keeps waiting, and the advice is generated again.
+   */
   announced(name: string): AssignmentProto | undefined {
     const { assignment } = this.known.get(name) ?? {};
     if (assignment !== undefined) this.known.delete(name);
@@ -39,7 +41,7 @@ export class Spares {
     return assignment;
   }
 
-  /** False if none waits. */
+  /** Assigns a spare. Returns false if none is available. */
   give(assignment: AssignmentProto): boolean {
     const spare = this.known.get(this.waiting[0] ?? '');
     if (spare === undefined) return false;

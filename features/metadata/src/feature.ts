@@ -5,7 +5,8 @@ import { queryOptions } from './settings.js';
 export const metadata: Feature = {
   commands: {
     meta: {
-      summary: 'the namespace as a table: export it to a file, or ask questions in SQL',
+      group: 'client',
+      summary: 'export namespace metadata as a table, or query it with SQL',
       load: async () => (await import('./command/index.js')).meta,
     },
   },

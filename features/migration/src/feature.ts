@@ -4,21 +4,24 @@ import type { Feature } from '@rfs/cli/contract';
 export const migration: Feature = {
   commands: {
     adopt: {
-      summary: 'move in from Apache HDFS: check, prepare, end the trial',
+      group: 'admin',
+      summary: 'migrate from Apache HDFS: check, prepare, finalize',
       load: async () => (await import('./command/index.js')).adopt,
     },
   },
   namenode: async () => (await import('./server/namenode.js')).namenode,
   namenodeFlags: {
     adopt: {
-      help: "first take the filesystem over from Apache's stopped namenodes, unless that has happened (docs/guides/clusters/moving-in.md)",
+      help:
+        'migrate the file system from the stopped Apache namenodes before starting, unless it is already migrated ' +
+        '(docs/guides/clusters/migration.md)',
       before: async (invocation) => (await import('./command/import.js')).adoptBeforeStart(invocation),
     },
     export: {
-      help: "do not start; write the namespace as an image from which Apache's namenode starts",
+      help: 'instead of starting, write the namespace as an image from which an Apache namenode can start (rollback)',
       instead: async (invocation) => (await import('./command/export.js')).exportCommand(invocation),
     },
-    force: { needs: 'export', help: 'go on although Apache may lose files, or be unable to read them' },
+    force: { needs: 'export', help: 'proceed even if Apache HDFS may lose files or be unable to read them' },
     'dry-run': { needs: 'export', help: 'only report what would be lost' },
     json: { needs: 'export', help: 'print the report as JSON' },
     layout: {

@@ -20,7 +20,7 @@ export async function checkMirrors(client: DfsClient, clock: Clock): Promise<rea
       const progress =
         state.complete === undefined ? `Its first round began ${age} ago` : `Its newest snapshot is ${age} old`;
       const text = `${root} is a mirror of ${state.source}. ${progress}${skipped > 0 ? `, and lacks entries: ${skipped}` : ''}.`;
-      const next = `Read the output of rfs mirror, or start it. To write to ${root}, run rfs mirror promote.`;
+      const next = `Check the output of rfs mirror, or start it. To write to ${root}, run rfs mirror promote.`;
       found.push(lagMs > BEHIND_MS || skipped > 0 ? advice(text, next) : fine(text));
     }
   } catch (error) {

@@ -4,7 +4,8 @@ import type { Feature } from '@rfs/cli/contract';
 export const mirror: Feature = {
   commands: {
     mirror: {
-      summary: 'keep a copy of a directory in another cluster, verify it, promote it, or go back',
+      group: 'admin',
+      summary: 'replicate a directory to another cluster: verify, promote, fail back',
       load: async () => (await import('./command/index.js')).mirror,
     },
   },

@@ -7,7 +7,7 @@ export const rangerOptions = {
   rangerService: optional({
     key: 'ranger.plugin.hdfs.service.name',
     type: types.text(),
-    help: 'The name of this filesystem in Ranger.',
+    help: 'The service name of this file system in Ranger.',
   }),
   rangerUrls: optional({
     key: 'ranger.plugin.hdfs.policy.rest.url',
@@ -18,19 +18,19 @@ export const rangerOptions = {
         return urls.every((url) => url !== undefined) ? urls : undefined;
       },
     },
-    help: 'The address of Ranger Admin. Of several, the next is asked when one fails.',
+    help: 'The address of Ranger Admin. If several are listed, the next is tried when one fails.',
   }),
   rangerUser: optional({
     key: 'ranger.plugin.hdfs.policy.rest.client.username',
     variable: 'RFS_RANGER_USER',
     type: types.text(),
-    help: 'The user for a basic login at Ranger Admin. Without it, a namenode with Kerberos uses its ticket.',
+    help: 'The user for basic authentication to Ranger Admin. If unset, a namenode with Kerberos uses its ticket.',
   }),
   rangerPassword: optional({
     key: 'ranger.plugin.hdfs.policy.rest.client.password',
     variable: 'RFS_RANGER_PASSWORD',
     type: types.text(),
-    help: 'The password of that user.',
+    help: 'The password for basic authentication to Ranger Admin.',
   }),
   rangerSslFile: optional({
     key: 'ranger.plugin.hdfs.policy.rest.ssl.config.file',
@@ -43,14 +43,14 @@ export const rangerOptions = {
     key: 'ranger.plugin.hdfs.policy.pollIntervalMs',
     type: types.duration('ms', 10),
     default: '30000',
-    help: 'How often the leader asks Ranger Admin, or reads rfs.ranger.policy.file.',
+    help: 'Interval at which the leader polls Ranger Admin or reads rfs.ranger.policy.file.',
   }),
   rangerFallback: optional({
     key: 'xasecure.add-hadoop-authorization',
     type: types.boolean(),
     help:
-      'Whether modes and ACLs decide what no policy does. Otherwise that is denied. By default false with Ranger Admin, ' +
-      'and true with rfs.ranger.policy.file.',
+      'Whether file modes and ACLs apply when no policy decides. Otherwise access is denied. By default false with ' +
+      'Ranger Admin, and true with rfs.ranger.policy.file.',
   }),
   rangerClusterName: option({
     key: 'ranger.plugin.hdfs.access.cluster.name',
@@ -74,32 +74,32 @@ export const rangerOptions = {
     key: 'ranger.plugin.hdfs.super.groups',
     type: types.list(),
     default: '',
-    help: 'The same for groups.',
+    help: 'Groups to which the policies allow every access. Their members do not become superusers of HDFS.',
   }),
   usesRangerGroups: option({
     key: 'ranger.plugin.hdfs.use.rangerGroups',
     type: types.boolean(),
     default: 'false',
-    help: 'Whether policies also see the groups that a user has in Ranger.',
+    help: 'Whether policy evaluation includes the groups that a user has in Ranger.',
   }),
   usesOnlyRangerGroups: option({
     key: 'ranger.plugin.hdfs.use.only.rangerGroups',
     type: types.boolean(),
     default: 'false',
-    help: 'Whether policies see only those groups.',
+    help: 'Whether policy evaluation uses only the groups that a user has in Ranger.',
   }),
   dropsPolicies: option({
     key: 'rfs.ranger.drop-policies',
     type: types.boolean(),
     default: 'false',
-    help: 'Whether a leader without a source of policies removes those in the log. Otherwise they stay in force.',
+    help: 'Whether a leader without a policy source removes the stored policies. Otherwise they stay in effect.',
   }),
   rangerAuditFile: optional({
     key: 'rfs.ranger.audit.file',
     type: types.text(),
     help:
-      "File for the decisions under policies, in Ranger's format. Each namenode needs its own. It is rolled as " +
-      'rfs.audit.file is.',
+      "Audit log for policy decisions, in Ranger's format. Each namenode needs its own file. It is rotated like " +
+      'rfs.audit.file.',
     scoped: true,
   }),
 };
@@ -118,21 +118,22 @@ export const rangerRules: readonly ConfigRule[] = [
     options: [rangerAuthorizer, policyFile, dropsPolicies],
     check: (config) =>
       [config.get(rangerAuthorizer), config.get(policyFile), config.get(dropsPolicies)].filter(Boolean).length > 1
-        ? 'at most one of these is expected'
+        ? 'set at most one of these'
         : undefined,
   },
   {
     options: [rangerAuthorizer, policyFile, userOptions.permissionsEnabled],
     check: (config) =>
       (config.get(rangerAuthorizer) || config.get(policyFile)) && !config.get(userOptions.permissionsEnabled)
-        ? 'policies have no effect while permissions are switched off'
+        ? 'policies have no effect while permission checking is disabled'
         : undefined,
   },
   {
     options: [rangerAuthorizer, rangerAuditFile],
     check: (config) =>
       config.get(rangerAuthorizer) && config.raw('xasecure.audit.is.enabled') === 'true' && !config.get(rangerAuditFile)
-        ? "xasecure.audit.is.enabled is true, but rfs writes Ranger's audit records only to a file; name one, and ship it"
+        ? "xasecure.audit.is.enabled is true, but rfs writes Ranger's audit records only to a file; configure one, and " +
+          'forward it with a log shipper'
         : undefined,
   },
 ];

@@ -9,7 +9,7 @@ export const remoteStore: Feature = {
   namenodeFlags: {
     'migrate-store': {
       takesValue: true,
-      help: 'do not start; copy the namespace to the store with this URL, or with "local" to the name directory',
+      help: 'instead of starting, copy the namespace to the store with this URL, or with "local" to the name directory',
       instead: async (invocation) => (await import('./command.js')).migrateStoreCommand(invocation),
     },
   },

@@ -5,19 +5,23 @@ import { tieringOptions } from './settings.js';
 export const tiering: Feature = {
   commands: {
     storagepolicies: {
-      summary: 'show and set the storage types for files, and tiering rules',
+      group: 'admin',
+      summary: 'manage storage policies and tiering rules',
       load: async () => (await import('./commands/storagepolicies.js')).storagepolicies,
     },
     lifecycle: {
-      summary: 'show and set the rules that expire old files and abandoned uploads',
+      group: 'admin',
+      summary: 'manage the rules that expire old files and incomplete uploads',
       load: async () => (await import('./commands/lifecycle.js')).lifecycle,
     },
     mover: {
-      summary: 'move replicas to the storage types of their policies',
+      group: 'daemon',
+      summary: 'move replicas to the storage types that their policies require',
       load: async () => (await import('./commands/mover.js')).mover,
     },
     storage: {
-      summary: 'compress and deduplicate the files below a path, and show what it saves',
+      group: 'admin',
+      summary: 'manage compression and deduplication, and show the space saved',
       load: async () => (await import('./commands/storage.js')).storage,
     },
   },

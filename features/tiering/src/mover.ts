@@ -19,7 +19,7 @@ import {
 export interface MoverCounts {
   movedReplicas: number;
   movedBytes: number;
-  /** Replicas that are on a wrong type, while no datanode can take them. */
+  /** Replicas on the wrong storage type for which no target datanode is available. */
   withoutTarget: number;
   failedMoves: number;
   /** The reason of the last replica that was not moved. */
@@ -36,7 +36,7 @@ interface Candidate {
   readonly freeBytes: Map<StorageType, number>;
 }
 
-/** The free space of the datanodes is asked for again after this time. */
+/** The free space of the datanodes is fetched again after this time. */
 const REPORTS_MS = 30_000;
 
 /**

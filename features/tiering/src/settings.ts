@@ -6,18 +6,18 @@ export const tieringOptions = {
     key: 'rfs.tiering.interval',
     type: types.duration('ms', 1000),
     default: '1h',
-    help: 'The time between two passes over the files below a directory with tiering or lifecycle rules.',
+    help: 'Interval between passes over the files below a directory with tiering or lifecycle rules.',
   }),
   tieringBytesPerSecond: option({
     key: 'rfs.tiering.bandwidth',
     type: types.size(1024),
     default: '32m',
-    help: 'The bytes per second that the leader reads when rules convert files. It reads each file and its copy.',
+    help: 'Read bandwidth limit of the leader for conversions by tiering rules, in bytes per second. The leader reads each file and its copy.',
   }),
   storageIntervalMs: option({
     key: 'rfs.storage.interval',
     type: types.duration('ms', 1000),
     default: '10m',
-    help: 'The time between two passes that compress and deduplicate the files which "rfs storage set" has marked.',
+    help: 'Interval between passes that compress and deduplicate the files marked by "rfs storage set".',
   }),
 };

@@ -1,4 +1,4 @@
-/** Bytes that are read one after the other. */
+/** A source of bytes that is read sequentially. */
 export interface ByteSource {
   /** Fills `into`. Returns the number of bytes, which is less only at the end. */
   fill(into: Uint8Array): Promise<number>;
@@ -46,7 +46,7 @@ export class StreamSource implements ByteSource {
     return filled;
   }
 
-  /** Ends the stream. Must be called also when not everything was read. */
+  /** Closes the stream. Must be called even if the stream was not read to its end. */
   async close(): Promise<void> {
     await this.pieces.return?.();
   }

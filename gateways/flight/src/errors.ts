@@ -1,7 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
 import { status } from './status.js';
 
-/** A request that cannot be answered, with the gRPC status that the client gets. */
+/** A request that cannot be served, with the gRPC status that the client gets. */
 export class FlightRefusal extends Error {
   override readonly name = 'FlightRefusal';
   readonly code: status;
@@ -12,12 +12,12 @@ export class FlightRefusal extends Error {
   }
 }
 
-/** The client has asked for something that makes no sense. */
+/** The refusal for an invalid request. */
 export function invalid(message: string): FlightRefusal {
   return new FlightRefusal(status.INVALID_ARGUMENT, message);
 }
 
-/** The request makes sense, but rfs cannot answer it correctly. */
+/** The refusal for a valid request that rfs cannot serve correctly. */
 export function unsupported(message: string): FlightRefusal {
   return new FlightRefusal(status.UNIMPLEMENTED, message);
 }
@@ -41,7 +41,7 @@ const STATUS_OF: Readonly<Record<string, status>> = {
   DSQuotaExceededException: status.RESOURCE_EXHAUSTED,
 };
 
-/** What a client is told about an error. `expected` is false for bugs. */
+/** The status that a client gets for an error. `expected` is false for bugs. */
 export function statusOf(error: unknown): {
   readonly code: status;
   readonly details: string;

@@ -5,7 +5,7 @@ import { type TableRequest, writeCommand } from './requests/index.js';
 import { type FilterEngine, neededColumns, Selector } from './selection/index.js';
 
 /**
- * Paths below this one are tables of the namespace. HDFS keeps such names for itself, so there is no real directory.
+ * Paths below this one are tables of the namespace. HDFS reserves such names, so there is no real directory.
  * `/.reserved/tables/files/data` describes the files at and below `/data`.
  */
 const DIRECTORY = '/.reserved/tables';
@@ -32,7 +32,7 @@ export function isNamespace(path: string): boolean {
   return path === DIRECTORY || path.startsWith(`${DIRECTORY}/`);
 }
 
-/** The rows of a table of the namespace, in one state. The first message is the schema. */
+/** The rows of a namespace table, all from one state of the namespace. The first message is the schema. */
 export async function* readNamespace(
   { openExport, engine }: NamespaceContext,
   request: TableRequest,
@@ -59,7 +59,7 @@ export async function namespaceSchema(context: NamespaceContext, request: TableR
   throw invalid(`${request.path} has no schema`);
 }
 
-/** Describes a table of the namespace. It is read in one stream, from the server that was asked. */
+/** Describes a table of the namespace. It is read in one stream, from the server that received the request. */
 export async function planNamespace(
   context: NamespaceContext,
   request: TableRequest,

@@ -9,13 +9,13 @@ import { restoredFiles } from './losses.js';
 
 const HELP = `rfs restore --adopt [PATH...]
 
-Gives the files that "rfs restore --report" lists with newer replicas the content of these replicas; by default all of them.
-Each file then is the beginning of what it was when the namenodes were lost. If it was only appended to, it has its old bytes
-and more. If it was truncated, it has what was written afterwards, and nothing can tell the two cases apart.
-It needs a superuser, all datanodes, and the end of safe mode.`;
+Updates the files that "rfs restore --report" lists with newer replicas to the content of those replicas (default: all of them).
+Each file then contains a prefix of its content at the time the namenodes were lost. A file that was only appended to has its
+old bytes and more. A file that was truncated has the data written after the truncate. The two cases cannot be distinguished.
+Requires superuser privileges. All datanodes must be live, and safe mode must be off.`;
 
 const POLL_MS = 200;
-/** A recovery begins with the next heartbeat, and a failed one is repeated after 30 of them. */
+/** A block recovery starts with the next heartbeat, and a failed recovery is retried after 30 heartbeats. */
 const TIMEOUT_MS = 180_000;
 
 /** `rfs restore --adopt`: recovers the files that were appended to or truncated after the restored state. */
@@ -31,7 +31,7 @@ export const adoptReplicas = adminCommand({
         throw new FailureError(failure('IOException', 'The cluster is in safe mode. See "rfs restore --report" first'));
       const { adoptable } = await restoredFiles(admin.web);
       const changes = new Map(adoptable.map((file) => [file.path, describeChange(file)]));
-      // A snapshot has the block of its file.
+      // A snapshot shares the block with its live file.
       const paths = words.length > 0 ? words : [...changes.keys()].filter((path) => !path.includes('/.snapshot/'));
       const adopted: string[] = [];
       for (const src of paths) {
@@ -62,6 +62,9 @@ async function untilClosed({ namenodes }: Admin, src: string): Promise<void> {
     await new Promise<void>((resolve) => systemClock.setTimer(POLL_MS, resolve));
   }
   throw new FailureError(
-    failure('IOException', `The recovery of ${src} goes on. "rfs fsck -openforwrite -explain" says what it waits for`),
+    failure(
+      'IOException',
+      `The recovery of ${src} is still in progress. "rfs fsck -openforwrite -explain" shows what it is waiting for`,
+    ),
   );
 }

@@ -12,11 +12,11 @@ import { describeBackup, explain } from './text.js';
 
 const USAGE = `$0 FILE | --verify FILE
 
-Writes one consistent state of the namespace of a running cluster to a file, with all nameservices. It needs a superuser.
-FILE may be "-" for standard output, or with --verify for standard input.
+Writes a consistent backup of the namespace of a running cluster, with all nameservices. Requires superuser privileges.
+FILE can be "-" for standard output or, with --verify, for standard input.
 
-The file has no blocks, no cluster secret and no keys of the KMS. "rfs restore" prepares a namenode from it, and
-"rfs meta query --backup" reads it. With rfs.backup.dir the namenodes take backups by themselves.`;
+The backup contains no blocks, no cluster secret and no KMS keys. "rfs restore" restores a namenode from it, and
+"rfs meta query --backup" queries it. If rfs.backup.dir is set, the namenodes take backups automatically.`;
 
 const STANDARD_STREAM = '-';
 
@@ -31,12 +31,12 @@ async function run(args: readonly string[], context: CommandContext): Promise<nu
   const parser = yargs([])
     .parserConfiguration({ 'parse-positional-numbers': false })
     .usage(paragraphs(USAGE))
-    .option('verify', { type: 'boolean', describe: 'read FILE without a cluster, and check all of it' })
+    .option('verify', { type: 'boolean', describe: 'verify the whole FILE; no cluster is required' })
     .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
   const found = await parseOptions('rfs backup', parser, generic.rest, terminal);
   if (typeof found === 'number') return found;
   const [file, ...more] = (found as unknown as { readonly _: readonly string[] })._;
-  if (file === undefined || more.length > 0) throw new UsageError('one file is expected; see rfs backup --help');
+  if (file === undefined || more.length > 0) throw new UsageError('expected one file; see rfs backup --help');
   const isStream = file === STANDARD_STREAM;
   const path = resolve(workingDirectory, file);
   const fetch = () => fetchBackup(exportClient(generic, context, '/').client);
@@ -57,9 +57,9 @@ function verifyInput() {
 }
 
 async function toOutput(fetch: () => Promise<AsyncIterable<Uint8Array>>) {
-  if (isatty(1)) throw new UsageError('a backup is not text: name a file, or redirect standard output');
+  if (isatty(1)) throw new UsageError('a backup is binary data: specify a file, or redirect standard output');
   closeOutputToOthers();
-  return checkBackup('the answer of the namenode', await fetch(), write);
+  return checkBackup("the namenode's response", await fetch(), write);
 }
 
 function write(piece: Uint8Array): Promise<void> {

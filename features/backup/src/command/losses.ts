@@ -3,7 +3,7 @@ import { maxOf, minOf } from '@rfs/base/collections';
 import { FailureError } from '@rfs/base/failure';
 import { formatLossReport, type Loss, lossReport } from '@rfs/base/losses';
 import { adminCommand } from '@rfs/cli/commands/dfsadmin';
-import { activeHttpAddress, type ExportClient, noAnswer, refusalIn } from '@rfs/client/http';
+import { activeHttpAddress, type ExportClient, noResponse, refusalIn } from '@rfs/client/http';
 import { inodePath } from '@rfs/client/moving';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { type LossLine, UnpackedBackup } from '@rfs/namenode/node';
@@ -12,21 +12,21 @@ import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
 
 const HELP = `rfs restore --report [FILE]
 
-Asks a restored cluster for its recovery point, the files that are lost, changed or open, and the number of blocks on the datanodes
-that are newer than the namespace. It changes nothing, and needs a superuser.
+Reports the recovery point of a restored cluster, the files that are lost, changed or open, and the number of blocks on the datanodes
+that are newer than the namespace. The command changes nothing, and requires superuser privileges.
 
-With the backup FILE, it also lists the files of the backup that no nameservice has. Use that after restoring only some nameservices:
-files that were moved to these after the backup have no other record.`;
+With the backup FILE, it also lists the files of the backup that no nameservice has. Use this after restoring only some nameservices:
+there is no other record of files that were moved to those nameservices after the backup.`;
 
 /** What the namenodes know about the files of a restored cluster. */
 interface RestoredFiles {
   readonly recoveryPointMs: number | undefined;
   readonly losses: Loss[];
-  /** The subset that was appended to or truncated, and has only newer replicas of that block. */
+  /** The files that were appended to or truncated, and whose affected block has only newer replicas. */
   readonly adoptable: Loss[];
 }
 
-/** `rfs restore --report`: what `-safemode forceExit` would give up. */
+/** `rfs restore --report`: lists the data that `-safemode forceExit` would discard. */
 export const reportLosses = adminCommand({
   name: 'rfs restore',
   help: HELP,
@@ -43,14 +43,14 @@ export const reportLosses = adminCommand({
         recoveryPointMs,
         [...losses, ...vanished],
         [
-          `Live datanodes: ${di.length}. If these are not all, start the others and run this again.`,
-          `Blocks that are newer than the restored state: ${newerBlocks}, with ${newerBytes} bytes in all replicas. Files that were ` +
-            'created later have no path here, and blocks that were added to a file do not show which.',
+          `Live datanodes: ${di.length}. If any datanodes are down, start them and run this command again.`,
+          `Blocks that are newer than the restored state: ${newerBlocks}, with ${newerBytes} bytes in all replicas. ` +
+            'Files that were created later have no path here, and appended blocks cannot be attributed to their files.',
         ],
       );
       const next =
-        '"rfs dfsadmin -safemode forceExit" ends safe mode, and gives up the newer blocks. ' +
-        `Files whose newer replicas stay for "rfs restore --adopt": ${adoptable.length}.`;
+        '"rfs dfsadmin -safemode forceExit" leaves safe mode and discards the newer blocks. Files whose newer ' +
+        `replicas are kept for "rfs restore --adopt": ${adoptable.length}.`;
       const facts = { liveDatanodes: di.length, newerBlocks, newerBytes, adoptable: adoptable.map(({ path }) => path) };
       return [{ ...report, ...facts }, `${formatLossReport(report)}\n${next}`];
     };
@@ -77,8 +77,8 @@ async function lossLines({ authority, http }: ExportClient): Promise<LossLine[]>
   const { ok, text } = await http
     .fetch(url)
     .then(async (response) => ({ ok: response.ok, text: await response.text() }))
-    .catch((error) => Promise.reject(new FailureError(noAnswer(error, url.host))));
-  if (!ok) throw new FailureError(refusalIn(text, `${url.host} refuses the check`));
+    .catch((error) => Promise.reject(new FailureError(noResponse(error, url.host))));
+  if (!ok) throw new FailureError(refusalIn(text, `${url.host} rejected the check`));
   // Only complete lines are parsed.
   const lines: LossLine[] = text
     .split('\n')

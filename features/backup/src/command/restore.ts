@@ -14,18 +14,19 @@ const RESTORE = {
   takesWords: true,
   usage: `$0 FILE | --in-place | --report [FILE] | --adopt [PATH...] [options]
 
-Prepares a stopped namenode from a file of "rfs backup". It becomes the only member of its group, with the addresses, the name
-and the store in its settings, and starts in safe mode. The other members then join, with empty directories or with the same
-backup restored.
+Restores a stopped namenode from a file written by "rfs backup". The namenode becomes the only member of its Raft group, with the
+addresses, name and store in its configuration, and starts in safe mode. The other members then join, with empty directories or
+restored from the same backup.
 
-Run it as the user of the namenode, and with its settings. In a federation, run it on one namenode of each nameservice.`,
+Run it as the namenode's user, with the namenode's configuration. In a federation, run it on one namenode of each nameservice.`,
   switches: {
-    overwrite: 'delete the file system that the name directories or the remote store have now, and list what is lost',
+    overwrite:
+      'delete the file system that is currently in the name directories or the remote store, and list what is lost',
     'dry-run': 'only list the changes that this namenode has and the backup lacks',
     json: 'print the loss report as one line of JSON',
-    'in-place': 'use no file, but go on from what this namenode has, after a majority is lost for good',
-    report: 'ask the running cluster which files are lost, changed or open, and how many blocks are newer',
-    adopt: 'in the running cluster, give files that were appended to or truncated the content of their newer replicas',
+    'in-place': "recover from this namenode's own state, without a backup, after a majority is permanently lost",
+    report: 'report which files of the running cluster are lost, changed or open, and how many blocks are newer',
+    adopt: 'in the running cluster, update appended or truncated files to the content of their newer replicas',
   },
 };
 
@@ -40,8 +41,8 @@ const NEXT_STEPS = `Next:
   1. Start this namenode. Start the other members with the same cluster secret, and empty name directories or this backup restored.
   2. Restart the datanodes. The cluster stays in safe mode and deletes nothing.
   3. See what is lost:          rfs restore --report
-  4. Accept it:                 rfs dfsadmin -safemode forceExit
-  5. Keep what was appended to: rfs restore --adopt
+  4. Accept the loss:           rfs dfsadmin -safemode forceExit
+  5. Recover appended data:     rfs restore --adopt
 `;
 
 /** `rfs restore`: prepares a stopped namenode, tells what a restored cluster has lost, or adopts its newer replicas. */
@@ -63,7 +64,7 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
   const [file] = words;
   const [overwrites, isDryRun, isJson] = ['overwrite', 'dry-run', 'json'].map((name) => switches.has(name));
   if (words.length !== (switches.has('in-place') ? 0 : 1))
-    throw new UsageError('either one file or --in-place is expected; see rfs restore --help');
+    throw new UsageError('expected either one file or --in-place; see rfs restore --help');
   if (file === undefined && (overwrites || isDryRun || isJson))
     throw new UsageError('--overwrite, --dry-run and --json need a file; see rfs restore --help');
   const { terminal } = context;
@@ -97,8 +98,10 @@ function textOf({ self, lost, lastIndex, from, secret }: Restored): string {
     lost.length === 0 ? '' : `Removed members: ${lost.map(({ name, rpc }) => `${name} (${rpc})`).join(', ')}.\n`,
     others.length === 0
       ? ''
-      : `If the other nameservices are lost too, restore the same file on one namenode of each: ${others.join(', ')}.\n` +
-        'Leave alone any that still has its directories, and run "rfs federation recover" after step 2.\n',
+      : 'If the other nameservices are lost too, restore the same file on one namenode of each: ' +
+        `${others.join(', ')}.\n` +
+        'Do not restore a nameservice that still has its directories, and run "rfs federation recover" after step ' +
+        '2.\n',
     SECRET_LINES[secret.is](secret.path),
     NEXT_STEPS,
   ].join('');

@@ -12,7 +12,10 @@ export function describeBackup({ clusterId, timeMs, nameservices, lengthBytes }:
   return `backup of cluster ${clusterId} from ${new Date(timeMs).toISOString()}: ${files} files in ${lengthBytes} bytes.${parts.join('')}`;
 }
 
-/** Tells the user why a file, a directory or a store cannot be used, and returns the exit code. Throws the errors of bugs again. */
+/**
+ * Tells the user why a file, a directory or a store cannot be used, and returns the exit code. Rethrows unexpected
+ * errors.
+ */
 export function explain(name: string, error: unknown, terminal: Terminal): number {
   const isOfFile = error instanceof StartRefused || error instanceof NewerRelease;
   const isOfSystem = !(error instanceof FailureError) && (error as NodeJS.ErrnoException).code !== undefined;

@@ -21,7 +21,7 @@ import {
 } from '@rfs/namenode/node';
 import { nameserviceIn } from './refusals.js';
 
-const BLOCKS = 'Which files have lost blocks is known when the datanodes have reported: see "rfs restore --report".';
+const BLOCKS = 'Files with lost blocks can be listed after the datanodes have reported: see "rfs restore --report".';
 
 /**
  * What a restore of this backup deletes on the stopped namenode of this configuration: the changes that its namespace has and
@@ -31,14 +31,18 @@ const BLOCKS = 'Which files have lost blocks is known when the datanodes have re
 export async function overwriteLosses(config: Config, env: OfflineEnv, file: string): Promise<LossReport> {
   const backup = await readBackup(file);
   const number = nameserviceIn(backup, config, file);
-  // A running namenode is refused here, because below it would count as a damaged namespace with nothing to list.
+  // Refuse a running namenode first: the code below would treat its namespace as damaged, and list no losses.
   for (const path of nameDirectoriesOf(config).filter((each) => env.disk.exists(each)))
     await (await lockDirectory(join(path, 'in_use.lock'))).release();
   const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
   try {
     const latest = await openLatest(config, env, lifecycle);
     if (latest === undefined)
-      return lossReport(backup.timeMs, [], ['This namenode has no namespace that would show later changes.', BLOCKS]);
+      return lossReport(
+        backup.timeMs,
+        [],
+        ['This namenode has no namespace, so later changes cannot be listed.', BLOCKS],
+      );
     const tables = await lifecycle.open(
       'backup',
       () => UnpackedBackup.open(file),

@@ -37,40 +37,40 @@ interface Wanted {
 /** The number of the nameservice in a backup that the namenode of this configuration belongs to. */
 export function nameserviceIn({ nameservices }: BackupHeader, config: Config, file: string): number {
   if (config.get(options.isSpare)) throw new StartRefused('a spare belongs to no group. Run this on a namenode');
-  const { further } = nodeConfigOf(config);
+  const { additional } = nodeConfigOf(config);
   const own = config.get(options.nameserviceId);
   const number = nameservices.findIndex(({ name }, at) => at !== ROOT_GROUP && name === own);
-  if (further === undefined && number < 0) return ROOT_GROUP;
-  if (further !== undefined && number >= 0) return number;
+  if (additional === undefined && number < 0) return ROOT_GROUP;
+  if (additional !== undefined && number >= 0) return number;
   const names = nameservices.slice(1).map(({ name }) => name);
   throw new StartRefused(
-    further === undefined
-      ? `${own} is not the root group in ${file}. Give ${options.federationRoot.key} the addresses of the root group`
+    additional === undefined
+      ? `${own} is not the root group in ${file}. Set ${options.federationRoot.key} to the addresses of the root group`
       : `${file} has no nameservice ${own}. Besides the root group it has ${names.join(', ') || 'none'}. Correct ` +
           `${options.nameserviceId.key}, or use another backup`,
   );
 }
 
-/** A leader among the members of the settings proves that the group is not lost. */
+/** Refuses the restore if one of the configured members is a leader, because the Raft group is then not lost. */
 export async function checkNobodyLeads(
   config: Config,
   { clock, disk, random, user }: OfflineEnv,
   directory: string,
 ): Promise<void> {
-  // Members answer only a node that has their secret.
+  // Members respond only to a node that has their cluster secret.
   if (!disk.exists(secretPath(config, directory))) return;
   const secret = openSecret(config, directory, false);
   const caller = { user, secret, identity: new ClientIdentity(random.fork('members')), clock };
   const others = await describeAll(caller, nodeConfigOf(config).contacts);
-  const leader = others.find(({ answer }) => !isFailure(answer) && answer.leading);
+  const leader = others.find(({ response }) => !isFailure(response) && response.leading);
   if (leader === undefined) return;
   throw new StartRefused(
-    `the group is running, with its leader at ${leader.address}, and a second group would use the same datanodes. Just start ` +
-      'this namenode, or stop the others first',
+    `the group is running, with its leader at ${leader.address}, and a second group would use the same ` +
+      'datanodes. Start this namenode normally, or stop the others first',
   );
 }
 
-/** What an interrupted restore has left is no file system. */
+/** The remains of an interrupted restore do not count as a file system. */
 export function checkDirectory(disk: Disk, directory: string, wanted: Wanted): void {
   const names = disk.list(directory);
   if (names.includes(RESTORING) || !names.some((name) => STATE_FILES.test(name))) return;
@@ -82,21 +82,21 @@ export async function checkStore(engine: RemoteEngine, wanted: Wanted): Promise<
   if (found !== undefined) checkReplaceable('the remote store', found, wanted);
 }
 
-/** @param found the cluster that the place has now; undefined if that cannot be told */
+/** @param found the cluster that the destination currently contains; undefined if that cannot be determined */
 function checkReplaceable(place: string, found: string | undefined, { clusterId, file, overwrites }: Wanted): void {
   if (found !== undefined && found !== clusterId) {
     throw new StartRefused(
-      `${file} is a backup of cluster ${clusterId}, but ${place} has cluster ${found}. Use another backup, or an empty place`,
+      `${file} is a backup of cluster ${clusterId}, but ${place} contains cluster ${found}. Use another backup, or an empty location`,
     );
   }
   if (overwrites) return;
   throw new StartRefused(
-    `${place} has a file system, or what is left of one, and it may be newer than ${file}. "rfs restore --in-place" goes on ` +
-      'from it. To delete it, add --overwrite',
+    `${place} contains a file system, or the remains of one, which may be newer than ${file}. To recover from ` +
+      'it, run "rfs restore --in-place". To delete it, add --overwrite',
   );
 }
 
-/** Undefined for an empty or a damaged journal. */
+/** The cluster ID in the journal. Undefined if the journal is empty or damaged. */
 function clusterOfJournal(disk: Disk, directory: string): string | undefined {
   try {
     const journal = inspectJournal(disk, directory);
@@ -111,5 +111,5 @@ function clusterOfJournal(disk: Disk, directory: string): string | undefined {
 export async function checkRoom(directory: string): Promise<void> {
   const { availableBytes } = await diskSpace(directory);
   if (availableBytes < MIN_FREE_BYTES)
-    throw new StartRefused(`The disk of ${directory} is full. Make room, and run this again`);
+    throw new StartRefused(`The disk of ${directory} is full. Free some space, and run this command again`);
 }

@@ -75,8 +75,9 @@ export async function restoreBackup(
 }
 
 /**
- * Makes the stopped namenode of this configuration the only member of its group, with the namespace that it has: after the
- * other members are lost for good, or a remote store has lost its newest changes. Throws StartRefused or JournalCorruption.
+ * Makes the stopped namenode of this configuration the only member of its group, keeping its namespace. Used after the
+ * other members are permanently lost, or after a remote store has lost its newest changes. Throws StartRefused or
+ * JournalCorruption.
  */
 export function restoreInPlace(config: Config, env: OfflineEnv): Promise<Restored> {
   return whileStopped(config, env, async (lifecycle) => {

@@ -22,15 +22,15 @@ const open = (t: TestContext, openBackup = backupFor) =>
   });
 
 test('only a superuser gets a backup', async (t) => {
-  const { ask } = await open(t);
-  assert.match((await ask('/api/v1/backup?user.name=root')).text, /^backup for root/);
-  assert.match((await ask('/api/v1/backup?user.name=ann')).text, /AccessControlException/);
+  const { request } = await open(t);
+  assert.match((await request('/api/v1/backup?user.name=root')).text, /^backup for root/);
+  assert.match((await request('/api/v1/backup?user.name=ann')).text, /AccessControlException/);
 });
 
 test('a backup that is refused answers with the reason', async (t) => {
-  const { ask } = await open(t, () =>
+  const { request } = await open(t, () =>
     Promise.reject(new FailureError(failure('RetriableException', 'too many backups'))),
   );
-  const { status, text } = await ask('/api/v1/backup?user.name=root');
+  const { status, text } = await request('/api/v1/backup?user.name=root');
   assert.deepEqual([status, JSON.parse(text).RemoteException.message], [503, 'too many backups']);
 });

@@ -22,8 +22,10 @@ export const namenode: NamenodeFeature = {
     const open = () => openBackupStream(state.backups, isSecure(config));
     const openBackup = async (user: string) => {
       const bytes = await open();
-      log.info('a user takes a backup', { user });
-      return bytes.on('error', ({ message }) => log.warn('the backup of a user has failed', { user, reason: message }));
+      log.info('a user requested a backup', { user });
+      return bytes.on('error', ({ message }) =>
+        log.warn('a backup requested by a user failed', { user, reason: message }),
+      );
     };
     const backups = startSchedule(serving, open);
     return {
@@ -40,14 +42,14 @@ function startSchedule(
   open: () => Promise<Readable>,
 ): () => BackupStatus | undefined {
   const directory = config.get(options.backupDir);
-  if (directory === undefined || nodeConfigOf(config).further !== undefined) return () => undefined;
+  if (directory === undefined || nodeConfigOf(config).additional !== undefined) return () => undefined;
   const intervalMs = config.get(options.backupIntervalMs);
   const schedule = new BackupSchedule(
     {
       clock,
       log,
       clusterId: () => machine.identity?.clusterId,
-      // After a restore that nobody has accepted yet, new backups would displace the good ones.
+      // After a restore that no operator has accepted yet, new backups would displace the good ones.
       mayTake: () => group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP && !blocks.safeMode.on,
       open,
     },

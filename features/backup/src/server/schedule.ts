@@ -20,7 +20,7 @@ export interface ScheduleDeps {
   readonly log: Pick<Logger, 'info' | 'error'>;
   /** Undefined while there is no filesystem. */
   readonly clusterId: () => string | undefined;
-  /** True while this namenode is the one that takes the backups, and the namespace is one worth keeping. */
+  /** True while this namenode leads the root group and is not in safe mode. */
   readonly mayTake: () => boolean;
   readonly open: () => Promise<Readable>;
 }
@@ -41,8 +41,8 @@ interface Listed {
 }
 
 /**
- * Takes backups at an interval, and removes old ones. All that it knows is in the names of the files, so the members may share
- * one directory or each have their own. It never touches a file of another cluster, or one with another kind of name.
+ * Takes backups at an interval, and removes old ones. The only state is in the file names, so the members may share one
+ * directory or each have their own. Files of other clusters, and files with other name patterns, are never touched.
  */
 export class BackupSchedule {
   private readonly deps: ScheduleDeps;
@@ -60,14 +60,14 @@ export class BackupSchedule {
     this.settings = settings;
   }
 
-  /** Undefined until the directory was looked at. */
+  /** Undefined until the backup directory has been listed. */
   get status(): BackupStatus | undefined {
     const { directory, intervalMs } = this.settings;
     const { lastMs, error } = this;
     return this.hasListed || error !== undefined ? { directory, intervalMs, lastMs, error } : undefined;
   }
 
-  /** Does one round now, and more of them until it is closed. Resolves when the first has ended. */
+  /** Runs one round now, and repeats until the schedule is closed. Resolves after the first round. */
   run(): Promise<void> {
     const { clock, log } = this.deps;
     const { directory, intervalMs } = this.settings;
@@ -79,14 +79,14 @@ export class BackupSchedule {
       .then((reason) => {
         if (this.isClosed) return;
         this.error = reason;
-        if (reason !== undefined) log.error('a scheduled backup has failed, and is tried again', { directory, reason });
+        if (reason !== undefined) log.error('a scheduled backup failed and will be retried', { directory, reason });
         const pauseMs = Math.min(intervalMs, reason === undefined ? CHECK_MS : RETRY_MS);
         this.timer = clock.setTimer(pauseMs, () => void this.run());
       });
     return this.round;
   }
 
-  /** Gives up a running backup. */
+  /** Stops the schedule, and aborts a running backup. */
   close(): Promise<void> {
     this.isClosed = true;
     this.timer?.cancel();
@@ -101,7 +101,7 @@ export class BackupSchedule {
     if (clusterId === undefined) return;
     await mkdir(directory, { recursive: true, mode: OWNER_ONLY });
     const timeMs = clock.nowMs();
-    // A backup from a clock that was ahead must neither delay the next one nor displace it.
+    // A backup with a future timestamp (clock skew) must neither delay nor displace the next backup.
     const listed = (await filesIn(directory, clusterId)).filter((each) => each.timeMs <= timeMs);
     const complete = listed.filter(({ suffix }) => suffix === '');
     this.lastMs = complete[0]?.timeMs;
@@ -120,7 +120,7 @@ export class BackupSchedule {
   }
 }
 
-/** The newest first. */
+/** The cluster's backup files in the directory, newest first. */
 async function filesIn(directory: string, clusterId: string): Promise<Listed[]> {
   const listed = (await readdir(directory)).flatMap((name) => {
     const [, cluster, year, month, day, hour, minute, second, suffix = ''] = NAME.exec(name) ?? [];

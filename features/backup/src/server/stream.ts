@@ -5,14 +5,14 @@ import type { Backups } from '@rfs/namenode/federation';
 import { run, type Task, wait } from '@rfs/namenode/runtime';
 import { failure } from '@rfs/protocol/exceptions';
 
-/** So much is read ahead of a slow reader. */
+/** The maximum read-ahead for a slow reader. */
 const BUFFER_BYTES = 2 << 20;
 
-const UNWANTED = failure('InterruptedIOException', 'Nobody reads the backup any more');
+const UNWANTED = failure('InterruptedIOException', 'The client stopped reading the backup');
 
 /**
- * Begins a backup, and resolves to its bytes when the states of all nameservices are pinned. They are made as fast as they are
- * read, and `destroy` ends that. Rejects with FailureError. A later failure is an error of the stream.
+ * Begins a backup, and resolves to its bytes when the states of all nameservices are pinned. The bytes are produced on
+ * demand, and `destroy` cancels the backup. Rejects with FailureError. A later failure is an error of the stream.
  */
 export async function openBackupStream(backups: Pick<Backups, 'take'>, isSecure: boolean): Promise<Readable> {
   const stream = new PassThrough({ highWaterMark: BUFFER_BYTES });
@@ -23,7 +23,7 @@ export async function openBackupStream(backups: Pick<Backups, 'take'>, isSecure:
     resume = undefined;
     waiting?.();
   };
-  // Without a listener, a failure before somebody reads would end the namenode. The reader still gets the error.
+  // Without a listener, an error before the first read would crash the namenode. The reader still gets the error.
   stream.on('drain', wake).on('close', wake).on('error', wake);
   function* write(bytes: Uint8Array): Task<void> {
     if (stream.destroyed) throw new FailureError(UNWANTED);

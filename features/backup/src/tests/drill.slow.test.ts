@@ -36,7 +36,7 @@ test('a remote store is overwritten only on demand, and not while a group uses i
   assert.match(elsewhere.err, /a running group of namenodes uses the remote store/);
   await restart(async () => {
     rmSync(join(directory, 'namenode1/name'), { recursive: true });
-    assert.match((await runRfs(['restore', file, ...conf])).err, /the remote store has a file system/);
+    assert.match((await runRfs(['restore', file, ...conf])).err, /the remote store contains a file system/);
     assert.match(await rfs('restore', file, ...conf, '--overwrite'), /^ {2}lost +\/new: created after/m);
   });
   await rfs('fs', '-mkdir', '/newest');

@@ -37,7 +37,7 @@ test('a lost nameservice is restored alone and recovered, and is given up when i
   await rfs(`restore ${backup} --conf ${conf}`);
   restored = new NamenodeProcess(['--conf', conf]);
   await restored.rpc();
-  assert.match(await guide.run('rfs federation recover', environment), /^doubled {2}\/data\/renamed: .* \/renamed /m);
+  assert.match(await guide.run('rfs federation recover', environment), /^duplicate {2}\/data\/renamed: .* \/renamed /m);
   await guide.run('rfs federation recover --yes', environment);
   assert.match(await guide.run('rfs restore --report', environment), /^ {2}lost +\/vanishes: in the backup/m);
   await rfs('dfsadmin -safemode forceExit');
@@ -49,10 +49,10 @@ test('a lost nameservice is restored alone and recovered, and is given up when i
     /^ {2}\/data\n.*\nNothing was changed/m,
   );
   await guide.run('rfs federation remove ns2 --lost --yes', environment);
-  assert.match(await rfs('federation status'), /ns2: given up/);
+  assert.match(await rfs('federation status'), /ns2: removed as lost/);
   await guide.run('rfs federation remove ns2 --lost --delete-blocks', environment);
   guide.checkAllRan();
-  assert.match(await rfs('federation remove ns2 --lost --yes'), /go to the replica trash/);
+  assert.match(await rfs('federation remove ns2 --lost --yes'), /are moved to the replica trash/);
   await rfs('fs -mkdir /data/new');
   assert.match(await rfs('events'), /\/data\/new/);
   assert.match(await rfs('fsck /'), /HEALTHY/);

@@ -47,7 +47,7 @@ test('with a directory in the settings there is a backup, and doctor and a metri
   const ageOf = async () =>
     /^rfs_backup_age_seconds (.*)$/m.exec(await (await fetch(`${cluster.description.webhdfs}/metrics`)).text());
   await until('the metric has it', async () => Number((await ageOf())?.[1]) < 3600);
-  const guide = new GuideSection('Backups by themselves');
+  const guide = new GuideSection('Scheduled backups');
   assert.match(await guide.run('rfs doctor', environment), /The last good backup in \S+ is \d+ min old/);
   guide.checkAllRan();
 });
@@ -57,8 +57,8 @@ test('a damaged backup, and one without this nameservice, are refused before any
   const bytes = readFileSync(backup);
   writeFileSync(damaged, bytes.with(-20, ~bytes.at(-20)!));
   assert.match((await restore(damaged, 'never')).err, /damaged\.backup is damaged/);
-  const further = ['-D', 'dfs.nameservice.id=ns2', '-D', 'rfs.federation.root=127.0.0.1:1'];
-  assert.match((await restore(backup, 'never', ...further)).err, /namespace\.backup has no nameservice ns2/);
+  const additional = ['-D', 'dfs.nameservice.id=ns2', '-D', 'rfs.federation.root=127.0.0.1:1'];
+  assert.match((await restore(backup, 'never', ...additional)).err, /namespace\.backup has no nameservice ns2/);
   assert.ok(!existsSync(join(root, 'never')));
 });
 
@@ -68,16 +68,19 @@ test('the file system of another cluster is never overwritten', async (t) => {
   await other.rpc();
   assert.match((await restore(backup, 'other', '--overwrite')).err, /is locked by/);
   await other.end('SIGTERM');
-  assert.match((await restore(backup, 'other', '--overwrite')).err, /is a backup of cluster CID-.* has cluster CID-/);
+  assert.match(
+    (await restore(backup, 'other', '--overwrite')).err,
+    /is a backup of cluster CID-.* contains cluster CID-/,
+  );
 });
 
 test('its own is overwritten only on demand, and a namenode does not start from half a restore', async (t) => {
   assert.match((await restore(backup, 'one,two')).out, /is a new cluster secret/);
-  assert.match((await restore(backup, 'one,two')).err, /has a file system.*--overwrite/);
+  assert.match((await restore(backup, 'one,two')).err, /contains a file system.*--overwrite/);
   assert.equal((await restore(backup, 'one,two', '--overwrite')).code, 0);
 
   writeFileSync(join(root, 'one', 'restoring'), '');
-  assert.match((await runRfs(['namenode', ...settingsFor('one,two')])).err, /a restore into .* has not ended/);
+  assert.match((await runRfs(['namenode', ...settingsFor('one,two')])).err, /a restore into .* has not finished/);
   assert.equal((await restore(backup, 'one,two')).code, 0);
   const namenode = new NamenodeProcess(settingsFor('one,two'));
   t.after(() => namenode.end('SIGKILL'));

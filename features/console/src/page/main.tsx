@@ -15,10 +15,10 @@ import { S3KeysPage } from './s3-keys/index.js';
 import { SpacePage } from './space/index.js';
 import { TimelinePage } from './timeline/index.js';
 
-/** By then the first view is usually drawn, so that the rest does not delay it. */
+/** The delay before the remaining code is prefetched, so that it does not slow down the first render. */
 const FETCH_THE_REST_AFTER_MS = 1000;
 
-/** The page that an address means; what is unknown is the first one. */
+/** The page for the current URL. An unknown URL shows the overview. */
 function Page() {
   const [, name] = route.value.split('/');
   switch (name) {

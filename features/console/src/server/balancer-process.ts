@@ -4,7 +4,7 @@ import { requireAddress } from '@rfs/base/address';
 import { balancerOptions, type Config, kerberosOptions } from '@rfs/base/config';
 import { daemonKeytab, usesKerberos } from '@rfs/protocol/kerberos';
 
-/** Is told about the progress of a balancer that runs as a separate process. */
+/** Receives the progress of a balancer that runs as a separate process. */
 export interface BalancerListener {
   /** An iteration has ended. */
   moved(movedBytes: number, leftBytes: number): void;
@@ -15,9 +15,9 @@ export interface BalancerListener {
 const ENDINGS: Readonly<Record<string, string>> = {
   SUCCESS: 'The datanodes are balanced.',
   ALREADY_RUNNING: 'Another balancer is already running.',
-  NO_MOVE_BLOCK: 'There is no block that could be moved.',
+  NO_MOVE_BLOCK: 'No block can be moved.',
   NO_MOVE_PROGRESS: 'No block could be moved for a while: the datanodes may be busy or full.',
-  INTERRUPTED: 'It was stopped.',
+  INTERRUPTED: 'The balancer was stopped.',
 };
 
 /**
@@ -60,8 +60,8 @@ export function spawnBalancer(
   });
   child.once('error', (error) => end(`The balancer cannot be started: ${error.message}`));
   child.once('close', (code, signal) => {
-    const silent = `It ended with exit code ${code}. Run "rfs balancer" yourself to see why.`;
-    end(signal === null ? last || silent : 'It was stopped.');
+    const silent = `The balancer exited with code ${code}. Run "rfs balancer" in a shell to see the cause.`;
+    end(signal === null ? last || silent : 'The balancer was stopped.');
   });
   return () => child.kill('SIGTERM');
 }

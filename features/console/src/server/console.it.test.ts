@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { killHard, ProcessCluster, until } from '@rfs/testing/cluster';
+import { killHard, ProcessCluster, STABLE_LEADER, until } from '@rfs/testing/cluster';
 
 const TIMEOUT_MS = 60_000;
 
@@ -39,7 +39,7 @@ class OpenPage {
 }
 
 test('a page that is open at one namenode is told when the leader dies, and all its actions still work', async () => {
-  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '2', '--no-restart');
+  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '2', '--no-restart', ...STABLE_LEADER);
   const { namenodes, datanodes } = cluster.description;
   const leader = namenodes.find(({ state }) => state === 'active');
   const follower = namenodes.find(({ state }) => state !== 'active');

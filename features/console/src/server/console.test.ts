@@ -23,7 +23,7 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     settings: () => [],
     runBalancer: (threshold, listener) => {
       listener.moved(threshold, 5);
-      return () => listener.ended('It was stopped.');
+      return () => listener.ended('The balancer was stopped.');
     },
     readRights: ({ user }, _path, done) => done(failure('AccessControlException', user)),
     findOpenFiles: (_caller, _path, done) => done({ files: [], complete: true }),
@@ -35,8 +35,8 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
 }
 
 test('the caller is identified by the rules of WebHDFS, and refusals have the same form', async (t) => {
-  const { ask } = await open(t);
-  const of = async (query: string) => JSON.parse((await ask(`/api/v1/me${query}`)).text);
+  const { request } = await open(t);
+  const of = async (query: string) => JSON.parse((await request(`/api/v1/me${query}`)).text);
   assert.deepEqual(await of(''), {
     user: 'dr.who',
     groups: ['staff'],
@@ -46,33 +46,33 @@ test('the caller is identified by the rules of WebHDFS, and refusals have the sa
   });
   assert.equal((await of('?user.name=root')).superuser, true);
   assert.equal((await of('?user.name=proxy&doas=ann')).user, 'ann');
-  const refused = await ask('/api/v1/me?user.name=bob&doas=root');
+  const refused = await request('/api/v1/me?user.name=bob&doas=root');
   assert.equal(refused.status, 403);
   assert.equal(JSON.parse(refused.text).RemoteException.exception, 'AuthorizationException');
-  assert.match((await ask('/api/v1/space?path=/a%20b&user.name=ann')).text, /"message":"ann \/a b"/);
-  assert.match((await ask('/api/v1/space?top=x')).text, /"message":"query.top: Expected integer"/);
-  assert.equal((await ask('/api/v1/history?range=year')).status, 400);
-  assert.equal((await ask('/api/v1/none')).status, 404);
+  assert.match((await request('/api/v1/space?path=/a%20b&user.name=ann')).text, /"message":"ann \/a b"/);
+  assert.match((await request('/api/v1/space?top=x')).text, /"message":"query.top: Expected integer"/);
+  assert.equal((await request('/api/v1/history?range=year')).status, 400);
+  assert.equal((await request('/api/v1/none')).status, 404);
 });
 
 test('a call that finds no leader says so, and may be repeated', async (t) => {
-  const { status, text } = await (await open(t)).ask('/api/v1/s3-keys?user.name=unlucky');
+  const { status, text } = await (await open(t)).request('/api/v1/s3-keys?user.name=unlucky');
   assert.equal(status, 503);
   assert.match(text, /There is no active namenode now/);
 });
 
 test('only one balancer runs at a time, and it can be stopped', async (t) => {
-  const { ask } = await open(t);
+  const { request } = await open(t);
   const headers = { 'content-type': 'application/json', 'x-xsrf-header': '1' };
   const order = async (body: object) => {
     const init = { method: 'POST', headers, body: JSON.stringify(body) };
-    return JSON.parse((await ask('/api/v1/balance?user.name=root', init)).text);
+    return JSON.parse((await request('/api/v1/balance?user.name=root', init)).text);
   };
   const started = await order({ run: true, threshold: 7 });
   assert.deepEqual([started.running, started.movedBytes, started.leftBytes], [true, 7, 5]);
   assert.equal((await order({ run: true, threshold: 9 })).threshold, 7);
   const stopped = await order({ run: false });
-  assert.deepEqual([stopped.running, stopped.result], [false, 'It was stopped.']);
+  assert.deepEqual([stopped.running, stopped.result], [false, 'The balancer was stopped.']);
   assert.equal(
     (await order({ run: true, threshold: 0 })).RemoteException.message,
     'body.threshold: Expected number to be greater or equal to 1',
@@ -80,20 +80,20 @@ test('only one balancer runs at a time, and it can be stopped', async (t) => {
 });
 
 test('every path is described, other methods and bodies are refused in JSON', async (t) => {
-  const { ask, paths } = await open(t);
+  const { request, paths } = await open(t);
   assert.ok(Object.keys(paths).length > 15);
   assert.doesNotMatch(JSON.stringify(paths), /"const":|"type":"null"/, 'OpenAPI 3.0 has neither');
   for (const [path, methods] of Object.entries(paths)) {
     if (!('get' in methods) || path.endsWith('/events') || path.endsWith('/problems')) continue;
-    const { status, text } = await ask(`${path}?path=/x&sql=x&name=nn1`);
+    const { status, text } = await request(`${path}?path=/x&sql=x&name=nn1`);
     assert.ok(status === 200 || status === 403, `${path} ${status} ${text}`);
   }
-  const wrong = await ask('/api/v1/overview', { method: 'DELETE' });
+  const wrong = await request('/api/v1/overview', { method: 'DELETE' });
   assert.deepEqual([wrong.status, wrong.headers.get('allow')], [405, 'GET, HEAD, OPTIONS']);
   const headers = { 'content-type': 'text/x', 'x-xsrf-header': '1' };
-  const typed = await ask('/api/v1/safemode?user.name=root', { method: 'POST', headers, body: 'x' });
+  const typed = await request('/api/v1/safemode?user.name=root', { method: 'POST', headers, body: 'x' });
   assert.deepEqual([typed.status, JSON.parse(typed.text).RemoteException.exception], [400, 'IllegalArgumentException']);
-  assert.equal((await ask('/api/v1/me?user.name=%00')).status, 400);
+  assert.equal((await request('/api/v1/me?user.name=%00')).status, 400);
 });
 
 test('an open page gets the state at once, and is told about a change of the group without asking', async (t) => {
@@ -123,20 +123,20 @@ test('the console is compressed and cached by name or tag; paths that only the p
   await writeFile(join(directory, 'index.html'), '<title>rfs</title>');
   await writeFile(join(directory, 'assets/a-1.js'), 'plain');
   await writeFile(join(directory, 'assets/a-1.js.gz'), 'zipped');
-  const { ask } = await open(t, directory);
+  const { request } = await open(t, directory);
   const visit = { headers: { accept: 'text/html,*/*' } };
   for (const path of ['/', '/files/a/b.csv', '/datanodes'])
-    assert.equal((await ask(path, visit)).text, '<title>rfs</title>');
-  const start = await ask('/', visit);
+    assert.equal((await request(path, visit)).text, '<title>rfs</title>');
+  const start = await request('/', visit);
   assert.match(start.headers.get('content-security-policy') ?? '', /script-src 'self';.*http:\/\/\*:48455/);
   const tag = start.headers.get('etag') ?? '';
-  assert.equal((await ask('/', { headers: { 'if-none-match': tag } })).status, 304);
-  const script = await ask('/assets/a-1.js', { headers: { 'accept-encoding': 'identity' } });
+  assert.equal((await request('/', { headers: { 'if-none-match': tag } })).status, 304);
+  const script = await request('/assets/a-1.js', { headers: { 'accept-encoding': 'identity' } });
   assert.equal(script.text, 'plain');
   assert.match(script.headers.get('cache-control') ?? '', /immutable/);
-  assert.equal((await ask('/assets/b-2.js', visit)).status, 404);
-  assert.equal((await ask('/nothing')).status, 404);
-  assert.equal((await ask('/dfshealth.html')).text, '<title>rfs</title>', 'as scripts ask for it');
-  assert.match((await ask('/plain')).text, /<table/);
-  assert.equal((await ask('/%2e%2e/%2e%2e/etc/passwd')).status, 404);
+  assert.equal((await request('/assets/b-2.js', visit)).status, 404);
+  assert.equal((await request('/nothing')).status, 404);
+  assert.equal((await request('/dfshealth.html')).text, '<title>rfs</title>', 'as scripts ask for it');
+  assert.match((await request('/plain')).text, /<table/);
+  assert.equal((await request('/%2e%2e/%2e%2e/etc/passwd')).status, 404);
 });

@@ -60,7 +60,8 @@ export function openConsole(api: AdminApi, options: ConsoleOptions): ApiExtensio
       scope.addHook('onReady', () => monitor.start());
       scope.addHook('preClose', () => monitor.close());
       new Events({ clock, watchGroup, updates }).addTo(scope);
-      // The next leader reports only its own balancer, and that one could not start while this one is still running.
+      // Stop the balancer when leadership is lost: the next leader reports only its own balancer, which could not start
+      // while this one runs.
       const unwatch = watchGroup(() => {
         if (!others.leadsHere) balancing.stop();
       });

@@ -14,7 +14,7 @@ export interface EventOptions {
 }
 
 const LOOK_MS = 1000;
-/** After this many checks without updates, a sign of life is sent on each connection. */
+/** After this many checks without updates, a keep-alive is sent on each connection. */
 const QUIET_LOOKS = 15;
 /** A listener that is this far behind with reading is disconnected. It will connect again. */
 const MAX_WAITING_BYTES = 1 << 20;
@@ -124,6 +124,7 @@ function eventText(name: string, data: string): string {
 /** The endpoint in OpenAPI's format. */
 export const EVENTS_OPERATION = {
   operationId: 'events',
-  summary: 'The content of /updates as server-sent events: each part when it changes, until the connection is closed.',
+  summary:
+    'The content of /updates as server-sent events. Each section is sent when it changes, until the connection is closed.',
   responses: { '200': { description: 'Events overview, sample and datanodes.', content: { 'text/event-stream': {} } } },
 };

@@ -9,7 +9,7 @@ interface Variant {
   readonly etag: string;
 }
 
-/** The answer for a path. */
+/** The response for a path. */
 export interface Page extends Variant {
   readonly type: string;
   /** True when the file's name changes with its content, so that browsers can keep it. */
@@ -45,8 +45,8 @@ export class Pages {
   }
 
   /**
-   * Loads the files. Undefined when the directory does not contain a console. PERF: a start has much other work, which is
-   * done in slices. Reading one file after another would wait for a slice at every step.
+   * Loads the files. Undefined when the directory does not contain a console. PERF: the files are read concurrently,
+   * because each sequential read would wait for a time slice of the other startup work.
    */
   static async load(directory: string): Promise<Pages | undefined> {
     const read = (await filesIn(directory)).map(async (entry): Promise<[string, Buffer]> => {
@@ -66,7 +66,7 @@ export class Pages {
     return { ...variant, type, immutable: known.startsWith(ASSETS) };
   }
 
-  /** The start page, for a path that only the page itself knows. */
+  /** The start page, for a path that only the client-side router knows. */
   start(path: string, accepted: string): Page | undefined {
     return path.startsWith(ASSETS) ? undefined : this.find(START, accepted);
   }

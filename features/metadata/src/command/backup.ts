@@ -7,7 +7,7 @@ import type { ExportCache } from './tables.js';
 /** The option of the commands that can read a backup. */
 export const BACKUP_OPTION = {
   type: 'string',
-  describe: 'Read this file of "rfs backup", and not the cluster',
+  describe: 'Read this backup file (from "rfs backup") instead of the cluster',
 } as const;
 
 /** Runs `work` with the tables of a backup; without a file, with undefined. */
@@ -17,13 +17,13 @@ export async function withBackup<T>(
   work: (tables: BackupTables | undefined) => Promise<T>,
 ): Promise<T> {
   if (file === undefined) return work(undefined);
-  // PERF: other questions do not load the namenode's code.
+  // PERF: other queries do not load the namenode's code.
   const { openBackupTables } = await import('../export/backup.js');
   const tables = await openBackupTables(resolve(workingDirectory, file));
   return work(tables).finally(() => tables.close());
 }
 
-/** The tables for a question. They are files beside the unpacked backup, and are deleted with it. */
+/** The tables for a query. They are files next to the unpacked backup, and are deleted with it. */
 export function tablesOf(backup: BackupTables): Pick<ExportCache, 'get'> {
   let count = 0;
   return {

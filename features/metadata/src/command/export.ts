@@ -16,8 +16,8 @@ const FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'];
 
 const USAGE = `$0 <path> [options]
 
-Writes everything at and below a path as a table. The table shows one state of the namespace, while changes go on.
-You get what you may list; a superuser gets everything. Rows are sorted by the bytes of their paths.`;
+Exports the metadata at and below a path as a table. The table is a consistent view of the namespace, and writes are not blocked.
+It contains the entries that you can list; a superuser gets all entries. Rows are sorted by the bytes of their paths.`;
 
 /** `rfs meta export`: writes a table of the namespace to a file or to standard output. */
 export async function exportTable(
@@ -29,9 +29,9 @@ export async function exportTable(
   const parser = yargs([])
     .parserConfiguration({ 'parse-positional-numbers': false })
     .usage(paragraphs(USAGE))
-    .option('table', { choices: Object.keys(TABLES), default: 'files', describe: 'What each row is about' })
-    .option('format', { choices: FORMATS, describe: 'By default the ending of the file, or else parquet' })
-    .option('columns', { type: 'string', describe: 'The names of the wanted columns, with commas; by default all' })
+    .option('table', { choices: Object.keys(TABLES), default: 'files', describe: 'The table to export' })
+    .option('format', { choices: FORMATS, describe: 'Output format (default: from the file extension, or parquet)' })
+    .option('columns', { type: 'string', describe: 'Comma-separated column names (default: all columns)' })
     .option('o', { alias: 'output', type: 'string', describe: 'The file to write; by default standard output' })
     .option('backup', BACKUP_OPTION)
     .example('$0 / -o files.parquet', 'all files, for DuckDB, pandas or Spark')
@@ -40,10 +40,10 @@ export async function exportTable(
   if (typeof found === 'number') return found;
   const { o: output, table } = found;
   const paths = (found as unknown as { readonly _: readonly string[] })._;
-  if (paths.length !== 1) throw new UsageError('one path is expected; see rfs meta export --help');
+  if (paths.length !== 1) throw new UsageError('expected one path; see rfs meta export --help');
   const format = found.format ?? formatOf(output) ?? 'parquet';
   if (output === undefined && (format === 'parquet' || format === 'arrow') && isatty(1)) {
-    throw new UsageError(`${format} is not text: name a file with -o, or use --format csv`);
+    throw new UsageError(`${format} is a binary format: specify a file with -o, or use --format csv`);
   }
   const wanted = { path: paths[0] as string, table, format, columns: found.columns?.split(',') };
   const fromCluster = () => {

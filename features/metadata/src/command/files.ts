@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
 /**
- * Writes a file of this machine. It gets its name when it is complete. Devices and pipes, such as /dev/null, are not
- * replaced but written to.
+ * Writes a local file, and renames it into place when it is complete. Devices and pipes, such as /dev/null, are written
+ * to directly.
  */
 export async function writeWhole(path: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-  // A symbolic link stays, too. One of them is /dev/stdout.
+  // A symbolic link, such as /dev/stdout, is also preserved.
   const place = await realpath(path).catch(() => path);
   const existing = await stat(place).catch(() => undefined);
   if (existing !== undefined && !existing.isFile()) {
@@ -52,7 +52,7 @@ export async function writeJson(path: string, value: unknown): Promise<void> {
 export async function removeOld(directory: string, beforeMs: number): Promise<void> {
   for (const name of await readdir(directory)) {
     const path = join(directory, name);
-    // Another command may do the same at this moment.
+    // A concurrent command may have deleted the file.
     const found = await stat(path).catch(() => undefined);
     if (found !== undefined && found.mtimeMs < beforeMs) await rm(path, { force: true });
   }

@@ -6,10 +6,10 @@ import { SqlError } from '../sql/index.js';
 
 const USAGE = `Usage: rfs meta <command> [options]
 
-The namespace as a table.
+Exports and queries namespace metadata.
 
-  export  write it to a file, as Parquet, Arrow, CSV or JSON
-  query   ask questions about it, in SQL or by name
+  export  write the metadata to a file, as Parquet, Arrow, CSV or JSON
+  query   run an SQL query or a predefined query
 
 "rfs meta <command> --help" shows the options of a command.
 `;
@@ -21,7 +21,7 @@ const SUBCOMMANDS: Readonly<Record<string, () => Promise<Subcommand>>> = {
   query: async () => (await import('./query.js')).query,
 };
 
-/** `rfs meta`: exports the namespace and answers questions about it. */
+/** `rfs meta`: exports the namespace and runs queries on it. */
 export const meta: Command = {
   async run(args, context) {
     const { terminal } = context;
@@ -31,11 +31,11 @@ export const meta: Command = {
       const load = Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
       if (load !== undefined) return await (await load())(generic, rest, context);
       const asked = ['', 'help', '-h', '-help', '--help'].includes(name);
-      terminal[asked ? 'out' : 'err'](asked ? USAGE : `rfs meta: there is no command "${name}"\n${USAGE}`);
+      terminal[asked ? 'out' : 'err'](asked ? USAGE : `rfs meta: unknown command "${name}"\n${USAGE}`);
       return asked ? 0 : 2;
     } catch (error) {
       const { path, message } = error as NodeJS.ErrnoException;
-      // A file or directory of this machine, such as the one for earlier exports, cannot be written.
+      // A local file or directory, such as the export cache, cannot be written.
       return refuse(
         'rfs meta',
         path !== undefined || error instanceof SqlError || error instanceof NewerRelease

@@ -6,5 +6,5 @@ import { meta } from './index.js';
 test('a wrong name of a question is not taken for SQL', async () => {
   const { code, err } = await told(meta, 'query', 'largset');
   assert.equal(code, 2);
-  assert.equal(err, 'rfs meta: there is no question with the name "largset"; see rfs meta query --help\n');
+  assert.equal(err, 'rfs meta: unknown predefined query "largset"; see rfs meta query --help\n');
 });

@@ -21,14 +21,14 @@ import { ExportCache } from './tables.js';
 
 const USAGE = `$0 <SQL or name> [options]
 
-Asks a question about the namespace. The tables are ${Object.keys(TABLES).join(', ')}; "describe files" shows the
-columns. These questions have names:
+Queries the namespace. The tables are ${Object.keys(TABLES).join(', ')}; "describe files" shows the
+columns. The predefined queries are:
 
 ${Object.entries(PRESETS)
   .map(([name, { summary }]) => `  ${name.padEnd(11)} ${summary}`)
   .join('\n')}`;
 
-/** `rfs meta query`: answers a question in SQL, or one with a name. */
+/** `rfs meta query`: runs an SQL query or a named preset. */
 export async function query(
   generic: GenericOptions,
   args: readonly string[],
@@ -38,18 +38,18 @@ export async function query(
   const parser = yargs([])
     .usage(paragraphs(USAGE))
     .parserConfiguration({ 'parse-positional-numbers': false })
-    .option('path', { type: 'string', default: '/', describe: 'Only what is at and below this path' })
-    .option('top', { type: 'number', default: 20, describe: 'How many rows a question with a name shows' })
-    .option('days', { type: 'number', default: 90, describe: 'For cold: unused for this long' })
+    .option('path', { type: 'string', default: '/', describe: 'Query only the entries at and below this path' })
+    .option('top', { type: 'number', default: 20, describe: 'Number of rows that a predefined query shows' })
+    .option('days', { type: 'number', default: 90, describe: 'For cold: minimum number of days without use' })
     .option('before', { type: 'string', describe: 'For growth: FILE.parquet, or the name of a snapshot of --path' })
     .option('max-age', {
       type: 'number',
-      describe: 'Seconds for which an earlier export counts as new [default: 60 if it is large, otherwise 0]',
+      describe: 'Seconds for which an earlier export is reused [default: 60 if it is large, otherwise 0]',
     })
     .option('backup', BACKUP_OPTION)
     .option('json', { type: 'boolean', describe: 'Print JSON' })
     .option('csv', { type: 'boolean', describe: 'Print comma-separated values' })
-    .option('parquet', { type: 'string', describe: 'Write the answer to this file' })
+    .option('parquet', { type: 'string', describe: 'Write the result to this file' })
     .example('$0 largest', 'the directories that use the most space')
     .example('$0 "select owner, count(*) from files group by owner"', 'any question')
     .wrap(100);
@@ -57,15 +57,15 @@ export async function query(
   if (typeof found === 'number') return found;
   const questions = (found as unknown as { readonly _: readonly string[] })._;
   if (questions.length !== 1 || questions[0]?.trim() === '')
-    throw new UsageError('one question is expected; see rfs meta query --help');
+    throw new UsageError('expected one query; see rfs meta query --help');
   const { path, top, days, before, json, csv, parquet } = found;
   for (const [name, value] of Object.entries({ top, days })) {
-    if (!Number.isSafeInteger(value) || value < 0) throw new UsageError(`--${name} must be a whole number`);
+    if (!Number.isSafeInteger(value) || value < 0) throw new UsageError(`--${name} must be an integer`);
   }
   const question = questions[0] as string;
   const preset = Object.hasOwn(PRESETS, question) ? PRESETS[question] : undefined;
   if (preset === undefined && /^\w+$/.test(question)) {
-    throw new UsageError(`there is no question with the name "${question}"; see rfs meta query --help`);
+    throw new UsageError(`unknown predefined query "${question}"; see rfs meta query --help`);
   }
   const maxAgeMs = found['max-age'] === undefined ? undefined : found['max-age'] * 1000;
   return withBackup(found.backup, context, async (backup) => {

@@ -6,7 +6,7 @@ import { type Answer, hasBytes } from '../sql/index.js';
 const BAR_WIDTH = 24;
 const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 
-/** The answer as aligned text. Bytes have a unit. The numbers of the column `bars` are also drawn. */
+/** The response as aligned text. Bytes have a unit. The numbers of the column `bars` are also drawn. */
 export function tableText({ columns, rows }: Answer, bars?: string): string {
   const cells = rows.map((row) => row.map((value, at) => cellText(value, columns[at]?.name ?? '')));
   const names = columns.map(({ name }) => oneLine(name));
@@ -30,7 +30,7 @@ export function tableText({ columns, rows }: Answer, bars?: string): string {
   return head + cells.map((row, at) => line(row, barOf(numbers[at] as number, most))).join('');
 }
 
-/** The answer as an array of objects, one in each line. */
+/** The response as an array of objects, one in each line. */
 export function jsonText({ columns, rows }: Answer): string {
   const objects = rows.map((row) => JSON.stringify(Object.fromEntries(columns.map(({ name }, at) => [name, row[at]]))));
   return `[${objects.join(',\n')}]\n`;

@@ -6,7 +6,7 @@ import type { GenericOptions } from '@rfs/cli/hadoop';
 import { shortColumns } from '../sql/index.js';
 import { makePrivate, readJson, removeOld, sizeOf, writeJson, writeWhole } from './files.js';
 
-/** The state of the namespace that an export shows, and when it was last the newest one. */
+/** The metadata of a cached export: its namespace state, and when that state was last confirmed as current. */
 interface Note {
   readonly tag: string;
   readonly time: string;
@@ -22,17 +22,17 @@ export interface ReadyTable {
   readonly hasNames: boolean;
 }
 
-/** Exports that no question has used for this long are deleted. */
+/** Exports that no query has used for this long are deleted. */
 const KEPT_MS = 7 * 86_400_000;
-/** An export with more bytes than this takes half a second or more, so it counts as new for a while. */
+/** An export larger than this takes at least half a second, so by default it is reused for `LARGE_AGE_MS`. */
 const LARGE_BYTES = 8 << 20;
-/** The same for an export without the names of files. */
+/** Like `LARGE_BYTES`, for an export without file names. */
 const LARGE_SHORT_BYTES = 1 << 20;
 const LARGE_AGE_MS = 60_000;
 
 /**
- * The exports that earlier questions needed, in a directory of this machine. An export is used again if it is young enough,
- * or if the namenode says that nothing has changed since.
+ * A local cache of the exports of earlier queries. An export is reused if it is recent enough, or if the namenode
+ * reports that nothing has changed since.
  */
 export class ExportCache {
   private readonly generic: GenericOptions;
@@ -51,7 +51,7 @@ export class ExportCache {
   /**
    * A table of everything at and below `path`, in a state that was the newest one at most `maxAgeMs` ago. Without
    * `maxAgeMs`, it is the present state, unless the table is large. It has the names of files if they are needed, or if
-   * an earlier question needed them.
+   * an earlier query needed them.
    */
   async get(table: string, path: string, withNames: boolean, maxAgeMs?: number): Promise<ReadyTable> {
     const { generic, context, directory, clock } = this;
@@ -59,13 +59,13 @@ export class ExportCache {
     const hasNames = withNames || (await sizeOf(`${complete}.parquet`)) !== undefined;
     const name = hasNames ? complete : `${complete}-short`;
     const file = `${name}.parquet`;
-    // The export itself may have been deleted, because it is older than its note.
+    // The export file may have been deleted as expired, because it is older than its metadata file.
     const size = await sizeOf(file);
     const note = size === undefined ? undefined : ((await readJson(`${name}.json`)) as Note | undefined);
     const usableMs = maxAgeMs ?? ((size ?? 0) > (hasNames ? LARGE_BYTES : LARGE_SHORT_BYTES) ? LARGE_AGE_MS : 0);
     const nowMs = clock.nowMs();
     if (note !== undefined && nowMs - note.checkedMs < usableMs) return { file, time: note.time, hasNames };
-    // PERF: most questions use an earlier export, and then the code that talks to namenodes is not loaded.
+    // PERF: most queries use an earlier export, and then the code that talks to namenodes is not loaded.
     const [{ exportClient }, { openExport }] = await Promise.all([
       import('@rfs/cli/hadoop'),
       import('@rfs/client/http'),

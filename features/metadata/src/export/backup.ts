@@ -6,7 +6,10 @@ import { NEEDS_PLACES } from './exports.js';
 import type { ExportRequest } from './job.js';
 import { exportStores } from './stores.js';
 
-/** Who has the file can read all of it. A backup does not have the settings, so files without a storage policy count as HOT. */
+/**
+ * Anyone with the backup file can read all of it, so no permissions apply. A backup does not have the settings, so
+ * files without a storage policy count as HOT.
+ */
 const READER = { rows: true, user: '', groups: [], superuser: true, defaultPolicy: HOT.id };
 
 type Wanted = Record<'path' | 'table' | 'format', string> & Pick<ExportRequest, 'columns'>;
@@ -18,7 +21,7 @@ function exportTable(
 ): { bytes: AsyncIterable<Uint8Array>; index: string; time: string } {
   const request = { ...wanted, ...READER } as ExportRequest;
   if (NEEDS_PLACES.has(request.table)) {
-    const text = `The table ${wanted.table} needs the reports of datanodes, which a backup does not have. Use files or directories`;
+    const text = `The table ${wanted.table} needs block reports, which a backup does not contain. Use files or directories`;
     throw new FailureError(failure('IllegalArgumentException', text));
   }
   const { nameservices, timeMs, clusterId } = backup;

@@ -15,7 +15,7 @@ const run: ExportThread['run'] = async (location, request, stopped) => {
   const isStopped = (): boolean => Atomics.load(stopped, 0) === 1;
   const view = openView(location);
   if (view === undefined)
-    return failure('RetriableException', 'This namenode has just received a new state; try again');
+    return failure('RetriableException', 'This namenode has just installed a snapshot; try again');
   try {
     const job = ExportJob.begin(view, request, ({ request, resource, allowed, verdict }) => {
       if (!allowed) host.notify('denied', { request, resource, allowed, verdict });

@@ -29,7 +29,9 @@ export interface RunningExport {
   stop(): void;
 }
 
-/** Starts an export with the namenode's default storage policy. Other nameservices are asked in the name of `identity`. */
+/**
+ * Starts an export with the namenode's default storage policy. Other nameservices are queried on behalf of `identity`.
+ */
 export type StartExport = (
   request: Omit<ExportRequest, 'defaultPolicy'>,
   listener: ExportListener,
@@ -48,7 +50,7 @@ export interface ExportDeps {
 }
 
 const THREAD = new URL('./export-thread.js', import.meta.url);
-/** The tables that are made from the datanodes' reports too. */
+/** The tables that also need replica locations from the block reports. */
 export const NEEDS_PLACES: ReadonlySet<TableName> = new Set<TableName>(['blocks', 'replicas']);
 /** The number of blocks that are looked up in one step. */
 const STEP_BLOCKS = 500;
@@ -68,7 +70,7 @@ export class Exports {
 
   start(request: ExportRequest, listener: ExportListener): RunningExport {
     if (NEEDS_PLACES.has(request.table) && this.deps.blocks.safeMode.startup) {
-      const text = 'This namenode does not know yet where the blocks are; try again in a moment';
+      const text = 'This namenode has not received the block locations yet; try again in a moment';
       listener.refused(failure('RetriableException', text));
       return { more: () => undefined, stop: () => undefined };
     }
@@ -144,7 +146,7 @@ export class Exports {
   }
 }
 
-/** Counts the chunks that the reader of an export has asked for. */
+/** Counts the chunks that the reader of an export has requested. */
 class Demand implements RunningExport {
   readonly stopped = new Int32Array(new SharedArrayBuffer(4));
   private credit = 0;

@@ -120,6 +120,17 @@ test('CSV puts special texts in quotes, and distinguishes an empty text from non
   );
 });
 
+test('CSV keeps its columns when the first value is missing', () => {
+  const [quota, depth] = [
+    new NumberColumn(column('quota', 'long', true)),
+    new NumberColumn(column('depth', 'integer')),
+  ];
+  const writer = new CsvWriter([quota, depth]);
+  quota.add(Number.NaN);
+  depth.add(12);
+  assert.equal(Buffer.from(writer.group()).toString(), 'quota,depth\n,12\n');
+});
+
 test('JSON lines have one object for each row, whatever needs an escape', () => {
   const expected = (row: Row) => ({ ...row, modified: new Date(row.modified).toISOString() });
   const escapes = ['/a"b', '/a\\b', '/a\u001fb'].map((path) => ({ ...(ROWS[0] as Row), path, target: path }));

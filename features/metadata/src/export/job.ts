@@ -59,7 +59,7 @@ export interface ExportRequest {
   readonly call?: { readonly address: string; readonly timeMs: number };
   /** The id of the storage policy of files for which none is set. */
   readonly defaultPolicy: number;
-  /** Set for the part of one nameservice: the fingerprint of the path's `Scope`. Then `format` does not count. */
+  /** Set for one nameservice's partial result: the fingerprint of the path's `Scope`. `format` is then ignored. */
   readonly fingerprint?: string | undefined;
 }
 
@@ -137,8 +137,8 @@ export class ExportJob {
   }
 
   /**
-   * Reads the next rows. Then ask for the blocks in `asks`, and call `take`. Returns false when there are no more.
-   * @param isStopped ends the reading early. A table with few rows may need a walk through the whole namespace.
+   * Reads the next rows. The caller must then look up the blocks in `asks`, and call `take`. Returns false at the end.
+   * @param isStopped cancels the read, because a table with few rows may need a walk of the whole namespace
    */
   read(isStopped = (): boolean => false): boolean {
     if (this.ended) return false;
@@ -168,7 +168,7 @@ export class ExportJob {
   }
 }
 
-/** What a file says about itself, if its format has room for that. */
+/** The file-level metadata, for formats that support it. */
 export function factsOf(
   { path, table }: Pick<ExportRequest, 'path' | 'table'>,
   { index, timeMs, clusterId }: ExportedState,

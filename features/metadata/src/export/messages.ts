@@ -4,7 +4,7 @@ import type { Decision } from '@rfs/namenode/namespace';
 import type { StoreLocation } from '@rfs/namenode/store';
 import type { ExportedState, ExportRequest } from './job.js';
 
-/** What the thread is started with that makes one table from the parts of several nameservices. */
+/** The arguments of the thread that merges the partial results of several nameservices. */
 export interface MergeStart {
   readonly partCount: number;
   readonly request: Pick<ExportRequest, 'path' | 'table' | 'format' | 'columns'>;
@@ -21,7 +21,7 @@ export interface ExportThread {
 /** What the thread calls in the namenode. */
 export interface ExportHost {
   begun(state: ExportedState): void;
-  /** Under access policies, this precedes the refusal that it causes. */
+  /** Reports a denial by the access policies, before the export is refused because of it. */
   denied(denial: Decision): void;
   /** Resolves when the reader wants one more chunk, or has cancelled the export. */
   awaitCredit(): Promise<void>;

@@ -7,8 +7,9 @@ import { type ExportedState, ExportJob, type ExportRequest, factsOf, WRITERS } f
 
 /**
  * Exports in the thread of the caller, from stores that nobody changes. The table must need no reports of datanodes.
- * @param stores one for each nameservice that is not removed, in the order of their numbers, and all with the same epoch
- * @param state what a table of several nameservices says about itself
+ * @param stores one for each nameservice that is not removed, in the order of their numbers, and all with the same
+ * epoch
+ * @param state the namespace state that is recorded in a merged table
  */
 export function exportStores(
   stores: readonly StoreReader[],

@@ -1,14 +1,14 @@
-/** For the formats whose readers see the groups of rows. */
+/** The text limit of a row group in columnar formats. */
 export const COLUMNAR_GROUP_TEXT_BYTES = 32 << 20;
-/** PERF: the groups of a format with lines are invisible, and small ones are written in less time. */
+/** PERF: line-based formats have no visible row groups, and small batches are faster to write. */
 export const LINES_GROUP_TEXT_BYTES = 1 << 20;
 
 /** Writes the rows of a table in a file format. It gets the columns when it is created. */
 export interface TableWriter {
   /** A group ends early with this much text, because a row can have a long path and megabytes of attributes. */
   readonly groupTextBytes: number;
-  /** The bytes for the rows that the columns have now. */
+  /** Encodes the buffered rows as a row group. */
   group(): Uint8Array;
-  /** The end of the file. Formats that have room for facts about the whole file contain them. */
+  /** Encodes the footer. Formats with file-level metadata store `facts` in it. */
   end(facts: Readonly<Record<string, string>>): Uint8Array;
 }

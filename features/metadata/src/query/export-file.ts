@@ -5,7 +5,10 @@ import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ExportListener, RunningExport } from '../export/exports.js';
 
-/** A file for one table of a query, or for what the reader of an export has not taken. It has no name, so nobody else can open it and a crash leaves nothing behind. */
+/**
+ * A temporary file for a query's table or an export's spool. It is unlinked, so no other process can open it and a
+ * crash leaves nothing behind.
+ */
 export type ExportFile = FileHandle;
 
 /** The caller must close it. */

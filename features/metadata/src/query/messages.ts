@@ -18,10 +18,13 @@ export interface Task {
   readonly timeoutMs: number;
   /** The name of the snapshot in {@link EARLIER}; empty if there is none. */
   readonly snapshot: string;
-  /** Their descriptors follow standard error, in this order. Without it, the process only says which tables it needs. */
+  /**
+   * The tables' file descriptors follow standard error, in this order. If absent, the process only reports which tables
+   * it needs.
+   */
   readonly tables?: readonly GivenTable[];
   readonly maxRows: number;
 }
 
-/** What it writes to its standard output. */
+/** What the query process writes to its standard output. */
 export type Outcome = { readonly needs: readonly GivenTable[] } | Answer | { readonly error: string };

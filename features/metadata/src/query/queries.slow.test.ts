@@ -85,7 +85,7 @@ test('a query reaches no file, no extension and no network', async () => {
   ];
   for (const sql of attempts)
     assert.match(await ask(sql), /disabled|locked|syntax error at or near "(attach|install|set)"/, sql);
-  assert.match(await ask(`select 1; copy directories to '${target}'`), /one statement/);
+  assert.match(await ask(`select 1; copy directories to '${target}'`), /one SQL statement/);
   assert.equal(existsSync(target), false);
 });
 
@@ -95,7 +95,7 @@ test('rows, bytes, memory and time are limited', async () => {
   assert.match(await ask('select list(range) from range(1000000000)'), /Out of Memory/);
   // DuckDB does not count this memory.
   assert.match(await ask("select length(repeat('x', 2000000000 + range)) from range(1)"), /memory|alloc/i);
-  assert.match(await open({ timeoutMs: 500 })(ENDLESS), /It may take 0.5 s/);
+  assert.match(await open({ timeoutMs: 500 })(ENDLESS), /Its time limit is 0.5 s/);
   assert.match(await open({ enabled: false })('select 1'), /rfs.query.enabled/);
 });
 
@@ -113,5 +113,5 @@ test('a user has one query at a time, and can stop it', async () => {
 test('a query that sleeps ends also if no namenode stops it', async () => {
   const limits = { memoryBytes: 512 * 1024 ** 2, timeoutMs: 2000, maxRows: 1 };
   const task = { sql: 'select sleep_ms(1000000000)', snapshot: '', tables: [], ...limits };
-  await assert.rejects(runSandboxed(task, [], new AbortController().signal), /has ended with SIGKILL/);
+  await assert.rejects(runSandboxed(task, [], new AbortController().signal), /exited with SIGKILL/);
 });

@@ -31,7 +31,7 @@ export interface Query {
   readonly path: string;
   /** The snapshot of `path` whose files are the table `earlier`; empty if there is none. */
   readonly snapshot: string;
-  /** In this name other nameservices are asked. */
+  /** The identity on whose behalf other nameservices are queried. */
   readonly identity?: Identity;
 }
 
@@ -41,12 +41,12 @@ export interface QueryAnswer extends Answer {
 }
 
 export const MAX_QUERY_ROWS = 1000;
-/** Of the temporary files of one query together. */
+/** The limit on the total size of one query's temporary files. */
 const MAX_EXPORT_BYTES = 1024 ** 3;
 
 /**
- * Answers SQL over the namespace (docs/explanation/decisions/clients/questions-with-duckdb.md). The SQL runs in another
- * process, which gets nothing but exports that were made with the permissions of the caller.
+ * Runs SQL over the namespace (docs/explanation/decisions/clients/queries-and-flight.md#sql-queries). The SQL runs in
+ * another process, which gets nothing but exports that were made with the permissions of the caller.
  */
 export class Queries {
   private readonly deps: QueryDeps;
@@ -56,11 +56,14 @@ export class Queries {
     this.deps = deps;
   }
 
-  /** @param unwanted stops the query */
+  /** @param unwanted cancels the query when it is aborted */
   async answer(caller: Caller, query: Query, unwanted: AbortSignal): Promise<QueryAnswer | Failure> {
     const { enabled, timeoutMs } = this.deps.querySettings;
     if (!enabled) {
-      return failure('AccessControlException', 'Queries are turned off here (rfs.query.enabled). Use "rfs meta query"');
+      return failure(
+        'AccessControlException',
+        'Queries are disabled on this namenode (rfs.query.enabled). Use "rfs meta query"',
+      );
     }
     const full = this.permits.acquire(caller.user);
     if (full !== undefined) return failure('RetriableException', full);
@@ -76,7 +79,7 @@ export class Queries {
       const next = 'Choose a deeper path, or use "rfs meta query"';
       return failure(
         'IOException',
-        `The query was stopped. It may take ${timeoutMs / 1000} s (rfs.query.timeout). ${next}`,
+        `The query was stopped. Its time limit is ${timeoutMs / 1000} s (rfs.query.timeout). ${next}`,
       );
     } finally {
       timer.cancel();

@@ -7,7 +7,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { Outcome, Task } from './messages.js';
 
 const PROGRAM = fileURLToPath(new URL('./query-process.js', import.meta.url));
-/** The namenode parses an answer at once. */
+/** The size limit of a query result, because the namenode parses it synchronously. */
 const MAX_ANSWER_BYTES = 2 * 1024 ** 2;
 
 /**
@@ -48,17 +48,17 @@ export async function runSandboxed<Found extends Outcome>(
   ]);
   signal.removeEventListener('abort', kill);
   signal.throwIfAborted();
-  if (text === undefined) refuse('The answer is larger than 2 MiB. Ask for fewer rows or columns');
+  if (text === undefined) refuse('The result is larger than 2 MiB. Select fewer rows or columns');
   if (code !== 0) {
     const cause = 'It may need more memory than rfs.query.memory allows';
-    refuse(`The process of the query has ended with ${killedBy ?? `code ${code}`}. ${cause}; try "rfs meta query"`);
+    refuse(`The query process exited with ${killedBy ?? `code ${code}`}. ${cause}; try "rfs meta query"`);
   }
   const outcome = JSON.parse(text) as Outcome;
   if ('error' in outcome) refuse(outcome.error);
   return outcome as Found;
 }
 
-/** Undefined if it is too long. */
+/** Reads the output of the query process. Undefined if it exceeds `MAX_ANSWER_BYTES`. */
 async function readAnswer(output: Readable, kill: () => void): Promise<string | undefined> {
   let text = '';
   let length = 0;
@@ -73,7 +73,7 @@ async function readAnswer(output: Readable, kill: () => void): Promise<string | 
   return text;
 }
 
-/** Throws the refusal of a query that is wrong, or that asks for too much. */
+/** Throws the refusal of a query that is invalid or exceeds a limit. */
 export function refuse(message: string): never {
   throw new FailureError(failure('IllegalArgumentException', message));
 }

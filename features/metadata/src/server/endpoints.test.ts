@@ -34,49 +34,49 @@ const open = (t: TestContext) =>
   });
 
 test('a page of another site cannot start a query, because that needs the header', async (t) => {
-  const { ask } = await open(t);
-  assert.equal((await ask('/api/v1/query?sql=select+1')).status, 405);
-  assert.match((await ask('/api/v1/query', { method: 'POST' })).text, /Missing Required Header for CSRF/);
+  const { request } = await open(t);
+  assert.equal((await request('/api/v1/query?sql=select+1')).status, 405);
+  assert.match((await request('/api/v1/query', { method: 'POST' })).text, /Missing Required Header for CSRF/);
 });
 
 test('an export is sent piece by piece with the state that it shows, and refused like any other request', async (t) => {
-  const { ask } = await open(t);
-  const { status, headers, text } = await ask('/api/v1/export?table=directories&format=csv');
+  const { request } = await open(t);
+  const { status, headers, text } = await request('/api/v1/export?table=directories&format=csv');
   assert.deepEqual([status, text], [200, 'directories1 directories2 directories3 ']);
   assert.deepEqual(
     ['content-type', 'x-rfs-index', 'x-rfs-time'].map((name) => headers.get(name)),
     ['text/csv; charset=utf-8', '7', '1970-01-01T00:00:00.000Z'],
   );
   assert.match(
-    (await ask('/api/v1/export?path=/secret&user.name=ann')).text,
+    (await request('/api/v1/export?path=/secret&user.name=ann')).text,
     /AccessControlException.*"message":"ann"/,
   );
   // An earlier export is still good when the log has no new entry, but not for another cluster with the same index.
   assert.equal(headers.get('etag'), '"CID:7"');
-  const again = async (tag: string) => (await ask('/api/v1/export', { headers: { 'if-none-match': tag } })).status;
+  const again = async (tag: string) => (await request('/api/v1/export', { headers: { 'if-none-match': tag } })).status;
   assert.deepEqual([await again('"CID:1"'), await again('"OTHER:1"')], [304, 200]);
   assert.match(
-    (await ask('/api/v1/export?format=xls')).text,
+    (await request('/api/v1/export?format=xls')).text,
     /query.format: Expected one of parquet, arrow, csv, jsonl/,
   );
 });
 
 test('one user cannot take the places of all exports', async (t) => {
-  const { ask } = await open(t);
+  const { request } = await open(t);
   const clients = new AbortController();
-  const slow = [1, 2].map(() => ask('/api/v1/export?path=/slow&user.name=ann', { signal: clients.signal }));
+  const slow = [1, 2].map(() => request('/api/v1/export?path=/slow&user.name=ann', { signal: clients.signal }));
   const settled = Promise.allSettled(slow);
-  const status = async (user: string) => (await ask(`/api/v1/export?user.name=${user}`)).status;
+  const status = async (user: string) => (await request(`/api/v1/export?user.name=${user}`)).status;
   while ((await status('ann')) !== 503);
-  assert.match((await ask('/api/v1/export?user.name=ann')).text, /ann already has 2 exports here/);
+  assert.match((await request('/api/v1/export?user.name=ann')).text, /ann already has 2 exports here/);
   assert.equal(await status('bob'), 200);
   clients.abort();
   await settled;
 });
 
 test('an export that fails before it begins is refused, and the namenode goes on', async (t) => {
-  const { ask } = await open(t);
-  const { status, text } = await ask('/api/v1/export?path=/broken');
+  const { request } = await open(t);
+  const { status, text } = await request('/api/v1/export?path=/broken');
   assert.notEqual(status, 200);
   assert.match(text, /The export failed: the thread has ended/);
 });

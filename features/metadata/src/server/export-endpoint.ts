@@ -9,10 +9,10 @@ import {
   callerOf,
   oneOf,
   parametersOf,
-  partAskedIn,
   REFUSAL_RESPONSES,
   readQuery,
   refuseOthers,
+  requestedPartOf,
   USER_PARAMETERS,
 } from '@rfs/namenode/endpoints';
 import type { DescribeGroupResponseProto } from '@rfs/namenode/generated/raft';
@@ -47,9 +47,9 @@ const MAX_OF_ONE_USER = 2;
 
 const EXPORT_QUERY = Type.Object({
   path: Type.String({ default: '/', description: 'An absolute path. Everything at and below it is exported.' }),
-  table: oneOf(TABLE_NAMES, { default: 'files', description: 'What each row is about.' }),
-  columns: Type.String({ default: '', description: 'The names of the wanted columns, with commas. Without it, all.' }),
-  rows: Type.Boolean({ default: true, description: 'False: only the columns, without rows.' }),
+  table: oneOf(TABLE_NAMES, { default: 'files', description: 'The table to export.' }),
+  columns: Type.String({ default: '', description: 'Comma-separated column names. By default all columns.' }),
+  rows: Type.Boolean({ default: true, description: 'If false, only the schema is returned.' }),
   format: oneOf(FORMATS, { default: 'parquet', description: 'The format of the file.' }),
 });
 
@@ -58,7 +58,10 @@ export class ExportEndpoint {
   private readonly options: ExportEndpointOptions;
   private readonly running = new Set<Export>();
   private readonly permits = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
-  /** For exports whose parts this namenode only joins. One of the parts may need a permit of this namenode too. */
+  /**
+   * Separate permits for exports that this namenode only merges, because one of the partial results may need an export
+   * permit of this namenode too.
+   */
   private readonly joins = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
 
   constructor(options: ExportEndpointOptions) {
@@ -73,7 +76,7 @@ export class ExportEndpoint {
       if (isFailure(caller)) return refuse(reply, caller);
       const query = readQuery(EXPORT_QUERY, request.query);
       if (isFailure(query)) return refuse(reply, query);
-      const fingerprint = partAskedIn(request);
+      const fingerprint = requestedPartOf(request);
       const late =
         (fingerprint === undefined ? undefined : nameservices?.gatherer.beginPart({ path: query.path, fingerprint })) ??
         (await newest(service, caller.user));
@@ -116,14 +119,17 @@ export class ExportEndpoint {
   }
 }
 
-/** Waits until this namenode has everything that was confirmed before. Returns the reason if that is impossible. */
+/** Waits until this namenode has applied all previously committed changes. Returns the reason if that is impossible. */
 export function newest(service: ClientService, user: string): Promise<Failure | undefined> {
   return new Promise((resolve) => {
     service.call('msync', {}, internalContext(user), { reply: () => resolve(undefined), fail: resolve });
   });
 }
 
-/** Identifies a state. Other clusters at the same address may have the same log index. */
+/**
+ * The tag of a namespace state. It includes the cluster, because another cluster at the same address may have the same
+ * log index.
+ */
 function tagOf(index: number | string, clusterId: string): string {
   return `"${clusterId}:${index}"`;
 }
@@ -147,7 +153,8 @@ function send(
 /** The endpoint in OpenAPI's format. */
 export const EXPORT_OPERATION = {
   operationId: 'export',
-  summary: 'The namespace as a table, in one state. The headers X-Rfs-Index and X-Rfs-Time say which one.',
+  summary:
+    'A consistent export of the namespace as a table. The headers X-Rfs-Index and X-Rfs-Time identify the exported state.',
   parameters: [...USER_PARAMETERS, ...parametersOf(EXPORT_QUERY)],
   responses: {
     '200': {

@@ -53,5 +53,8 @@ test('a reader that holds up an export while the namespace changes much is disco
   }, 1);
   await closed;
   clearInterval(changing);
-  assert.deepEqual([state.isStopped, state.made, stream.errored?.message], [true, 11, 'the export is read too slowly']);
+  assert.deepEqual(
+    [state.isStopped, state.made, stream.errored?.message],
+    [true, 11, 'the client reads the export too slowly'],
+  );
 });

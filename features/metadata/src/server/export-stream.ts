@@ -15,20 +15,23 @@ const READ_BYTES = 1 << 20;
 const LIMITS = {
   /** What the reader has not taken yet waits in a temporary file, up to this size. */
   spoolBytes: 256 << 20,
-  /** The changes of the namespace while the export waits with a full spool. Each lets the store grow by a few KB. */
+  /**
+   * The maximum number of namespace changes while the export is stalled on a full spool. Each grows the store by a few
+   * KB.
+   */
   stalledChanges: 100_000,
 };
 
 export interface ExportStreamDeps {
   readonly clock: Clock;
-  /** A counter of the namespace's changes. A constant exempts the reader from their limit. */
+  /** Returns a counter of namespace changes. Returning a constant disables the `stalledChanges` limit. */
   readonly changes: () => number;
   readonly limits?: typeof LIMITS;
 }
 
 /**
- * The bytes of an export. Until an export is made to its end, it holds a read transaction, and the store cannot reuse the space
- * of old rows. So it is made at full speed, whatever the speed of its reader.
+ * The byte stream of an export. A running export holds a read transaction, which keeps the store from reusing space. So
+ * the export runs at full speed into a spool, regardless of the reader's speed.
  */
 export class Export extends Readable {
   /** Resolves when the export begins or is refused. */
@@ -55,7 +58,8 @@ export class Export extends Readable {
     this.deps = deps;
     this.lastReadMs = deps.clock.monotonicMs();
     this.timer = this.checkLater();
-    // Without a listener, a failure before the answer begins would end the namenode. `state` tells the caller.
+    // Without a listener, an error before the response begins would crash the namenode. `state` reports it to the
+    // caller.
     this.on('error', () => undefined);
     let begin: (state: ExportedState | Failure) => void = () => undefined;
     this.state = new Promise((resolve) => {
@@ -77,7 +81,7 @@ export class Export extends Readable {
         this.destroy(error);
       },
     });
-    // Two chunks are under way, so that the export goes on while one is written.
+    // Two chunks are in flight, so that the export continues while one is written.
     this.export.more();
     this.export.more();
   }
@@ -143,7 +147,7 @@ export class Export extends Readable {
       if (this.owed > 0 && !this.hasEnded) this.stalledChanges += changes() - before;
       const isIdle = !this.isWanted && clock.monotonicMs() - this.lastReadMs >= IDLE_TIMEOUT_MS;
       if (isIdle || this.stalledChanges > this.limits.stalledChanges)
-        this.destroy(new Error('the export is read too slowly'));
+        this.destroy(new Error('the client reads the export too slowly'));
       else this.timer = this.checkLater();
     });
   }

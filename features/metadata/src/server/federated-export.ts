@@ -68,7 +68,7 @@ async function openParts(
         : newestIndex(nameservices, each, identity),
     ),
   );
-  const responses = await Promise.all(scope.owners.map((owner) => nameservices.ask(owner, request))).catch(
+  const responses = await Promise.all(scope.owners.map((owner) => nameservices.request(owner, request))).catch(
     (error: unknown) => {
       failed.abort();
       throw error;
@@ -83,7 +83,10 @@ async function openParts(
   };
 }
 
-/** Events go on after it. It is "?" for a nameservice that is away, which must not stop an export of the others. */
+/**
+ * The event position after the export. It is "?" for an unavailable nameservice, which must not block an export of the
+ * others.
+ */
 async function newestIndex(nameservices: Nameservices, nameservice: number, identity: Identity): Promise<string> {
   try {
     const request = { url: '/events?from=now&follow=false', identity, signal: AbortSignal.timeout(INDEX_TIMEOUT_MS) };

@@ -34,7 +34,7 @@ const CATALOG = {
 export function queryRoutes(queries: Queries, service: ClientService): readonly Route[] {
   return [
     get('/questions', {
-      summary: 'The ready-made questions of "rfs meta query" as SQL, and the tables with their columns.',
+      summary: 'The predefined queries of "rfs meta query" as SQL, and the tables with their columns.',
       by: 'here',
       query: {},
       reply: catalog,
@@ -42,7 +42,7 @@ export function queryRoutes(queries: Queries, service: ClientService): readonly 
     }),
     // No GET: a page of another site could send it with the user's login, and learn about files from the time it takes.
     post('/query', {
-      summary: `Runs SQL over what the caller may see of the namespace. At most ${MAX_QUERY_ROWS} rows are returned.`,
+      summary: `Runs SQL over the part of the namespace that is visible to the caller. At most ${MAX_QUERY_ROWS} rows are returned.`,
       by: 'here',
       anyUser: true,
       body: requestBody({

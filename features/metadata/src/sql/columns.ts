@@ -64,11 +64,11 @@ export const TABLES: Readonly<Record<string, Columns>> = {
     stamp: 'bigint',
     digest: 'varchar',
     block_group: 'varchar',
-    unit: 'integer',
+    block_index: 'integer',
   },
 };
 
-/** Most of an export is the names of files, and few questions need them. */
+/** Most of an export is the names of files, and few queries need them. */
 const NAMES = ['path', 'name'];
 
 /** The columns of an export without the names of files. */

@@ -1,4 +1,4 @@
-/** The SQL is wrong, DuckDB could not answer it, or DuckDB is not installed. */
+/** The SQL is invalid, DuckDB could not execute it, or DuckDB is not installed. */
 export class SqlError extends Error {}
 
 /** The part of DuckDB's package that is used here. The package is optional, so its own types may be missing. */
@@ -21,14 +21,14 @@ interface Connection {
   extractStatements(sql: string): Promise<{ readonly count: number }>;
 }
 
-/** The answer to a question. */
+/** The result of a query. */
 export interface Answer {
   readonly columns: readonly { readonly name: string; readonly isNumber: boolean }[];
   /** Texts, numbers, booleans, null, and lists and objects of these. */
   readonly rows: readonly (readonly unknown[])[];
 }
 
-/** A step of DuckDB's plan for a question. A step that reads a table names it. */
+/** A step of DuckDB's plan for a query. A step that reads a table names it. */
 interface PlanStep {
   readonly children: readonly PlanStep[];
   readonly extra_info: { readonly Table?: string; readonly Projections?: string | readonly string[] };
@@ -54,7 +54,7 @@ export class Database {
       found = ((await import('@duckdb/node-api' as string)) as { readonly default: DuckDbPackage }).default;
     } catch (error) {
       const reason = (error as Error).message.split('\n', 1)[0];
-      throw new SqlError(`questions need the package @duckdb/node-api, which cannot be loaded: ${reason}`);
+      throw new SqlError(`queries require the package @duckdb/node-api, which cannot be loaded: ${reason}`);
     }
     const instance = await found.DuckDBInstance.create(':memory:', { ...SETTINGS, ...settings });
     const database = new Database(await instance.connect());
@@ -71,10 +71,10 @@ export class Database {
     await this.run("set allowed_configs = ['disabled_optimizers']; set lock_configuration = true");
   }
 
-  /** The tables that a question reads, with the columns that it needs of them. Throws SqlError for wrong SQL. */
+  /** The tables that a query reads, with the columns that it needs of them. Throws SqlError for invalid SQL. */
   async columnsIn(sql: string): Promise<ReadonlyMap<string, readonly string[]>> {
     const { count } = await this.connection.extractStatements(sql).catch(refuse);
-    if (count !== 1) throw new SqlError('one statement of SQL is expected');
+    if (count !== 1) throw new SqlError('expected one SQL statement');
     // With these optimizations, the plan for empty tables would not read all columns that are needed later.
     await this.run("set disabled_optimizers = 'filter_pushdown,statistics_propagation,empty_result_pullup'");
     const { rows } = await this.ask(`explain (format json)\n${sql}`);
@@ -94,7 +94,7 @@ export class Database {
     await this.connection.run(sql).catch(refuse);
   }
 
-  /** The first rows of the answer. The others are not computed, if the question allows that. Throws SqlError. */
+  /** The first rows of the result. The remaining rows are not computed if the query allows that. Throws SqlError. */
   async ask(sql: string, maxRows = Number.POSITIVE_INFINITY): Promise<Answer> {
     const reader = await this.connection.streamAndReadUntil(sql, maxRows).catch(refuse);
     const types = reader.columnTypes().map((type) => NUMBER.test(String(type)));
@@ -108,12 +108,14 @@ export class Database {
   }
 }
 
-/** Wide numbers come as text. Those that a double would round, NaN and infinity stay text. */
+/**
+ * DuckDB returns wide numbers as text. Converts them, except for NaN, infinity and values that a double would round.
+ */
 function numberOf(text: string): number | string {
   return Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER ? Number(text) : text;
 }
 
-/** A text in SQL. */
+/** Quotes a string as an SQL literal. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

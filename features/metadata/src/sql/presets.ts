@@ -1,4 +1,4 @@
-/** The options of a preset question. */
+/** The options of a preset query. */
 export interface Choices {
   /** How many rows are shown. */
   readonly top: number;
@@ -8,7 +8,7 @@ export interface Choices {
   readonly before: string | undefined;
 }
 
-/** A question that can be asked by its name. */
+/** A query that can be run by its name. */
 export interface Preset {
   readonly summary: string;
   /** The column that is also shown as bars. */
@@ -19,7 +19,7 @@ export interface Preset {
 /** Smaller files cost the namenode much memory for little data. */
 const SMALL_BYTES = 16 * 1024 ** 2;
 
-/** The names of all questions, in the order of the help. */
+/** The names of all presets, in the order of the help text. */
 export const PRESETS: Readonly<Record<string, Preset>> = {
   largest: {
     summary: 'the directories whose own files use the most space',
@@ -65,7 +65,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
       from files group by owner order by space desc, owner limit ${top}`,
   },
   extensions: {
-    summary: 'files and space by the ending of the name',
+    summary: 'files and space by file extension',
     bars: 'space',
     sql: ({ top }) => `
       select coalesce(extension, '') as extension, count(*) as files, sum(length) as length, sum(space) as space
@@ -87,7 +87,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
       from files group by month order by month`,
   },
   open: {
-    summary: 'the files that are being written, the oldest first',
+    summary: 'the files that are open for writing, oldest first',
     bars: 'length',
     sql: ({ top }) => `
       select path, owner, modified, length from files where open order by modified, path limit ${top}`,

@@ -3,11 +3,12 @@ import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemo
 import { type Aborted, abortCutover } from '../cutover/index.js';
 
 const RESULTS: Readonly<Record<Aborted, string>> = {
-  'not-begun': "No cutover is unfinished, and nothing was changed. Apache's namenodes can start.",
+  'not-begun': "No cutover is in progress, and nothing was changed. Apache's namenodes can start.",
   undone: "The cutover is aborted. Apache's images and edits are unchanged, and its namenodes can start.",
   exported:
-    'The cutover is aborted. The journal nodes were already fenced, so Apache has a new image and an empty journal.\n' +
-    "Start Apache's namenode here. Each other one first needs: hdfs namenode -bootstrapStandby -force",
+    'The cutover is aborted. The journal nodes were already fenced, so Apache has a new image and an empty ' +
+    'journal.\n' +
+    "Start Apache's namenode here. On each other namenode, first run: hdfs namenode -bootstrapStandby -force",
 };
 
 const ABORT = {

@@ -16,11 +16,11 @@ first name directory, and changes nothing else. It reports what the migration ne
 all refused paths. The exit code is 1 if something is refused. Run it on the first namenode, as its user and with its settings.`,
 };
 
-/** `rfs adopt --check`. Its exit code is 1 if something stands in the way. */
+/** `rfs adopt --check`. Exits with 1 if something blocks the migration. */
 export const check: Command = {
   async run(args, context) {
     const { terminal } = context;
-    // Without rules, so that a setting that a daemon would refuse is a line of the report.
+    // Load the settings without validation, so that an invalid setting appears in the report.
     const settings = namenodeSettings(context.features);
     const table = { ...datanodeOptions, ...settings.table };
     const configured = await configure({ ...CHECK, ...settings, rules: [], table }, args, context);
@@ -56,7 +56,7 @@ function settingsOf(config: Config, features: readonly Feature[]): SettingFindin
   const ignored: (readonly [string, readonly string[]])[] = [
     ...missing,
     ['Not needed in rfs.', needless],
-    ...Array.from(misspelt, ([key, meant]) => [`Unknown. Is ${meant} meant?`, [key]] as const),
+    ...Array.from(misspelt, ([key, meant]) => [`Unknown. Did you mean ${meant}?`, [key]] as const),
   ];
   return [
     ...Array.from(refused, ([why, keys]): SettingFinding => ({ fate: 'refused', keys, why })),

@@ -50,7 +50,7 @@ test('a member of a group that was not in safe mode is exported only with --forc
   const { namenode, kill, current } = await start(t, '--namenodes', '3');
   await kill();
   const { code, out } = await namenode('--export');
-  assert.match(out, /may lack the last changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
+  assert.match(out, /may lack the latest changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
   assert.deepEqual([code, existsSync(current)], [1, false]);
   assert.equal((await namenode('--export', '--force')).code, 0);
 });

@@ -6,11 +6,13 @@ import { layoutText, NEWEST_LAYOUT, OLDEST_LAYOUT } from '@rfs/protocol/layouts'
 import { type ExportReport, exportToApache } from '../cutover/rollback.js';
 
 const NEXT_STEPS =
-  "Now start Apache's namenode here. Each other one first needs: hdfs namenode -bootstrapStandby -force\n" +
-  'Start no namenode of rfs again. To migrate again later, first remove all but "current" and "in_use.lock" from the\n' +
-  'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be an empty one.\n';
+  "Now start Apache's namenode here. On each other namenode, first run: hdfs namenode -bootstrapStandby " +
+  '-force\n' +
+  'Do not start any rfs namenode again. To migrate again later, first remove all but "current" and ' +
+  '"in_use.lock" from the\n' +
+  'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be empty.\n';
 
-/** `rfs namenode --export`. Returns the exit code, which for a dry run is that which the export would have. */
+/** `rfs namenode --export`. Returns the exit code. A dry run returns the code that the real export would return. */
 export async function exportCommand({
   config,
   env,
@@ -44,8 +46,8 @@ export async function exportCommand({
 
 function reportText({ layoutVersion, obstacles, ...losses }: ExportReport): string {
   return [
-    `The image gets ${layoutText(layoutVersion)}.`,
-    // The caveats are among the obstacles.
+    `The image will have ${layoutText(layoutVersion)}.`,
+    // Omit the caveats, because they are printed with the obstacles below.
     formatLossReport({ ...losses, caveats: [] }),
     ...obstacles.map(
       ({ severity, text, remedy }) => `${severity}: ${printable(text)}${remedy ? `\n  remedy: ${remedy}` : ''}`,

@@ -11,7 +11,7 @@ const PREPARE = {
   switches: { json: 'print JSON' },
   usage: `$0 --prepare [options]
 
-Imports the image and the edits of Apache's namenode while it runs. Each repetition catches up with its edits, so that
+Imports the image and the edits of Apache's namenode while it runs. Each further run catches up with its edits, so that
 "rfs namenode --adopt" has little left to do. Run it on the first namenode, as its user and with its settings.`,
 };
 

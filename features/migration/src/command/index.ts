@@ -11,11 +11,11 @@ import { finalizeTrial, showTrial } from './trial.js';
 const USAGE = `$0 --check | --prepare | --abort [options]
   $0 [--finalize [--force]]
 
-Migrates a cluster from Apache HDFS (docs/guides/clusters/moving-in.md). On the machine of Apache's namenode, --check is a dry run,
+Migrates a cluster from Apache HDFS (docs/guides/clusters/migration.md). On the machine of Apache's namenode, --check is a dry run,
 --prepare imports while Apache runs, and --abort undoes an unfinished cutover. Each has its own --help. The cutover is
 "rfs namenode --adopt".
 
-After the cutover, without options, it shows whether the cluster is on trial, and the space that the trial holds.`;
+After the cutover, without options, it shows whether the migration is still in its trial period, and the space retained for a rollback.`;
 
 /** `rfs adopt` */
 export const adopt: Command = {
@@ -28,8 +28,11 @@ export const adopt: Command = {
     const parser = yargs([])
       .usage(paragraphs(USAGE))
       .demandCommand(0, 0)
-      .option('finalize', { type: 'boolean', describe: 'end the trial, and let the datanodes empty their trash' })
-      .option('force', { type: 'boolean', describe: 'with --finalize: also while blocks are missing' })
+      .option('finalize', {
+        type: 'boolean',
+        describe: 'end the trial period, and let the datanodes empty their trash',
+      })
+      .option('force', { type: 'boolean', describe: 'with --finalize: proceed even if blocks are missing' })
       .option('json', { type: 'boolean', describe: 'print JSON' });
     const found = await parseOptions('rfs adopt', parser, generic.rest, terminal);
     if (typeof found === 'number') return found;

@@ -4,7 +4,7 @@ import { binaryPrefix, tableLines } from '@rfs/cli/text';
 import { layoutText } from '@rfs/protocol/layouts';
 import type { Checked, CheckedImage, Fate } from '../cutover/index.js';
 
-/** Settings of Apache that rfs does not simply honour. */
+/** An Apache setting that rfs does not support unchanged. */
 export interface SettingFinding {
   readonly fate: Fate;
   readonly keys: readonly string[];
@@ -17,7 +17,7 @@ export interface Report extends Checked {
 }
 
 const LINE_CHARS = 100;
-/** The text has so many paths of a finding that is not refused. JSON has all. */
+/** The number of example paths in the text report for a non-blocking finding. The JSON report lists all paths. */
 const EXAMPLES = 3;
 const TITLES: Readonly<Record<Fate, string>> = {
   refused: 'Refused: change this before the migration',
@@ -39,7 +39,7 @@ export function reportText(report: Report): string {
       `Cluster ${image.clusterId}`,
       ...indented([`${image.path} (${size(image.sizeBytes)}, layout ${image.layoutVersion})`]),
     ],
-    ['Kept as it is', ...indented(contentLines(image))],
+    ['Kept unchanged', ...indented(contentLines(image))],
     ['The migration needs about', ...indented(needLines(report))],
     ...(Object.keys(TITLES) as Fate[]).map((fate) => findingLines(report, fate)),
     rollbackLines(report),

@@ -10,16 +10,16 @@ const dateText = (ms: number): string => new Date(ms).toLocaleString('sv');
 export async function showTrial({ namenodes }: Admin, json: boolean): Promise<string> {
   const { trial } = await namenodes.call('rfsGetTrial', {});
   if (json) return jsonOf(trial);
-  if (trial === undefined) return 'This cluster has not moved in from Apache HDFS.';
-  const since = `This cluster has moved in from Apache HDFS on ${dateText(trial.startedMs)}`;
+  if (trial === undefined) return 'This cluster was not migrated from Apache HDFS.';
+  const since = `This cluster was migrated from Apache HDFS on ${dateText(trial.startedMs)}`;
   if (trial.finalizedMs !== undefined) return `${since}. Its trial was finalized on ${dateText(trial.finalizedMs)}.`;
   return [
-    `${since}, and is on trial.`,
+    `${since}, and is in its trial period.`,
     `Its datanodes keep deleted replicas, about ${sizeText(trial.heldBytes)} so far.`,
     `A rollback writes ${layoutText(trial.layoutVersion)}.`,
     '',
-    '  To stay with rfs and free that space:  rfs adopt --finalize',
-    '  To go back, stop rfs and run:          rfs namenode --export',
+    '  To finalize and free that space:  rfs adopt --finalize',
+    '  To roll back, stop rfs and run:   rfs namenode --export',
   ].join('\n');
 }
 

@@ -35,7 +35,7 @@ export type Aborted = 'not-begun' | 'undone' | 'exported';
 
 const ignore = (): void => undefined;
 
-/** `rfs adopt --abort`: gives the filesystem back to Apache after a cutover that has not finished. Throws StartRefused. */
+/** `rfs adopt --abort`: returns the filesystem to Apache after an unfinished cutover. Throws StartRefused. */
 export async function abortCutover(config: Config, system: OfflineEnv): Promise<Aborted> {
   const aborted = await loggedIn(config, system, async (env, lifecycle): Promise<Aborted | undefined> => {
     const storage = await openApacheStorage(config);
@@ -43,7 +43,7 @@ export async function abortCutover(config: Config, system: OfflineEnv): Promise<
     await PreparedStore.open(storage, env, lifecycle, { report: ignore });
     if (!hasUnfinishedCutover(config, env)) {
       if (!(await hasMovedIn(config, env))) {
-        // Another namenode cannot see how far the cutover has got.
+        // Only the importing namenode knows the progress of the cutover.
         checkIsImporter(config);
         return 'not-begun';
       }

@@ -23,11 +23,11 @@ test('a preparation catches up with the edits, and after the cutover nothing is 
   assert.equal(await machine.serve('/under-rfs'), entries + 1);
   await machine.adopt();
   assert.equal(await machine.serve(), entries + 1);
-  await assert.rejects(machine.prepare(), /has moved to rfs already/);
+  await assert.rejects(machine.prepare(), /has already been migrated to rfs/);
 
   machine.removeStateOfRfs();
   await machine.adopt();
-  await assert.rejects(machine.serve(), /holds a file system of Apache/);
+  await assert.rejects(machine.serve(), /contains a file system of Apache/);
 });
 
 test('a prepared store is not used when Apache was set back', async (t) => {
@@ -43,7 +43,7 @@ test('a cutover that is killed at any step can be repeated, and no namenode serv
   const entries = await machine.serve();
   assert.ok(crashes.length > 8, `${crashes.length} crashes`);
   for (const crash of crashes) {
-    if (existsSync(crash.path('a', 'adopting'))) await assert.rejects(crash.export(), /has not ended/);
+    if (existsSync(crash.path('a', 'adopting'))) await assert.rejects(crash.export(), /has not finished/);
     await crash.adopt();
     assert.deepEqual([await crash.isFenced(), await crash.serve()], [true, entries]);
   }
@@ -83,7 +83,7 @@ test('only the first namenode imports, and not if the shared edits show that ano
 test('an export that is killed never lets both programs start, and the cluster can move in again', async (t) => {
   const [machine, entries] = await movedIn(t);
   const crashes = await machine.crashesOf(machine.export);
-  await assert.rejects(machine.prepare(), /Moving in again/);
+  await assert.rejects(machine.prepare(), /To migrate again/);
   await assert.rejects(machine.abort(), /was exported/);
   for (const crash of [...crashes, machine]) {
     if (!(await crash.isFenced())) await assert.rejects(crash.serve(), /was exported/);
@@ -98,7 +98,7 @@ test('rfs does not start once Apache has gone on in its directory, although its 
   const [machine, entries] = await movedIn(t);
   machine.copyFromApache(() => true);
   writeFileSync(machine.path('b', 'current', 'seen_txid'), `${LAST_TXID + 1}\n`);
-  await assert.rejects(machine.serve(), /has gone back to Apache HDFS/);
+  await assert.rejects(machine.serve(), /was rolled back to Apache HDFS/);
   const copy = new Machine(t, machine);
   for (const name of ['a', 'b']) renameSync(copy.path(name, 'current'), copy.path(`${name}-of-apache`));
   assert.equal(await copy.serve(), entries);
@@ -120,9 +120,9 @@ test('the check imports the edits too, exports the result, and leaves nothing be
 
 test('an export or a store migration before the cutover is refused, and leaves nothing that blocks the cutover', async (t) => {
   const machine = new Machine(t);
-  await assert.rejects(machine.export(), /no namenode of rfs has run in/);
+  await assert.rejects(machine.export(), /no rfs namenode has run in/);
   const migration = migrateStore(machine.config, machine.env, 'postgres://127.0.0.1:1/rfs', () => undefined);
-  await assert.rejects(migration, /no namenode of rfs has run in/);
+  await assert.rejects(migration, /no rfs namenode has run in/);
   for (const name of ['a', 'b']) assert.deepEqual(readdirSync(machine.path(name)), ['current']);
 });
 
@@ -169,7 +169,7 @@ test('a cutover that is killed at any step can be aborted, also by an abort that
   for (const crash of [...(await last.crashesOf(last.abort)), ...unfinished]) {
     await crash.abort();
     assert.deepEqual(await filesOfApache(crash), before);
-    await assert.rejects(crash.serve(), /holds a file system of Apache/);
+    await assert.rejects(crash.serve(), /contains a file system of Apache/);
   }
   await last.adopt();
   assert.equal(await last.serve(), entries);

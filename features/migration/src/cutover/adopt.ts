@@ -95,7 +95,7 @@ export function adopt(config: Config, system: OfflineEnv, report: Report): Promi
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
     const { secret } = await becomeSoleMember(config, env, { disk, directory, checkpoint, safeMode: { on: false } });
 
-    // Up to here, Apache can simply be started again.
+    // Before this fence, Apache can be restarted without an abort.
     await fenceApache(storage, env);
     await checkNoEditsAfter(txid, storage, env);
     // The first of these removals ends the cutover.
@@ -113,7 +113,7 @@ async function checkNoEditsAfter(txid: number, storage: ApacheStorage, env: Env)
   if (storage.journal === undefined && storage.sharedDirectory === undefined) return;
   for await (const op of editsAfter(storage, txid, 'final', env)) {
     throw new StartRefused(
-      `a namenode of Apache has written transaction ${op.txid} during the cutover. Stop it, and run this again`,
+      `an Apache namenode wrote transaction ${op.txid} during the cutover. Stop it, and run this command again`,
     );
   }
 }
@@ -132,7 +132,7 @@ export async function checkNotMigrated(storage: ApacheStorage, env: Env): Promis
   if (hasUnfinishedCutover(config, env))
     throw new StartRefused('a cutover has not finished. Run "rfs namenode --adopt" again, or "rfs adopt --abort"');
   if ((await hasMovedIn(config, env)) || (await isFenced(storage, env)))
-    throw new StartRefused('this cluster has moved to rfs already. See "rfs adopt"');
+    throw new StartRefused('this cluster has already been migrated to rfs. See "rfs adopt"');
 }
 
 export function hasUnfinishedCutover(config: Config, env: OfflineEnv): boolean {
@@ -143,10 +143,13 @@ function interruptedDirectories(config: Config, { disk }: OfflineEnv): string[] 
   return nameDirectoriesOf(config).filter((path) => disk.exists(join(path, ADOPTING)));
 }
 
-/** The namenode that imports, if it is not this one. With a fixed choice, two namenodes can never make two groups. */
+/**
+ * The importing namenode, if it is another one. The choice is deterministic, so two namenodes cannot create two Raft
+ * groups.
+ */
 function otherImporter(config: Config): string | undefined {
-  const { further } = nodeConfigOf(config);
-  if (config.get(options.role) === 'journal' || config.get(options.isSpare) || further !== undefined)
+  const { additional } = nodeConfigOf(config);
+  if (config.get(options.role) === 'journal' || config.get(options.isSpare) || additional !== undefined)
     throw new StartRefused("only a namenode of the root group can adopt Apache's file system");
   const [first] = config.suffixed(options.namenodeIds, ownNameservice(config) ?? '') ?? [];
   return first === config.get(options.namenodeId) ? undefined : first;
@@ -157,19 +160,26 @@ export function checkStillImporter(config: Config): void {
   const importer = otherImporter(config);
   if (importer === undefined) return;
   throw new StartRefused(
-    `the cutover of this namenode was interrupted, and ${importer} is now the first of ${options.namenodeIds.key}. If ${importer} ` +
-      'has moved in, remove all but "current" from the name directories here, and this one joins. Otherwise restore the order',
+    `the cutover of this namenode was interrupted, and ${importer} is now the first of ` +
+      `${options.namenodeIds.key}. If ${importer} has completed the cutover, remove all but "current" from the ` +
+      'name directories here, and this one joins. Otherwise restore the order',
   );
 }
 
-/** The fence counts too, because an operator may empty the journal of a member. Apache's image is stale then. */
+/**
+ * True if the cluster was already migrated. A fence also counts, because an operator may have wiped this member's
+ * journal, and Apache's image is stale then.
+ */
 export async function hasMovedIn(config: Config, { disk }: OfflineEnv): Promise<boolean> {
   for (const directory of nameDirectoriesOf(config))
     if (disk.exists(join(directory, JOURNAL)) || (await readVersion(directory))?.isFenced) return true;
   return false;
 }
 
-/** True if the namenode may have served. A directory that was away meanwhile can still have the mark of an unfinished cutover. */
+/**
+ * True if the cutover has finished, so that the namenode may have served clients. A directory that was offline at the
+ * time can still have the marker of an unfinished cutover.
+ */
 function hasEnded(config: Config, { disk }: OfflineEnv): boolean {
   const has = (directory: string, name: string): boolean => disk.exists(join(directory, name));
   return nameDirectoriesOf(config).some((directory) => has(directory, JOURNAL) && !has(directory, ADOPTING));
@@ -192,7 +202,10 @@ async function checkNobodyHasAdopted(storage: ApacheStorage, env: Env): Promise<
   );
 }
 
-/** Undefined without a remote store. One that has more than an interrupted cutover has left is refused before Apache is fenced. */
+/**
+ * Opens the remote store as the import target; undefined if none is configured. Before Apache is fenced, it refuses a
+ * store with any data other than the remains of an interrupted cutover.
+ */
 export async function openRemoteTarget(
   { config, version }: ApacheStorage,
   env: Env,
@@ -204,7 +217,7 @@ export async function openRemoteTarget(
   return remoteTarget(engine, isResumed && (await clusterOfStore(engine)) === version.clusterId);
 }
 
-/** Begins the trial, and makes the prepared store that of the namenode. */
+/** Starts the trial period, and installs the prepared store as the namenode's store. */
 async function install(
   prepared: PreparedStore,
   { version }: ApacheStorage,

@@ -25,9 +25,9 @@ import {
 import { checkIsImporter, checkNotMigrated, type Env, loggedIn } from './adopt.js';
 import { PreparedStore } from './prepared-store.js';
 
-/** What the move of a cluster needs, estimated from its image. */
+/** The resources that a migration needs, estimated from the image. */
 export interface Needs {
-  /** Of each namenode while it serves. */
+  /** The memory of each running namenode. */
   readonly memoryBytes: number;
   readonly importMemoryBytes: number;
   /** In the first name directory. */
@@ -59,11 +59,11 @@ export interface DryRun {
 /** What `rfs adopt --check` has found. */
 export interface Checked {
   readonly image: CheckedImage;
-  /** Those of the image and of the edits. */
+  /** The findings in the image and in the edits. */
   readonly findings: readonly Found[];
   /** The errors with which the import, the cutover or the export would end, apart from the findings. */
   readonly refusals: readonly string[];
-  /** Undefined if it has not reached its end. The last refusal says why. */
+  /** Undefined if the dry run did not finish. The last refusal gives the reason. */
   readonly dryRun: DryRun | undefined;
 }
 
@@ -108,7 +108,7 @@ export function checkMigration(
     await attempt(() => checkRemoteStore(config, env, lifecycle));
     const dryRun = await attempt(async () => {
       if (image.needs.diskBytes > image.freeDiskBytes)
-        throw new StartRefused(`${image.directory} has too little room for the import. Free some space`);
+        throw new StartRefused(`${image.directory} has too little free space for the import. Free some space`);
       const store = await PreparedStore.open(storage, env, lifecycle, { report, dryRun: findings });
       try {
         return await runDry(store, storage, env, attempt);

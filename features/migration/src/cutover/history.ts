@@ -7,8 +7,8 @@ import { type ApacheEnv, type ApacheStorage, editsAfter, MissingEdits } from '..
 const TENTATIVE = 'tentative\n';
 
 /**
- * Remembers in a file one of the last ops that a prepared store has. If Apache is set back to an older image, or its edits are cut
- * by `namenode -recover`, it gives the same transaction ids to other ops. The store then lacks those.
+ * Detects a rewritten edit log by recording one of the prepared store's last ops in a file. If Apache is reset to an
+ * older image, or `namenode -recover` truncates its edits, it reuses transaction ids for ops that the store lacks.
  */
 export class History {
   private readonly path: string;
@@ -21,7 +21,7 @@ export class History {
     this.env = env;
   }
 
-  /** Passes the ops on. It remembers the last one with a path, because the ends of segments look alike in every history. */
+  /** Yields the ops, and records the last one that has a path. Segment boundary ops are identical in every history. */
   async *following(ops: AsyncIterable<EditOp>): AsyncGenerator<EditOp> {
     let last: EditOp | undefined;
     const isFirst = readPrivateText(this.path) === undefined;
@@ -32,7 +32,7 @@ export class History {
     if (last !== undefined) writePrivateFile(this.path, textOf(last));
   }
 
-  /** Passes on ops that a recovery of Apache's journal may yet take back. A store with one of them is never reused. */
+  /** Yields ops that a recovery of Apache's journal may still discard. A store that contains one is never reused. */
   async *tentatively(ops: AsyncIterable<EditOp>): AsyncGenerator<EditOp> {
     let isFirst = true;
     for await (const op of ops) {

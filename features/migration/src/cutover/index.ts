@@ -1,4 +1,4 @@
-// Moving in from Apache HDFS (docs/guides/clusters/moving-in.md). A namenode loads this only when it is asked to.
+// Migration from Apache HDFS (docs/guides/clusters/migration.md). A namenode loads this module only on demand.
 export type { Fate, Progress } from '../import/index.js';
 export { type Aborted, abortCutover } from './abort.js';
 export { adopt, prepareAdoption } from './adopt.js';

@@ -28,14 +28,17 @@ type Observers = Pick<ImportSettings, 'report' | 'dryRun'>;
 
 /** What a catch-up has done. */
 export interface CaughtUp {
-  /** Undefined if the store was prepared before. */
+  /** The imported image; undefined if the store was already prepared. */
   readonly image: string | undefined;
   readonly edits: number;
   /** The last transaction that the store has. */
   readonly txid: number;
 }
 
-/** A store that follows Apache's namenode, and that no group has yet. It can be interrupted at any time. */
+/**
+ * A store that tails the edits of Apache's namenode before the cutover, and belongs to no Raft group yet. Its work can
+ * be interrupted at any time.
+ */
 export class PreparedStore {
   readonly path: string;
   private readonly storage: ApacheStorage;
@@ -69,8 +72,8 @@ export class PreparedStore {
   }
 
   /**
-   * Applies the edits that no crash of Apache can take back. First it imports the newest image if no store fits Apache's history, or
-   * if the edits since the last time cannot be used and that image is newer. Throws StartRefused.
+   * Applies Apache's committed edits. It first imports the newest image if no store matches Apache's history, or if the
+   * new edits are unusable and that image is newer. Throws StartRefused.
    */
   async catchUp(): Promise<CaughtUp> {
     if ((await this.isOfThisFilesystem()) && (await this.history.isUnchanged())) {
@@ -131,7 +134,7 @@ export class PreparedStore {
     try {
       if (image.header.transactionId !== txid)
         throw new StartRefused(
-          `${path} has the transactions up to ${image.header.transactionId}. Give it its right name`,
+          `${path} contains the transactions up to ${image.header.transactionId}, but its name says ${txid}. Rename it accordingly`,
         );
       const origin = { ...this.storage.version, hasRollbackImage: await hasRollbackImage(this.storage) };
       await makeLmdbStore(disk, unfinished);

@@ -15,7 +15,7 @@ import type { Obstacle, SavedImage } from '../export/index.js';
 /** Only in safe mode does a member know that the others have no later change. */
 const NOT_IN_SAFE_MODE: Obstacle = {
   severity: 'problem',
-  text: 'This namenode is one of a group, which was not stopped in safe mode. It may lack the last changes.',
+  text: 'This namenode belongs to a Raft group that was not stopped in safe mode. It may lack the latest changes.',
   remedy: 'rfs dfsadmin -safemode enter',
   losses: [],
 };

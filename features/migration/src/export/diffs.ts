@@ -25,8 +25,8 @@ export interface Sources {
 const NO_CHANGE: ChildrenDiff = { created: [], deleted: [] };
 
 /**
- * Fills the section SNAPSHOT_DIFF. An inode has a diff for each snapshot in which it differs from its next state. It also has one
- * for each place that it has left, because Apache makes one before a rename or a delete, and relies on it later.
+ * Fills the section SNAPSHOT_DIFF. An inode has a diff for each snapshot in which it differs from its next state. It
+ * also has one for each former location, because Apache makes one before a rename or a delete, and relies on it later.
  */
 export function writeDiffs(image: ImageWriter, sources: Sources): void {
   for (const id of sources.histories.ids()) {
@@ -67,7 +67,7 @@ function writeFileDiffs(image: ImageWriter, { tree, records, places }: Sources, 
     const isNeeded = seen === frozen || lastSnapshots.has(seen.snapshot.number);
     const file = stateIn(seen);
     const state = { copy: copyOf(file), fileSize: (seen.inode as File).lengthBytes };
-    // Without blocks of its own, a diff uses the beginning of the next list (INodeFile.getBlocks).
+    // A diff without its own block list uses a prefix of the next newer list (INodeFile.getBlocks).
     const isTruncated = file.blocks.some(({ blockId }, index) => blockId !== blocks[index]?.blockId);
     if (!isNeeded && !isTruncated && isDeepStrictEqual(state, later)) continue;
     if (isTruncated) blocks = file.blocks;

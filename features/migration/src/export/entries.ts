@@ -11,7 +11,7 @@ import {
   tableBounds,
 } from '@rfs/namenode/namespace';
 
-/** So many rows of each iteration are in memory. */
+/** The number of rows that a scan holds in memory. */
 const PAGE_ROWS = 1000;
 
 /** Copies of the rows from `from` up to, but not including, `to`. */

@@ -16,10 +16,10 @@ export interface ImageThread {
 const THREAD = new URL('./image-thread.js', import.meta.url);
 
 /**
- * Makes an image of what is durable of a store that is in use, in a thread of its own. Apache's client needs the size
- * first, so the image is kept in a temporary file without a name until `bytes` has been read or destroyed.
- * @param location the directory of the store, or else where the remote store is
- * @param signal ends the thread
+ * Creates an image of a live store's durable state, in a worker thread. Apache's client needs the size first, so the
+ * image is kept in an unlinked temporary file until `bytes` has been read or destroyed.
+ * @param location the directory of the store, or the address of the remote store
+ * @param signal stops the thread
  */
 export async function fetchImage(
   location: StoreLocation,

@@ -19,9 +19,9 @@ export async function checkHandBack(
 }
 
 /**
- * Gives a namespace to Apache's namenode of this configuration. The log of rfs has gone on from Apache's last transaction, so
- * its index is the txid of the image. Call `checkHandBack` first. Throws StartRefused.
- * @param fenceRfs is called before Apache can start, since either would delete the other's new blocks
+ * Hands the namespace back to Apache's namenode of this configuration. The rfs log continues from Apache's last
+ * transaction, so its index is the image's txid. Call `checkHandBack` first. Throws StartRefused.
+ * @param fenceRfs is called before Apache can start, because each system would delete the other's new blocks
  */
 export async function handBack(
   config: Config,

@@ -24,7 +24,7 @@ interface Range {
   to: number;
 }
 
-/** A range of snapshots has an inode in one place, with one row. */
+/** A range of snapshots in which an inode has the same location and the same row. */
 interface Occurrence extends Range {
   /** The id of the directory; undefined for the snapshottable directory itself. */
   readonly parent: number | undefined;
@@ -32,9 +32,9 @@ interface Occurrence extends Range {
   readonly row: Uint8Array;
 }
 
-/** An inode in the snapshots of one directory from `since` to `snapshot`, in all of which it is the same. */
+/** An inode's state in one directory's snapshots from `since` to `snapshot`, in which it is unchanged. */
 export interface Seen extends Pick<Occurrence, 'parent' | 'row'> {
-  /** With the name that it has there. */
+  /** The inode, with its name in those snapshots. */
   readonly inode: Inode;
   readonly since: Snapshot;
   readonly snapshot: Snapshot;
@@ -122,7 +122,7 @@ export class Histories {
     return history.sort((a, b) => a.snapshot.number - b.snapshot.number);
   }
 
-  /** The first snapshot of a directory's timeline that has this present entry of it, which has no history. */
+  /** The first snapshot in a directory's timeline that contains this current entry. The entry must have no history. */
   firstWith(timeline: readonly Snapshot[], directory: number, { id, name }: Inode): Snapshot | undefined {
     const { store, keys } = this.tree;
     const isExamined = this.entries.get([directory, name]) !== undefined;
@@ -212,7 +212,7 @@ function copyOf(row: Uint8Array | undefined): Uint8Array | undefined {
   return row && Uint8Array.from(row);
 }
 
-/** The position of the first element that passes a test which all later ones pass too; the length if there is none. */
+/** Binary search: the index of the first element that passes a monotonic test, or the length if none does. */
 export function firstIndex<T>(sorted: readonly T[], passes: (element: T) => boolean): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

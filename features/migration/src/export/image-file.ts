@@ -6,7 +6,7 @@ import { type ImageOptions, writeImage } from './image.js';
 export interface ImageFacts {
   readonly txid: number;
   readonly sizeBytes: number;
-  /** Those that only snapshots have are included. */
+  /** Includes the inodes that exist only in snapshots. */
   readonly inodeCount: number;
   /** In hexadecimal digits. */
   readonly md5: string;

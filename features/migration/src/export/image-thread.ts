@@ -1,4 +1,4 @@
-// Writes an image of the running namenode's store into an open file, and answers with its facts. See `fetchImage`.
+// Writes an image of the running namenode's store into an open file, and replies with its metadata. See `fetchImage`.
 
 import type { StoreReader } from '@rfs/base/store';
 import { serveParent } from '@rfs/base/threads';
@@ -23,7 +23,7 @@ serveParent({
     try {
       const namespace = view && openStored(cancellable(view, stopped));
       if (namespace === undefined)
-        throw new Error('this namenode has no filesystem yet, or has just received a new state');
+        throw new Error('this namenode has no file system yet, or has just installed a snapshot');
       return writeImageFiles([file], namespace, {
         txid: namespace.state.appliedIndex,
         layout: NEWEST_LAYOUT,

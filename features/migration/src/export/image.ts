@@ -45,9 +45,9 @@ export interface ImageOptions {
 }
 
 /**
- * Writes a namespace with one nameservice as an image of Apache HDFS. The heap holds at most the entries of one directory and
- * the history of one inode.
- * @param sink must have used the bytes when it returns
+ * Writes a namespace with one nameservice as an image of Apache HDFS. The heap holds at most the entries of one
+ * directory and the history of one inode.
+ * @param sink must consume the bytes before it returns
  */
 export function writeImage(namespace: StoredNamespace, options: ImageOptions, sink: (bytes: Uint8Array) => void) {
   const scratch = new Scratch(options.scratchDirectory);

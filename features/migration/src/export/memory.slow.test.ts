@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Worker } from 'node:worker_threads';
+import { startThread } from '@rfs/base/threads';
 import { CommandKind } from '@rfs/namenode/namespace';
 import { Harness } from '@rfs/namenode/namespace/harness.fixture';
 import { run } from '@rfs/namenode/namespace/snapshots/copies.fixture';
 import { openLmdbStore } from '@rfs/namenode/store';
+import type { ImageThread } from './fetch.js';
 
 const SNAPSHOTS = 1000;
 const FILES_PER_SNAPSHOT = 100;
@@ -37,10 +37,11 @@ test(`the image of ${SNAPSHOTS} snapshots of files that come and go needs a heap
     harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/a', name: `s${day}` });
     await new Promise((resolve) => store.whenDurable(resolve));
   }
-  const worker = new Worker(new URL('./image-thread.js', import.meta.url), {
-    workerData: { location, file, scratchDirectory: top },
-    resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
-  });
-  const [[{ inodeCount }]] = await Promise.all([once(worker, 'message'), once(worker, 'exit')]);
+  const resourceLimits = { maxOldGenerationSizeMb: HEAP_MB };
+  const thread = startThread<ImageThread>(new URL('./image-thread.js', import.meta.url), {}, { resourceLimits });
+  const { inodeCount } = await thread.channel
+    .call('write', location, file, top, new Int32Array(1))
+    .finally(thread.close);
+  await thread.exited;
   assert.equal(inodeCount, 13 + SNAPSHOTS * FILES_PER_SNAPSHOT);
 });

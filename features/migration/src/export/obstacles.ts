@@ -30,7 +30,7 @@ const NAMED_PATHS = 3;
 export interface Obstacle {
   /** A `note` does not stop an export, a `problem` stops it unless it is forced, and a `blocker` always does. */
   readonly severity: 'note' | 'problem' | 'blocker';
-  /** What it is, and what happens to it under Apache. */
+  /** Describes the obstacle and its effect under Apache. */
   readonly text: string;
   /** How to remove it while rfs runs. */
   readonly remedy?: string;
@@ -40,19 +40,19 @@ export interface Obstacle {
 
 type Target = Pick<ImageOptions, 'layout' | 'scratchDirectory'>;
 
-/** Why there cannot be one image of this filesystem; undefined if there can. */
+/** The obstacle if the filesystem has several nameservices, and so cannot be one image; otherwise undefined. */
 export function checkOneNameservice({ federation }: Pick<Tree, 'federation'>): Obstacle | undefined {
   const further = federation?.table.nameservices.slice(1).filter(({ isRemoved }) => !isRemoved) ?? [];
   if (further.length === 0 && federation?.nonRootName === undefined) return undefined;
   return {
     severity: 'blocker',
-    text: 'The filesystem has several nameservices, and an image holds only one.',
+    text: 'The file system has several nameservices, but an image can hold only one.',
     remedy: further.map(({ name }) => `rfs federation remove ${name}`).join('; ') || 'use a namenode of the root group',
     losses: [],
   };
 }
 
-/** Everything else that an image of this layout does not preserve. */
+/** Finds what an image of this layout does not preserve, apart from federation (`checkOneNameservice`). */
 export function findObstacles(tree: Tree, target: Target): Obstacle[] {
   const marked: Tiered[] = [];
   for (let next = tieredAfter(tree, 0); next !== undefined; next = tieredAfter(tree, next.id)) marked.push(next);
@@ -85,9 +85,9 @@ export function findObstacles(tree: Tree, target: Target): Obstacle[] {
     ),
     note(
       marked.filter(({ rule, lifecycle }) => rule ?? lifecycle),
-      (paths) => `The tiering or lifecycle rules of ${paths} stay as attributes, but Apache does not carry them out.`,
+      (paths) => `The tiering or lifecycle rules of ${paths} stay as attributes, but Apache does not apply them.`,
     ),
-    s3KeyIds(tree.store, '', 1).length > 0 && { severity: 'note', text: 'The S3 keys are left out.', losses: [] },
+    s3KeyIds(tree.store, '', 1).length > 0 && { severity: 'note', text: 'The S3 keys are not exported.', losses: [] },
   ];
   return obstacles.filter((obstacle) => obstacle !== false);
 }
@@ -137,7 +137,9 @@ function openFileObstacles(tree: Tree): (Obstacle | false)[] {
   ];
 }
 
-/** What a trial refuses, and what can be there after it. */
+/**
+ * The features in use that an older layout cannot store. They are refused during the trial, but may be used after it.
+ */
 function layoutObstacles(tree: Tree, { layout, scratchDirectory }: Target): (Obstacle | false)[] {
   if (layout === NEWEST_LAYOUT) return [];
   const hasStriping = supports(layout, Layout.ERASURE_CODING);
@@ -166,7 +168,7 @@ function layoutObstacles(tree: Tree, { layout, scratchDirectory }: Target): (Obs
     },
     dropped.length > 0 && {
       severity: 'problem',
-      text: `Policies or quotas are set that ${layoutText(layout)} cannot hold. They would be left out.`,
+      text: `Policies or quotas are set that ${layoutText(layout)} cannot hold. They would not be exported.`,
       remedy: `unset them, ${orNewer}`,
       losses: dropped,
     },

@@ -9,7 +9,7 @@ import { firstIndex, type Histories, type Seen } from './histories.js';
 export interface Child {
   readonly id: number;
   readonly name: string;
-  /** Its position in the section INODE_REFERENCE, if the inode has several places. */
+  /** The entry's position in the section INODE_REFERENCE, if the inode has had several locations. */
   readonly reference: number | undefined;
 }
 
@@ -19,7 +19,7 @@ export interface ChildrenDiff {
   readonly deleted: Child[];
 }
 
-/** An inode that only snapshots have, as the last of them has it. */
+/** An inode that exists only in snapshots, in the state of the last snapshot that has it. */
 export interface Deleted {
   /** Its id in the image. */
   readonly id: number;
@@ -40,11 +40,14 @@ export interface Incarnation {
 /** The cache of timelines is emptied when it has this many snapshots in all. */
 const CACHED_SNAPSHOTS = 1_000_000;
 
-/** The time that an inode has spent in one place without a break. It is the present place if `last` is undefined. */
+/**
+ * A continuous period in which an inode had one location (parent and name). `last` is undefined for the current
+ * location.
+ */
 interface Stay {
   readonly parent: number;
   readonly name: string;
-  /** Undefined if no snapshot has it there. */
+  /** The first snapshot that has the inode at this location; undefined if there is none. */
   readonly first: Snapshot | undefined;
   last: Seen | undefined;
 }
@@ -55,8 +58,9 @@ export function snapshotId({ number }: Snapshot): number {
 }
 
 /**
- * Where inodes are in which snapshots, in Apache's terms. Each directory has lists of created and deleted entries. An inode with
- * several places is reached through references: one with a name for each place that it has left, and one for its last place.
+ * The location of each inode in each snapshot, in Apache's representation. Each directory has lists of created and
+ * deleted entries. A renamed inode is reached through references: a named one for each former location, and one for its
+ * last location.
  */
 export class Places {
   readonly references: ScratchTable<ImageReference>;
@@ -110,9 +114,9 @@ export class Places {
   }
 
   /**
-   * The inodes that the image has for one of rfs, the oldest first. rfs can replace the content of an erasure-coded file in
-   * place, but Apache loads the blocks of a snapshot diff as replicated ones (FSImageFormatPBSnapshot.loadFileDiffList). So each
-   * former content becomes a deleted file with a new id.
+   * The image inodes that represent one rfs inode, the oldest first. rfs can replace the content of an erasure-coded
+   * file in place, but Apache loads the blocks of a snapshot diff as replicated ones
+   * (FSImageFormatPBSnapshot.loadFileDiffList). So each former content becomes a deleted file with a new id.
    */
   incarnationsOf(id: number): Incarnation[] {
     const present = this.tree.byId(id);
@@ -188,7 +192,7 @@ export class Places {
     return { referredId, dstSnapshotId: (first === undefined ? this.tree.snapshots.last : snapshotId(first)) - 1 };
   }
 
-  /** The entries that have had only one place and one row. */
+  /** Adds a directory's entries that were never moved or modified. */
   private addNewEntries(directory: number): void {
     const timeline = this.timelineOf(directory);
     for (const entry of entriesOf(this.tree, directory)) {

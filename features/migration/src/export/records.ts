@@ -37,7 +37,7 @@ import {
   STORAGE_POLICY_XATTR,
 } from '../apache/image/index.js';
 
-/** For a file that was deleted while it was open. Apache drops such a lease when it expires. */
+/** A placeholder lease for a file that was deleted while it was open. Apache drops the lease when it expires. */
 const NO_WRITER: ImageLease = { clientName: 'HDFS_NameNode', clientMachine: '' };
 
 /**

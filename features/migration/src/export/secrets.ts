@@ -26,14 +26,15 @@ export function writeSecrets(image: ImageWriter, store: StoreReader, signer: Tok
   }
 }
 
-/** The tokens that were issued outside a trial, with keys that follow from the cluster secret. */
+/** The tokens that were issued outside a trial, with keys derived from the cluster secret. */
 function derivedSecrets(store: StoreReader, signer: TokenSigner, stored: Secrets): Secrets {
   const expiries = new Map<number, number>();
   const tokens = listTokens(store, 0, Number.POSITIVE_INFINITY).found.flatMap((row) => {
     const masterKeyId = signer.keyIdAt(row.issueDateMs);
     if (row.apache !== undefined || stored.keys.some(({ id }) => id === masterKeyId)) return [];
     expiries.set(masterKeyId, Math.max(row.maxDateMs, expiries.get(masterKeyId) ?? 0));
-    // The row does not tell a proxy from a superuser who has asked for the token. Nobody has the password of the wrong one.
+    // The row does not say whether the issuer was a proxy user or a superuser, so both identifiers are tried. No client
+    // has the password of the wrong one.
     return ['', ...row.issuers].map((realUser) => ({ ...row, realUser, masterKeyId }));
   });
   return { tokens, keys: Array.from(expiries, ([id, expiryMs]) => ({ id, expiryMs, key: signer.derivedKey(id) })) };

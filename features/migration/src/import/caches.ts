@@ -31,7 +31,7 @@ export function importCachePool(writer: StoreWriter, info: CachePoolInfoProto, n
   });
 }
 
-/** Notes each pool and each directive that is too many. */
+/** Records a finding for each cache pool and directive beyond the limits. */
 export function checkCacheCounts(pools: number, directives: number, note: Note): void {
   for (let count = pools; count > MAX_CACHE_POOLS; count--) note(Finding.MANY_POOLS);
   for (let count = directives; count > MAX_CACHE_DIRECTIVES; count--) note(Finding.MANY_DIRECTIVES);
@@ -42,7 +42,7 @@ export function checkedPoolName({ poolName = '' }: CachePoolInfoProto, note: Not
   return poolName.slice(0, MAX_POOL_NAME_LENGTH);
 }
 
-/** The same for a directive. Apache stores its expiry as an absolute time. */
+/** Adds or modifies a cache directive. Apache stores its expiry as an absolute time. */
 export function importCacheDirective(writer: StoreWriter, info: CacheDirectiveInfoProto): void {
   const { id = 0 } = info;
   const before = findCacheDirective(writer, id);

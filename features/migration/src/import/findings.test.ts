@@ -144,7 +144,7 @@ test('of nested snapshottable directories in an image, the one with snapshots st
   assert.deepEqual(await importAll(imageWith(t, { ...nested, snapshots: [inner] })), ['/a/b t']);
   const both = imageWith(t, { ...nested, snapshots: [inner, outer] });
   assert.deepEqual(await dryRun(both), [found(Finding.NESTED_SNAPSHOTS, '/a/b')]);
-  await assert.rejects(importAll(both), /\/a\/b: rfs cannot take over directories with snapshots/);
+  await assert.rejects(importAll(both), /\/a\/b: rfs cannot import directories with snapshots/);
 });
 
 test('the same holds if a rename in the edits nests them', async (t) => {
@@ -155,7 +155,7 @@ test('the same holds if a rename in the edits nests them', async (t) => {
   assert.deepEqual(await importAll(path, [move, snapshot('/a/b', 't')]), ['/a/b t']);
   const both = [move, snapshot('/a', 's'), snapshot('/a/b', 't')];
   assert.deepEqual((await dryRun(path, both))[1], found(Finding.NESTED_SNAPSHOTS, '/a/b'));
-  await assert.rejects(importAll(path, both), /CREATE_SNAPSHOT \/a\/b.*cannot take over/);
+  await assert.rejects(importAll(path, both), /CREATE_SNAPSHOT \/a\/b.*cannot import/);
 });
 
 test('a snapshot that waits for its ordered deletion is deleted once, whether the image or the edits mark it', async (t) => {

@@ -15,9 +15,9 @@ export type Fate = 'kept' | 'ignored' | 'refused';
 
 export interface FindingKind {
   readonly fate: Fate;
-  /** Names the things, in the plural. */
+  /** A plural noun phrase for the affected items. */
   readonly what: string;
-  /** What that means, or the next step. */
+  /** The consequence, or the recommended action. */
   readonly advice: string;
 }
 
@@ -25,14 +25,14 @@ function kind(fate: Fate, what: string, advice: string): FindingKind {
   return { fate, what, advice };
 }
 
-/** All that the import can meet in an image or in edits, and does not simply keep. */
+/** All kinds of findings: what an image or the edits can contain that rfs does not import unchanged. */
 export const Finding = {
   RANDOM_BLOCK_ID: kind(
     'refused',
     'files with the random block ids of Hadoop before 2.1',
     'rfs supports only sequential ids. Copy these files under Apache, and delete the originals and their snapshots',
   ),
-  INVALID_NAME: kind('refused', 'names that are not UTF-8, or that no path can have', 'Rename them'),
+  INVALID_NAME: kind('refused', 'names that are not UTF-8, or that are invalid in a path', 'Rename them'),
   LONG_NAME: kind('refused', `names of more than ${HARD_NAME_BYTES} bytes`, 'Rename them'),
   LONG_OWNER: kind('refused', `owners or groups of more than ${MAX_NAME_LENGTH} characters`, 'Use hdfs dfs -chown'),
   MANY_OWNERS: kind('refused', `entries beyond ${MAX_OWNERS_AND_GROUPS} owners and groups`, 'Use hdfs dfs -chown'),
@@ -75,14 +75,14 @@ export const Finding = {
   ),
   DELETED_SNAPSHOT: kind(
     'ignored',
-    'deleted snapshots that wait for their turn (dfs.namenode.snapshot.deletion.ordered)',
+    'snapshots that are pending ordered deletion (dfs.namenode.snapshot.deletion.ordered)',
     'The import completes their deletion',
   ),
-  INVALID_TIME: kind('ignored', 'times before 1970, or after the year 287,000', 'They become 0'),
+  INVALID_TIME: kind('ignored', 'times before 1970, or after the year 287,000', 'They are set to 0'),
   UNREACHABLE: kind(
     'ignored',
-    'inodes that no path and no snapshot reaches',
-    'Old faults of snapshots leave them behind. Their blocks are deleted',
+    'inodes that are unreachable from any path or snapshot',
+    'Old snapshot bugs leave them behind. Their blocks are deleted',
   ),
   LAZY_PERSIST: kind('kept', 'entries with the storage policy LAZY_PERSIST', 'rfs writes their new replicas to a disk'),
 } as const;
@@ -118,6 +118,6 @@ export type Note = (finding: FindingKind) => void;
 /** The error of an import that meets something that is refused. `place` names what was being read. */
 export function refusal(place: string, { what, advice }: FindingKind): StartRefused {
   return new StartRefused(
-    `${place}: rfs cannot take over ${what}. ${advice}. "rfs adopt --check" lists them with their paths`,
+    `${place}: rfs cannot import ${what}. ${advice}. "rfs adopt --check" lists them with their paths`,
   );
 }

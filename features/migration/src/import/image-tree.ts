@@ -6,10 +6,13 @@ import type { DirectoryDiff, ImageFileDiff, ImageInode, ImageReader, ImageRefere
 import type { FindingKind } from './findings.js';
 import { Translator } from './translator.js';
 
-/** The id of the present state. It is above those of all snapshots. */
+/** The state id of the current namespace. It is greater than all snapshot ids. */
 export const PRESENT = Number.POSITIVE_INFINITY;
 
-/** An entry of a directory, in the states with ids above `after` and up to `upTo`. */
+/**
+ * An inode's location (directory and name) in the states with ids above `after` and up to `upTo`. A state is a snapshot
+ * or the current namespace.
+ */
 export interface Placement {
   readonly directory: number;
   readonly name: string;
@@ -17,7 +20,7 @@ export interface Placement {
   readonly upTo: number;
 }
 
-/** An inode as the states up to an id see it. */
+/** An inode's attributes in the states up to a given id. */
 export interface Version {
   readonly upTo: number;
   readonly state: InodeState;
@@ -33,14 +36,15 @@ export interface ImportedSnapshot {
 const NO_PARENT = -1;
 
 /**
- * The inodes of an image with their history. Apache stores the present state, and for each snapshot the differences to the next
- * one (HDFS-2802). This turns them into the places and the versions that each inode has had. Those are on the heap, but only for
- * inodes that have changed since a snapshot. Throws StartRefused for a damaged image.
+ * The inodes of an image with their history. Apache stores the present state, and for each snapshot the differences to
+ * the next one (HDFS-2802). This turns them into the locations (placements) and the versions that each inode has had.
+ * Those are on the heap, but only for inodes that have changed since a snapshot. Throws StartRefused for a damaged
+ * image.
  */
 export class ImageTree {
   readonly image: ImageReader;
   readonly translator: Translator;
-  /** All that the image has, the oldest first. */
+  /** All snapshots of the image, oldest first. */
   readonly snapshots: readonly ImportedSnapshot[];
   /** For the inodes that were created, moved or deleted after a snapshot. */
   readonly placements = new Map<number, Placement[]>();
@@ -48,13 +52,13 @@ export class ImageTree {
   readonly versions = new Map<number, Version[]>();
   /** The blocks of those files, with the lengths that their replicas have. */
   readonly storedBlocks: BlockRow[] = [];
-  /** For each position, that of the directory. Inodes with placements have none. */
+  /** By inode position: the position of the parent directory. Inodes with placements have none. */
   private readonly parents: Int32Array;
   private readonly references: readonly ImageReference[];
   /** The inode that was read last. */
   private position = 0;
 
-  /** @param note is also told the position of the inode */
+  /** @param note also receives the position of the inode */
   constructor(image: ImageReader, note: (finding: FindingKind, position: number) => void) {
     this.image = image;
     this.translator = new Translator((finding) => note(finding, this.position));
@@ -111,7 +115,7 @@ export class ImageTree {
 
   private located(error: unknown): unknown {
     if (!(error instanceof MalformedBytes)) return error;
-    return this.image.inodes.damagedAt(this.position, `cannot be right, because ${error.message}`);
+    return this.image.inodes.damagedAt(this.position, `is inconsistent, because ${error.message}`);
   }
 
   private readSnapshots(): ImportedSnapshot[] {
@@ -157,7 +161,10 @@ export class ImageTree {
     for (const index of entries.refChildren) this.placeReference(index, this.image.inodes.idAt(position), PRESENT);
   }
 
-  /** INodeFile.getBlocks, computeFileSize and getSnapshotINode: what a diff lacks is as in the next newer one. */
+  /**
+   * Reconstructs a file's versions. A field that a diff lacks is taken from the next newer version
+   * (INodeFile.getBlocks, computeFileSize and getSnapshotINode).
+   */
   private fileVersions(present: FileState, diffs: readonly ImageFileDiff[]): Version[] {
     const { id, redundancy, blockSizeBytes } = present;
     let attributes = present;
@@ -189,7 +196,10 @@ export class ImageTree {
     });
   }
 
-  /** Goes back through the diffs of a directory. A created name is that of the entry in the next newer state. */
+  /**
+   * Derives placements from a directory's diffs, newest first. A created name refers to the entry in the next newer
+   * state.
+   */
   private placeChanges(position: number, diffs: readonly DirectoryDiff[]): void {
     const directory = this.image.inodes.idAt(position);
     const deleted = new Map<string, Placement>();
@@ -235,7 +245,7 @@ export class ImageTree {
     return this.place(this.image.inodes.idAt(position), directory, this.nameAt(position), PRESENT);
   }
 
-  /** Only the reference at a place that an inode has left has its own name (INodeReference.WithName). */
+  /** Only a reference at a former location has its own name (INodeReference.WithName). */
   private placeReference(index: number, directory: number, upTo: number): Placement {
     const { referredId, name } = this.references[index] ?? {};
     if (referredId === undefined) throw new MalformedBytes(`there is no reference ${index}`);

@@ -26,7 +26,10 @@ import { replaySnapshots } from './snapshot-history.js';
 import { importSecrets } from './tokens.js';
 import { MAX_BLOCK_ID } from './translator.js';
 
-/** The retry cache has 32 bits for a group of 64 indexes. Half of them are left for the log of rfs. */
+/**
+ * The highest txid that can be imported. The retry cache addresses groups of 64 log indexes with 32 bits, and half of
+ * that range is reserved for the rfs log.
+ */
 const MAX_TXID = 2 ** 37;
 
 /** What an import needs to know about Apache's storage besides the image. */
@@ -34,7 +37,9 @@ export interface ImageOrigin extends ApacheVersion {
   readonly hasRollbackImage: boolean;
 }
 
-/** Fills an empty store with an image. Throws StartRefused for a damaged image, and for what rfs cannot take over. */
+/**
+ * Fills an empty store with an image. Throws StartRefused for a damaged image, and for content that rfs cannot import.
+ */
 export async function importImage(
   image: ImageReader,
   origin: ImageOrigin,
@@ -63,7 +68,7 @@ export async function importImage(
     await slices.run(importCaches(tree, loader));
   } catch (error) {
     if (!(error instanceof MalformedBytes || error instanceof AssertionFailure)) throw error;
-    throw new StartRefused(`${path} contradicts itself: ${error.message}. Nothing was deleted`, { cause: error });
+    throw new StartRefused(`${path} is inconsistent: ${error.message}. Nothing was deleted`, { cause: error });
   }
 }
 

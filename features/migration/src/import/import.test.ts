@@ -118,7 +118,7 @@ test('more cache directives than rfs can hold are refused', async () => {
     return replayEdits(toAsync([op]), slices, SETTINGS);
   };
   await add(32);
-  await assert.rejects(add(33), /cannot take over cache directives beyond 100000/);
+  await assert.rejects(add(33), /cannot import cache directives beyond 100000/);
 });
 
 /** The image with each section compressed, as FSImageFormatProtobuf does it. Hadoop 3.5 compresses each sub-section alone. */
@@ -210,5 +210,5 @@ test('the survey counts what an image has, and names what rfs refuses with its p
     refused.map(({ count, paths }) => [count, paths]),
     [[1, ['/\ufffd']]],
   );
-  await assert.rejects(imported(path), /inode 16386: rfs cannot take over names that are not UTF-8/);
+  await assert.rejects(imported(path), /inode 16386: rfs cannot import names that are not UTF-8/);
 });

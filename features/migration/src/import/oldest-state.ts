@@ -20,8 +20,8 @@ interface Frame {
 }
 
 /**
- * Where an inode with placements is before the first snapshot. Undefined: it is parked below the root of retained inodes, which
- * no snapshot sees, until a state has it.
+ * An inode's placement before the first snapshot. If undefined, the inode is parked: kept below the root of retained
+ * inodes, which no snapshot sees, until a state contains it.
  */
 export function firstPlacement(placements: readonly Placement[]): Placement | undefined {
   const [first] = placements;
@@ -40,7 +40,8 @@ export function parkedName(id: number): string {
 export function* loadOldestState(tree: ImageTree, loader: NamespaceLoader): Generator<void, void> {
   const state = new OldestState(tree, loader);
   const root = state.read(tree.positionOf(ROOT_INODE_ID)).state;
-  if (root.kind !== InodeKind.DIRECTORY) throw tree.image.inodes.damagedAt(tree.positionOf(root.id), 'is no directory');
+  if (root.kind !== InodeKind.DIRECTORY)
+    throw tree.image.inodes.damagedAt(tree.positionOf(root.id), 'is not a directory');
   yield* state.writeEntries('', root);
   const { owner, group, mtimeMs } = root;
   if (tree.placements.size > 0)
@@ -102,8 +103,7 @@ class OldestState {
         continue;
       }
       const { name, state } = this.read(position);
-      if (frame.names.has(name))
-        throw tree.image.inodes.damagedAt(position, 'has the name of another in its directory');
+      if (frame.names.has(name)) throw tree.image.inodes.damagedAt(position, 'has a duplicate name in its directory');
       frame.names.add(name);
       this.reached[position] = 1;
       if (state.kind === InodeKind.DIRECTORY) frames.push(this.open(name, state, position));

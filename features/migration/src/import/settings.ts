@@ -1,6 +1,6 @@
 import type { Findings } from './findings.js';
 
-/** How far a part of the import is. */
+/** The progress of one phase of the import. */
 export interface Progress {
   readonly phase: 'inodes' | 'snapshots' | 'edits';
   readonly done: number;
@@ -8,7 +8,7 @@ export interface Progress {
   readonly total?: number;
 }
 
-/** What the import needs to know about Apache's configuration, and whom it tells its progress. */
+/** The parts of Apache's configuration that the import needs, and its progress callback. */
 export interface ImportSettings {
   /** dfs.namenode.snapshot.capture.openfiles */
   readonly capturesOpenFiles: boolean;

@@ -18,8 +18,9 @@ export class Slices {
   }
 
   /**
-   * A transaction may end wherever `work` yields. If it throws, the present one is undone, and this object must not be used again.
-   * @param report is told the number of steps after each transaction
+   * A transaction may end wherever `work` yields. If it throws, the present one is undone, and this object must not be
+   * used again.
+   * @param report receives the number of steps after each transaction
    */
   async run(work: Iterator<unknown>, report: (steps: number) => void = () => undefined): Promise<void> {
     for (let steps = 0, isDone = false; !isDone; ) {

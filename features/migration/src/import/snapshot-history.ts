@@ -11,16 +11,16 @@ import { type ImageTree, type Placement, PRESENT } from './image-tree.js';
 import type { KeptSnapshots } from './kept-snapshots.js';
 import { firstPlacement, parkedName } from './oldest-state.js';
 
-/** An inode with placements. */
+/** An inode that is created, moved or deleted between snapshots. */
 interface Moving {
   readonly id: number;
-  /** Those that have not ended. */
+  /** The placements that have not ended yet. */
   placements: readonly Placement[];
-  /** Undefined while it is parked. */
+  /** The current placement; undefined while the inode is parked (see `firstPlacement`). */
   at: Placement | undefined;
 }
 
-/** The states with higher ids than `after` differ in this inode. */
+/** A change of an inode that takes effect in the states with ids above `after`. */
 interface Change {
   readonly after: number;
   readonly inodeId: number;
@@ -60,7 +60,7 @@ class History {
    * placements overlap. Which one is valid depends on the directory of the snapshot.
    */
   private readonly undecided = new Set<Moving>();
-  /** The next one last. */
+  /** The pending version changes, sorted so that the next one is last. */
   private readonly ofVersions: Change[] = [];
   private readonly ofPlaces: Change[] = [];
 
@@ -80,14 +80,14 @@ class History {
       changes.sort((a, b) => Number(a.after < b.after) - Number(a.after > b.after));
   }
 
-  /** Makes the tree below `rootId` what the state with this id has. */
+  /** Transforms the tree below `rootId` into the state with id `stateId`. */
   *changeTo(stateId: number, rootId: number): Generator<void, void> {
     for (const id of dueBefore(this.ofVersions, stateId)) yield this.setVersion(id, stateId);
     const changed = new Set(this.undecided);
     for (const id of dueBefore(this.ofPlaces, stateId)) changed.add(this.moving.get(id) as Moving);
     const targets = this.targetsOf(changed, stateId, rootId);
     const leaving = [...changed].filter((moving) => moving.at !== targets.get(moving));
-    // Whatever stays in the namespace is parked first. So no name is taken, and nothing is deleted with its old directory.
+    // Park all moving inodes first, so that no names collide and no inode is deleted with its old directory.
     for (const moving of leaving) if (moving.placements.length > 0) yield this.moveTo(moving, undefined);
     for (const { id, placements } of changed) if (placements.length === 0) yield this.remove(id);
     yield* this.loader.purge();
@@ -140,7 +140,7 @@ class History {
     return targets;
   }
 
-  /** A test that is true for the directories for which `holds` is, and for all below them. */
+  /** Returns a predicate that is true for each directory that satisfies `holds`, and for its descendants. */
   private inherited(
     holds: (id: number) => boolean,
     placesOf: (moving: Moving) => Placement[],
@@ -186,7 +186,7 @@ class History {
   }
 }
 
-/** Takes the changes that the state with this id has, and returns their inodes. */
+/** Removes the changes that are in effect in state `stateId` from the list, and returns their inode ids. */
 function dueBefore(changes: Change[], stateId: number): Set<number> {
   const ids = new Set<number>();
   while ((changes.at(-1)?.after ?? PRESENT) < stateId) ids.add((changes.pop() as Change).inodeId);

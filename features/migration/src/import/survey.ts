@@ -8,7 +8,7 @@ import { pathInImage } from './image-paths.js';
 import { ImageTree } from './image-tree.js';
 import { keptSnapshots } from './kept-snapshots.js';
 
-/** What an image has, also in its snapshots. */
+/** The totals of an image, including its snapshots. */
 export interface Contents {
   files: number;
   directories: number;

@@ -26,7 +26,7 @@ import {
   isStriped,
   isStripedId,
   MAX_CELL_BYTES,
-  MAX_UNITS,
+  MAX_INTERNAL_BLOCKS,
   REPLICATION_POLICY,
   type Redundancy,
 } from '@rfs/protocol/erasure-coding';
@@ -58,7 +58,7 @@ const NO_BYTES = new Uint8Array(0);
 /** Apache keeps these fields of a directory as extended attributes. */
 const WITHOUT_XATTRS: Attributes = { xattrs: NONE, storagePolicy: 0, ecPolicy: null, zone: null };
 
-/** Translates what Apache stores into the terms of the namespace. Methods throw MalformedBytes for what cannot be right. */
+/** Converts Apache's stored values to those of the rfs namespace. Methods throw MalformedBytes for invalid values. */
 export class Translator {
   readonly note: Note;
   /** The erasure coding policies that Apache knows. */
@@ -161,7 +161,7 @@ export class Translator {
     }
     return blocks.map(({ blockId, genStamp, numBytes = 0 }, at) => {
       const state = isOpen && at === blocks.length - 1 ? BlockState.UNDER_CONSTRUCTION : BlockState.COMPLETE;
-      const lengthBytes = this.number(numBytes, MAX_UNITS * MAX_BLOCK_BYTES);
+      const lengthBytes = this.number(numBytes, MAX_INTERNAL_BLOCKS * MAX_BLOCK_BYTES);
       return { id: blockId as BlockId, stamp: this.stamp(genStamp), lengthBytes, state };
     });
   }
@@ -236,7 +236,7 @@ export class Translator {
       id,
       mtimeMs: this.time(directory.modificationTime),
       acl: aclIn(directory.acl, unpacker),
-      // The root has this quota if it has none.
+      // Apache stores MAX_LONG for a root without a name quota.
       namespaceQuota: id === ROOT_INODE_ID && nsQuota === MAX_LONG ? -1 : Math.max(-1, nsQuota),
       spaceQuota: Math.max(-1, dsQuota),
       typeQuotas,
@@ -254,7 +254,7 @@ export class Translator {
     if (isSameXAttr(xattr, STORAGE_POLICY_XATTR)) return { storagePolicy: this.storagePolicy(reader.uint8()) };
     if (isSameXAttr(xattr, ZONE_XATTR)) {
       const zone = ZoneEncryptionInfoProto.decode(reader, reader.end);
-      // Apache's position in a re-encryption means something else. So one that is under way begins again.
+      // Apache's re-encryption cursor has a different meaning in rfs, so a re-encryption in progress restarts.
       if (zone.reencryptionProto !== undefined) zone.reencryptionProto.lastFile = undefined;
       return { zone };
     }

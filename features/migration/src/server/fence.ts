@@ -6,8 +6,8 @@ import { directoriesOfApache } from '@rfs/namenode/node';
 const POLL_MS = 200;
 
 /**
- * Keeps Apache's namenode from starting on this machine, as soon as this node has its file system: at once, or when it has
- * joined its group. Throws StartRefused if it is Apache that has the newer state.
+ * Fences Apache's namenode on this machine once this node has the file system: immediately, or after it has joined its
+ * group. Throws StartRefused if Apache has the newer state.
  */
 export async function keepApacheFenced({ config, env, machine, lifecycle }: OpenedNamenode): Promise<void> {
   const directories = directoriesOfApache(config, env.disk);

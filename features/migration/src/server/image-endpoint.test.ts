@@ -25,9 +25,9 @@ const open = (t: TestContext) =>
   });
 
 test('in a secure cluster only a superuser gets an image, and only the latest', async (t) => {
-  const { ask } = await open(t);
+  const { request } = await open(t);
   const latest = '/imagetransfer?getimage=1&txid=latest';
-  assert.match((await ask(`${latest}&user.name=ann`)).text, /AccessControlException/);
-  assert.match((await ask('/imagetransfer?getimage=1&txid=7&user.name=root')).text, /no earlier images/);
-  assert.equal((await ask(`${latest}&user.name=root`)).text, 'image');
+  assert.match((await request(`${latest}&user.name=ann`)).text, /AccessControlException/);
+  assert.match((await request('/imagetransfer?getimage=1&txid=7&user.name=root')).text, /no earlier images/);
+  assert.equal((await request(`${latest}&user.name=root`)).text, 'image');
 });

@@ -15,9 +15,11 @@ export interface OpenedImage {
 
 export interface ImageEndpointOptions {
   readonly callers: CallerOptions;
-  /** In an insecure cluster Hadoop's client does not say who it is, and everybody gets the image, as from Apache. */
+  /**
+   * In an insecure cluster, Hadoop's client does not identify itself, and any caller gets the image, as with Apache.
+   */
   readonly isSecure: boolean;
-  /** Makes an image for this user. `signal` tells that nobody waits for it any more. */
+  /** Creates an image for this user. `signal` aborts when the client has disconnected. */
   readonly openImage: (user: string, signal: AbortSignal) => Promise<OpenedImage | Failure>;
 }
 
@@ -25,7 +27,7 @@ const ONLY_LATEST = failure(
   'IllegalArgumentException',
   'rfs has no edits and no earlier images: use getimage=1&txid=latest',
 );
-const BUSY = failure('RetriableException', 'This namenode is sending an image already');
+const BUSY = failure('RetriableException', 'This namenode is already sending an image');
 
 /** For `dfsadmin -fetchImage` (ImageServlet). One image is made at a time. */
 export function addImage(scope: FastifyInstance, { callers, isSecure, openImage }: ImageEndpointOptions): void {

@@ -31,12 +31,12 @@ function imagesOf({ env: { log }, machine, state }: ServingNamenode): ImageEndpo
     try {
       await settled(state.whenDurable);
       const image = await fetchImage(state.location(), signal);
-      log.info('a user fetches an image', { user, txid: image.txid, bytes: image.sizeBytes });
+      log.info('a user requested an image', { user, txid: image.txid, bytes: image.sizeBytes });
       return image;
     } catch (error) {
       const reason = (error as Error).message;
-      log.warn('no image was made for a user', { user, reason });
-      return failure('IOException', `No image was made: ${reason}`);
+      log.warn('an image requested by a user was not created', { user, reason });
+      return failure('IOException', `No image was created: ${reason}`);
     }
   };
 }

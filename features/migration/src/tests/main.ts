@@ -31,7 +31,7 @@ const VERSION =
   'namespaceID=1 clusterID=CID-bench cTime=1 storageType=NAME_NODE blockpoolID=BP-1-127.0.0.1-1 layoutVersion=-67';
 const TIME_MS = 1_700_000_000_000;
 
-/** Writes a name directory of Apache's namenode with so many files. Returns the size of the image in bytes. */
+/** Writes an Apache name directory with the given number of files. Returns the size of the image in bytes. */
 function writeNameDirectory(directory: string, files: number): number {
   mkdirSync(join(directory, 'current'), { recursive: true });
   const [file, md5] = [openSync(join(directory, IMAGE), 'w'), createHash('md5')];

@@ -8,18 +8,18 @@ const USAGE = `$0 SOURCE TARGET [options]
   $0 promote [SOURCE] TARGET [--dry-run] [--json]
   $0 failback PROMOTED OLD_SOURCE [--dry-run] [--json]
 
-Keeps a copy of a directory in another cluster, from snapshot diffs. Each side is rfs or Apache HDFS, as hdfs://HOST:PORT/PATH or
-hdfs://NAMESERVICE/PATH, and needs a superuser. The target must be missing or empty at first, and nobody else may write to it. Its
+Replicates a directory to another cluster, using snapshot diffs. Each side is rfs or Apache HDFS, as hdfs://HOST:PORT/PATH or
+hdfs://NAMESERVICE/PATH, and requires superuser privileges. The target must be missing or empty at first, and no other client may write to it. Its
 newest snapshot is always an earlier state of the source.
 
-verify compares the newest snapshot of both sides. promote frees the target for writing, and lists what the target lacks. It
-needs no source, but only a source can show the changes since the last round. failback keeps what the old source has in a snapshot,
+verify compares the newest snapshot of both sides. promote makes the target writable, and lists what the target lacks. It
+needs no source, but only a source can show the changes since the last round. failback saves the state of the old source in a snapshot,
 lists its unsent changes, and makes it a copy of the promoted directory.`;
 
-/** The least number of directories for each verb. The most is two. */
+/** The minimum number of directory arguments for each verb. The maximum is two. */
 const VERBS = { mirror: 2, verify: 2, promote: 1, failback: 2 } as const;
 
-/** Directories that hold for one side only. They replace HADOOP_CONF_DIR and rfs.tls.directory. */
+/** Configuration directories for one of the two clusters. They override HADOOP_CONF_DIR and rfs.tls.directory. */
 export interface Site {
   readonly conf: string | undefined;
   readonly tls: string | undefined;
@@ -67,27 +67,30 @@ export async function parseArguments(args: readonly string[], terminal: Terminal
   const parser = yargs([])
     .parserConfiguration({ 'parse-positional-numbers': false, 'duplicate-arguments-array': false })
     .usage(paragraphs(USAGE))
-    .option('once', { type: 'boolean', describe: 'end after one round' })
+    .option('once', { type: 'boolean', describe: 'exit after one round' })
     .option('dry-run', { type: 'boolean', describe: 'only list what would be lost' })
     .option('json', { type: 'boolean', describe: 'print the loss report as one line of JSON' })
-    .option('interval', { type: 'string', describe: 'from the start of one round to that of the next (default 60s)' })
-    .option('bandwidth', { type: 'string', describe: 'the most bytes per second, such as 100m' })
-    .option('streams', { type: 'string', describe: 'how many files are worked on at once (default 16)' })
-    .option('keep', { type: 'string', describe: 'how long the target keeps a snapshot of each hour (default 1d)' })
+    .option('interval', { type: 'string', describe: 'time between the starts of two rounds (default 60s)' })
+    .option('bandwidth', { type: 'string', describe: 'bandwidth limit in bytes per second, such as 100m' })
+    .option('streams', { type: 'string', describe: 'number of files to copy concurrently (default 16)' })
+    .option('keep', { type: 'string', describe: 'how long the target keeps hourly snapshots (default 1d)' })
     .option('metrics', { type: 'string', describe: 'serve /metrics at this HOST:PORT' })
     .option('target-layout', {
       type: 'boolean',
       describe: "use dfs.replication, dfs.blocksize and the target's erasure coding",
     })
     .option('skip-failed', { type: 'boolean', describe: 'complete a round without the entries that cannot be copied' })
-    .option('source-conf', { type: 'string', describe: 'the directory with the settings for the first URI' })
-    .option('source-tls', { type: 'string', describe: 'the directory with the certificate for the first URI' })
-    .option('target-conf', { type: 'string', describe: 'the directory with the settings for the last URI' })
-    .option('target-tls', { type: 'string', describe: 'the directory with the certificate for the last URI' })
-    .option('full', { type: 'boolean', describe: 'compare all files in the first round, whatever the diff says' })
+    .option('source-conf', { type: 'string', describe: 'configuration directory for the first URI' })
+    .option('source-tls', { type: 'string', describe: 'certificate directory for the first URI' })
+    .option('target-conf', { type: 'string', describe: 'configuration directory for the last URI' })
+    .option('target-tls', { type: 'string', describe: 'certificate directory for the last URI' })
+    .option('full', {
+      type: 'boolean',
+      describe: 'compare all files in the first round, regardless of the snapshot diff',
+    })
     .option('overwrite', {
       type: 'boolean',
-      describe: 'with --once: replace what the target has, and keep that in a snapshot',
+      describe: 'with --once: replace the contents of the target, after saving them in a snapshot',
     })
     .option('lock-wait', { type: 'string', describe: 'how long to wait for the lock of another mirror (default 90s)' });
   const found = await parseOptions('rfs mirror', parser, args, terminal);
@@ -106,7 +109,7 @@ export async function parseArguments(args: readonly string[], terminal: Terminal
   if (directories.length === 1 && (found['source-conf'] ?? found['source-tls']) !== undefined)
     throw new UsageError('--source-conf and --source-tls need a source');
   if (found.overwrite && !found.once)
-    throw new UsageError('--overwrite needs --once, so that no restart of a service overwrites again');
+    throw new UsageError('--overwrite requires --once, so that a service restart cannot overwrite the target again');
   const value = <T>(name: string, type: OptionType<T>): T | undefined => {
     if (given[name] === undefined) return undefined;
     const parsed = type.parse(String(given[name]));

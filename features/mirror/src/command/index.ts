@@ -39,7 +39,8 @@ export const mirror: Command = {
         trees.push(openTree(word, settingsOf(site), terminal));
       }
       const code = await interruptible((stop) => runVerb(args, trees[0]!, trees.at(-1)!, stop, terminal));
-      // A signal is the normal end of a mirror that runs as a service. Anything else is then incomplete.
+      // A signal is the normal way to stop a continuous mirror. Any other interrupted command is incomplete, and exits
+      // with 1.
       return code ?? (args.verb === 'mirror' && !args.isOnce ? 0 : 1);
     } catch (error) {
       if (!(error instanceof MirrorRefused)) throw error;
@@ -53,9 +54,7 @@ export const mirror: Command = {
 
 function openTree(word: string, found: ClientConfig, terminal: Terminal): Tree {
   if (!/^(\/|[a-z]+:\/\/)/i.test(word) || /\/(\.|\.\.|\.snapshot|\.reserved)(\/|$)/.test(word)) {
-    throw new UsageError(
-      `${word}: a URI or an absolute path is expected, without ".", "..", ".snapshot" and ".reserved"`,
-    );
+    throw new UsageError(`${word}: expected a URI or an absolute path, without ".", "..", ".snapshot" and ".reserved"`);
   }
   const { authority, path } = locate(word, found.defaultFs, '/');
   const client = openClient(found, {
@@ -97,7 +96,7 @@ async function runVerb(
     const snapshot = await promote(target, environment);
     // A running mirror may have completed another round, or the last round may have been dropped.
     print(parseSnapshotName(snapshot)?.timeMs === Date.parse(expected.recoveryPoint ?? '') ? expected : await losses());
-    say(`${target.uri} is promoted and may be written to. Its last snapshot from the source is ${snapshot}`);
+    say(`${target.uri} is promoted and writable. Its last snapshot from the source is ${snapshot}`);
     return 0;
   }
   if (args.verb === 'failback' && args.isDryRun) {

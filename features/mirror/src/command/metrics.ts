@@ -24,7 +24,7 @@ export async function serveMetrics(
     'Bytes that were read to copy or compare them',
     () => mirror.totals.bytes,
   );
-  metrics.measureTotal('rfs_mirror_failed_rounds_total', 'Rounds that have failed and are tried again', failedRounds);
+  metrics.measureTotal('rfs_mirror_failed_rounds_total', 'Rounds that failed and were retried', failedRounds);
   const server = createServer(async (request, response) => {
     if (request.url !== '/metrics') response.writeHead(404).end();
     else response.writeHead(200, { 'content-type': metrics.contentType }).end(await metrics.text());

@@ -8,7 +8,10 @@ import { serveMetrics } from './metrics.js';
 
 const PROGRESS_MS = 5000;
 
-/** Runs one round, or rounds until the process is stopped. Then a failure of a cluster only delays the next round. */
+/**
+ * Runs one round, or rounds until the process is stopped. In continuous mode, a cluster failure only delays the next
+ * round.
+ */
 export async function runRounds(
   mirror: Mirror,
   args: MirrorArguments,
@@ -28,7 +31,7 @@ export async function runRounds(
       } catch (error) {
         if (args.isOnce || !(error instanceof FailureError)) throw error;
         failedRounds++;
-        notify(`The round has failed, and is tried again: ${messageOf(error)}`);
+        notify(`The round failed and will be retried: ${messageOf(error)}`);
       }
       await pause(clock, Math.max(0, nextMs - clock.monotonicMs()), stop);
     }

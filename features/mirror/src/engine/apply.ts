@@ -23,7 +23,7 @@ interface ApplyDeps {
   readonly checkLock: () => Promise<void>;
 }
 
-/** Carries out a plan, from the start or again, and removes the staging directory. It needs only the target's cluster. */
+/** Executes or resumes a plan, and removes the staging directory. It needs only the target cluster. */
 export async function applyPlan(plan: Plan, deps: ApplyDeps): Promise<void> {
   const { target, workers } = deps;
   await createStaging(target);
@@ -39,10 +39,10 @@ export async function applyPlan(plan: Plan, deps: ApplyDeps): Promise<void> {
     });
   }
   await target.client.delete(target.absolute(STAGING), true);
-  // The other steps have run, so that a promotion gets all that is left.
+  // Throw only after the other steps have run, so that a promotion gets all remaining data.
   if (lost.length > 0)
     throw new ForeignWrite(
-      `Somebody else has removed what was staged for ${target.absolute(lost[0]!)}. ${OVERWRITE_ADVICE}`,
+      `Another client removed the data staged for ${target.absolute(lost[0]!)}. ${OVERWRITE_ADVICE}`,
     );
 }
 
@@ -63,12 +63,12 @@ async function rename(from: string, to: string, target: Tree): Promise<void> {
   } catch (error) {
     if (!(error instanceof FailureError) || error.failure.code !== 'FileAlreadyExistsException') throw error;
     throw new MirrorRefused(
-      `Somebody else has created ${target.absolute(to)} in the middle of a round. Move it out of ${target.uri}, and try again`,
+      `Another client created ${target.absolute(to)} during a round. Move it out of ${target.uri}, and try again`,
     );
   }
 }
 
-/** Goes on where an earlier attempt has ended. */
+/** Appends staged bytes to a file, resuming an interrupted attempt. */
 async function appendTail(path: string, tail: Tail, { target, clock }: ApplyDeps): Promise<void> {
   const { client } = target;
   const file = target.absolute(path);
@@ -82,7 +82,7 @@ async function appendTail(path: string, tail: Tail, { target, clock }: ApplyDeps
   const lengthBytes = (await target.status(path))?.lengthBytes ?? 0;
   if (lengthBytes === tail.toBytes) return;
   if (lengthBytes < tail.fromBytes || lengthBytes > tail.toBytes) {
-    const text = `${file} has ${lengthBytes} bytes, and not ${tail.fromBytes} to ${tail.toBytes}. Somebody else has changed it`;
+    const text = `${file} has ${lengthBytes} bytes, but ${tail.fromBytes} to ${tail.toBytes} were expected. Another client has changed it`;
     throw new MirrorRefused(`${text}. ${OVERWRITE_ADVICE}`);
   }
   const range = {

@@ -23,10 +23,13 @@ export interface Attributes {
   readonly replication?: number | undefined;
 }
 
-/** These control a cluster's background work, so each site has its own. */
+/** Extended attributes that are not copied, because they control each cluster's own background work. */
 const NOT_COPIED = [RULE_XATTR, SATISFY_XATTR, MIRROR_TARGET_XATTR];
 
-/** The S3 gateway's attributes that hold for one content version, which names an inode and a block of one cluster. */
+/**
+ * The S3 gateway's attributes that are valid for one content version, which identifies an inode and a block of one
+ * cluster.
+ */
 const VERSIONED: readonly string[] = ['s3.object', 's3.public'];
 
 /** @param isNew saves a call for an entry that was just created, and so has no extended attributes */
@@ -58,7 +61,7 @@ export function differingAttributes(have: Attributes, want: Attributes): (keyof 
   );
 }
 
-/** Sets those that differ. */
+/** Sets the attributes that differ from the wanted ones. */
 export async function setAttributes(
   client: DfsClient,
   status: FileStatus,
@@ -101,8 +104,8 @@ export async function unmarkTarget({ client, root }: Tree): Promise<void> {
 const keyOf = ({ namespace, name }: XAttr): string => `${namespace}.${name}`;
 
 /**
- * Exchanges the file's content version in the gateway's attributes for a form that holds in any cluster, or back. So a copy keeps
- * its ETag and its headers. Those of an encrypted file depend on its key, which the copy does not have.
+ * Converts the content version in the S3 gateway's attributes to a cluster-independent form, or back, so that a copy
+ * keeps its ETag and headers. Encrypted files are skipped: their attributes depend on a key that the copy lacks.
  */
 async function translate(
   client: DfsClient,

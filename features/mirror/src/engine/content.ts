@@ -4,7 +4,7 @@ import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 
-/** Is told about each piece that is read, and may delay the next one or throw. */
+/** Called for each piece that is read. It may delay the next piece, or throw. */
 export type OnBytes = (count: number) => Promise<void>;
 
 /** The bytes of a file from one position up to another. */
@@ -27,8 +27,8 @@ export async function copyRange(range: Range, out: DfsOutputStream, onBytes: OnB
 }
 
 /**
- * The CRC32C of the first bytes of a file, whatever its block size and erasure coding. The file is read only if its datanodes
- * cannot tell: when it is encrypted, is being written or has another type of checksum.
+ * The CRC32C of the first bytes of a file, whatever its block size and erasure coding. The file is read only if its
+ * datanodes cannot compute the checksum: when it is encrypted, is being written or has another type of checksum.
  */
 export async function crcOf(
   client: DfsClient,
@@ -42,7 +42,7 @@ export async function crcOf(
       const { algorithm, bytes } = await client.fileChecksum(path, { lengthBytes, mode: 'COMPOSITE_CRC' });
       if (algorithm === 'COMPOSITE-CRC32C') return new ByteReader(bytes).uint32();
     } catch (error) {
-      // If the file cannot be read either, that error tells more.
+      // Fall back to reading the file. If that fails too, its error is more informative.
       if (!(error instanceof FailureError)) throw error;
     }
   }

@@ -15,17 +15,20 @@ const TAKEN: readonly string[] = [
 ];
 
 export interface LockOptions {
-  /** Names this process, and no other one. */
+  /** A unique name of this process. */
   readonly holder: string;
-  /** The lease of a killed process ends after a minute. */
+  /** How long to wait for the lock. The lease of a killed process expires after a minute. */
   readonly lockWaitMs: number;
   readonly clock: Clock;
   readonly stop: AbortSignal;
-  /** Gets sentences for the operator. */
+  /** Receives messages for the operator. */
   readonly notify: (text: string) => void;
 }
 
-/** The lease on an empty file. A process that has been paused may have lost it, so it checks before it acts. */
+/**
+ * A lock implemented as the lease on an empty file. A paused process may lose the lease, so it checks the lock before
+ * it acts.
+ */
 export class Lock {
   private readonly client: DfsClient;
   private readonly path: string;
@@ -54,7 +57,7 @@ export class Lock {
       const text = `${subject} is locked by ${await holderOf(client, path)}`;
       if (clock.monotonicMs() >= untilMs)
         throw new MirrorRefused(
-          `${text}. Stop that process first. If it is dead, its lease on ${path} ends within a minute`,
+          `${text}. Stop that process first. If it is dead, its lease on ${path} expires within a minute`,
         );
       if (isFirst) options.notify(`${text}. Waiting for it`);
       await pause(clock, POLL_MS, stop);
@@ -69,7 +72,7 @@ export class Lock {
       throw new MirrorRefused(`${holder} has taken over the lock ${this.path}. Run only one mirror for a target`);
   }
 
-  /** If the namenode cannot be told, the lease expires. */
+  /** If the namenode is unreachable, the lease expires. */
   async release(): Promise<void> {
     try {
       await this.stream.close();

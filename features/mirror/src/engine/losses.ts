@@ -52,7 +52,7 @@ export async function failbackLosses(
   return reportOf(oldSource, common, unsent, [kept]);
 }
 
-/** Adds what the round itself could not copy. The paths of `losses` are relative. */
+/** Builds a loss report from `losses`, which have relative paths, and from the round's open and skipped files. */
 function reportOf(tree: Tree, round: Checkpoint, losses: readonly Loss[], caveats: readonly string[]): LossReport {
   const all: Loss[] = [
     ...losses,

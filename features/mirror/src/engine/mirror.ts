@@ -47,14 +47,14 @@ export class Mirror {
     this.throttle = options.bandwidth === undefined ? undefined : new Throttle(options.clock, options.bandwidth);
   }
 
-  /** Locks the target, and runs `work` if the directories belong together. Otherwise it throws MirrorRefused. */
+  /** Locks the target, and runs `work` if the source may be mirrored into it. Otherwise throws MirrorRefused. */
   static use<T>(source: Tree, target: Tree, options: MirrorOptions, work: (mirror: Mirror) => Promise<T>): Promise<T> {
     return LockedTarget.use(target, options, async (locked) => {
       return work(new Mirror(source, locked, await pair(source, locked, options.start, options), options));
     });
   }
 
-  /** What a disaster would lose now. */
+  /** The replication lag: the time span of the changes that a disaster would lose now. */
   get lagMs(): number {
     return lagMsOf(this.state, this.options.clock.nowMs());
   }
@@ -75,7 +75,7 @@ export class Mirror {
 
   /**
    * Brings the target to the present state of the source. Returns the name of the snapshot that both have then. After a
-   * FailureError or a crash, the next round goes on. After MirrorRefused an operator must decide.
+   * FailureError or a crash, the next round resumes. After MirrorRefused an operator must decide.
    * @param isFull compares all entries, whatever the snapshot diff says
    */
   async round(isFull = false): Promise<string> {
@@ -103,9 +103,9 @@ export class Mirror {
     const skipped = new Skipped(options.skipsFailed);
     const plan = planRound(await this.stagerFor(snapshot, scope, skipped).run());
 
-    // The owner of the source may delete its snapshots. Then all entries would have seemed deleted.
+    // The source's owner may have deleted the snapshot during the round, which would make all entries appear deleted.
     if (!(await source.hasSnapshot(snapshot)))
-      throw new FailureError(failure('IOException', `Somebody has deleted the snapshot ${snapshot} of ${source.uri}`));
+      throw new FailureError(failure('IOException', `The snapshot ${snapshot} of ${source.uri} was deleted`));
     await target.refuseForeignChanges(this.state);
     this.state = await target.finishRound(
       await target.store({
@@ -154,7 +154,7 @@ export class Mirror {
     }
   }
 
-  /** The source keeps only the snapshot from which the next diff starts. Those of rounds that have failed go too. */
+  /** Deletes old snapshots, including those of failed rounds. The source keeps only the base of the next diff. */
   private async removeSnapshots(): Promise<void> {
     const { source, state } = this;
     const { tree } = this.target;

@@ -1,7 +1,7 @@
 // The names of the mirror's snapshots, and which of them are kept.
 
 const HOUR_MS = 3_600_000;
-/** So many of the target's newest snapshots are kept, in addition to one for each hour. */
+/** The number of the target's newest snapshots that are kept, in addition to one for each hour. */
 const RECENT_COUNT = 10;
 
 const NAME = /^mirror-([\da-f]+)-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d\.\d{3})$/;
@@ -11,12 +11,15 @@ export function stampOf(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/[-:Z]/g, '').replace('T', '-');
 }
 
-/** @param mirrorId is random, so no other directory has such a snapshot, and mirrors of one source leave each other's alone */
+/**
+ * @param mirrorId a random id, which makes the name unique and keeps mirrors of one source from deleting each other's
+ * snapshots
+ */
 export function snapshotName(mirrorId: string, timeMs: number): string {
   return `mirror-${mirrorId}-${stampOf(timeMs)}`;
 }
 
-/** When a mirror began to take this snapshot, and which mirror. Undefined for a snapshot of somebody else. */
+/** When a mirror began to take this snapshot, and which mirror. Undefined for a snapshot that no mirror created. */
 export function parseSnapshotName(name: string): { readonly mirrorId: string; readonly timeMs: number } | undefined {
   const [, mirrorId, year, month, day, hour, minute, second] = NAME.exec(name) ?? [];
   if (mirrorId === undefined) return undefined;
@@ -24,8 +27,8 @@ export function parseSnapshotName(name: string): { readonly mirrorId: string; re
 }
 
 /**
- * The snapshots of one mirror that can go. It keeps `newest`, and of those that are at most `keepMs` older, the last ten and the first
- * of each hour.
+ * The snapshots of one mirror that can be deleted. `newest` is kept and, among those at most `keepMs` older, the last
+ * ten and the first of each hour.
  */
 export function expiredSnapshots(names: readonly string[], newest: string, keepMs: number): string[] {
   const { mirrorId, timeMs: newestMs } = parseSnapshotName(newest)!;

@@ -10,7 +10,7 @@ import type { Tree } from './tree.js';
  * Why the mirror may delete at the target.
  * - `continue`: the target is empty, or both sides have the snapshot of the last round.
  * - `failback`: the source is a promoted copy of the target.
- * - `overwrite`: the operator says so.
+ * - `overwrite`: the operator has requested it.
  */
 export type Start = 'continue' | 'failback' | 'overwrite';
 
@@ -38,14 +38,14 @@ export async function pair(
   }
   if (state?.isPromoted && start === 'continue') {
     throw new MirrorRefused(
-      `${tree.uri} was promoted, and may have newer data than ${source.uri}. The way back is "rfs mirror failback ${tree.uri} ${source.uri}"`,
+      `${tree.uri} was promoted, and may have newer data than ${source.uri}. To fail back, run "rfs mirror failback ${tree.uri} ${source.uri}"`,
     );
   }
   const complete = start === 'failback' ? await commonCheckpoint(source, tree, ofSource) : undefined;
   const hasEntries = (await tree.status('')) !== undefined && (await tree.list('')).size > 0;
   if (hasEntries && start === 'continue') {
     throw new MirrorRefused(
-      `The target ${tree.uri} is not empty, and is no copy of ${source.uri}. Are the arguments swapped? ${OVERWRITE_ADVICE}`,
+      `The target ${tree.uri} is not empty, and is not a copy of ${source.uri}. Are the arguments swapped? ${OVERWRITE_ADVICE}`,
     );
   }
   await source.client.snapshots.allow(source.root);
@@ -55,7 +55,9 @@ export async function pair(
   const startedMs = environment.clock.nowMs();
   const saved = hasEntries || complete !== undefined ? `before-mirror-${stampOf(startedMs)}` : undefined;
   if (saved !== undefined) {
-    environment.notify(`What ${tree.uri} has now is kept in ${await tree.client.snapshots.create(tree.root, saved)}`);
+    environment.notify(
+      `The current contents of ${tree.uri} are saved in ${await tree.client.snapshots.create(tree.root, saved)}`,
+    );
   }
   const targetId = (await tree.status(''))!.fileId;
   // The same id lets the mirror remove its earlier snapshots.
@@ -79,7 +81,7 @@ export async function commonCheckpoint(source: Tree, target: Tree, ofSource: Sta
   const common = ofSource?.isPromoted ? ofSource.complete : undefined;
   if (common === undefined)
     throw new MirrorRefused(
-      `${source.uri} is no promoted copy. The first argument is the directory that has the newer data`,
+      `${source.uri} is not a promoted copy. The first argument must be the directory with the newer data`,
     );
   for (const side of [source, target]) {
     if (!(await side.hasSnapshot(common.snapshot))) {
@@ -98,18 +100,18 @@ async function checkDirectories(source: Tree, target: Tree, token: string): Prom
     throw new MirrorRefused(`The target ${target.uri} is not a directory`);
   if (areNested(target.root, MIRRORS_DIRECTORY)) {
     throw new MirrorRefused(
-      `${target.uri} cannot be a target, because mirrors keep their state in ${MIRRORS_DIRECTORY}. Name another directory, or mirror those below it one by one`,
+      `${target.uri} cannot be a target, because mirrors keep their state in ${MIRRORS_DIRECTORY}. Specify another directory, or mirror its subdirectories individually`,
     );
   }
   if (areNested(source.root, target.root) && (await areInOneCluster(source, target, token))) {
     throw new MirrorRefused(
-      `${source.uri} and ${target.uri} are in one cluster, and one contains the other. Name a target outside the source`,
+      `${source.uri} and ${target.uri} are in one cluster, and one contains the other. Specify a target outside the source`,
     );
   }
   for await (const { path } of target.client.encryption.zones()) {
     if (path !== target.root && isWithin(path, target.root)) {
       throw new MirrorRefused(
-        `${target.uri} contains the encryption zone ${path}, into which nothing can be renamed. Give each zone a mirror of its own`,
+        `${target.uri} contains the encryption zone ${path}, into which nothing can be renamed. Mirror each zone separately`,
       );
     }
   }
@@ -117,7 +119,10 @@ async function checkDirectories(source: Tree, target: Tree, token: string): Prom
 
 const areNested = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b, a);
 
-/** Different addresses may lead to one cluster, so the source is asked for a directory that was just made at the target. */
+/**
+ * Different addresses may lead to one cluster, so the source is checked for a directory that was just made at the
+ * target.
+ */
 async function areInOneCluster(source: Tree, target: Tree, token: string): Promise<boolean> {
   const probe = controlPath(target, `probe-${token}`);
   await target.client.mkdirs(probe);

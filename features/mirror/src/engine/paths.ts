@@ -2,7 +2,10 @@
 
 import { UNMIRRORED_TRASH } from '@rfs/protocol/attributes';
 
-/** New bytes wait here. It is inside the target, so it is in the same nameservice and encryption zone. No snapshot of the mirror has it. */
+/**
+ * The staging directory for new data. It is inside the target, and so in the same nameservice and encryption zone. No
+ * snapshot of the mirror contains it.
+ */
 export const STAGING = '.rfs-mirror';
 
 export const join = (parent: string, name: string): string => (parent === '' ? name : `${parent}/${name}`);

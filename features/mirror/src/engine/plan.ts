@@ -16,7 +16,7 @@ export interface Tail {
   readonly toBytes: number;
 }
 
-/** Gives an entry, at its new path, the rest of its bytes and its attributes. */
+/** A step that appends an entry's remaining bytes and sets its attributes, at its new path. */
 export interface Update extends Inode {
   readonly op: 'update';
   readonly attributes: Attributes;
@@ -33,7 +33,7 @@ export type Plan = readonly (readonly Step[])[];
 
 /** What the comparison of the target with a snapshot has found, in any order. */
 export interface Changes {
-  /** Entries that leave their old paths. Those that no placement names are deleted. */
+  /** Entries that leave their old paths. Those that are not also in `placed` are deleted. */
   readonly vacated: Inode[];
   /** Staged and moved entries, with their new paths. */
   readonly placed: (Inode & { readonly to: string })[];
@@ -71,8 +71,8 @@ function byDepth<T>(steps: readonly T[], pathOf: (step: T) => string): T[][] {
 }
 
 /**
- * The changes of the target since its newest snapshot that the plan does not explain: somebody else has made them. The attributes
- * of the top directory do not count, because staging changes it too, and each round sets them.
+ * The changes of the target since its newest snapshot that the plan does not explain: another writer has made them. The
+ * attributes of the top directory do not count, because staging changes it too, and each round sets them.
  */
 export function foreignChanges(diff: readonly DiffEntry[], plan: Plan): DiffEntry[] {
   const steps = plan.flat();

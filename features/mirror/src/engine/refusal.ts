@@ -1,11 +1,12 @@
-/** The mirror must not go on, and trying again does not help. The message names the cause and the way out. */
+/** The mirror must stop, and a retry does not help. The message names the cause and the remedy. */
 export class MirrorRefused extends Error {
   override readonly name = 'MirrorRefused';
 }
 
-/** The way out of most refusals. */
+/** The remedy that most refusal messages suggest. */
 export const OVERWRITE_ADVICE =
-  'If the target is to equal the source, run the mirror with --once --overwrite. That keeps what the target has now in a snapshot';
+  'To make the target equal to the source, run the mirror with --once --overwrite. The current contents of the ' +
+  'target are saved in a snapshot';
 
-/** Somebody else has changed the target. That stops a mirror, but not a promotion. */
+/** Another writer has changed the target. That stops a mirror, but not a promotion. */
 export class ForeignWrite extends MirrorRefused {}

@@ -2,8 +2,8 @@ import type { DiffEntry } from '@rfs/client/dfs';
 import { isMirrored, join, nameOf, parentOf } from './paths.js';
 
 /**
- * Where a round has to look. A snapshot diff is no script, so it only selects the entries that are compared, and tells which have
- * moved. An old path is one of the target as it is. A new path is one of the snapshot that the target will equal.
+ * The entries that a round must compare. A snapshot diff cannot be replayed, so it only selects entries and identifies
+ * renames. An old path refers to the current target, and a new path to the source snapshot that the target will equal.
  */
 export class Scope {
   /** By each old path whose entry leaves it: the new path, or undefined for a deleted entry. */
@@ -30,7 +30,7 @@ export class Scope {
     for (const entry of diff) {
       if (entry.kind === 'modified') scope.addEntry(scope.newPathOf(entry.path));
       else if (entry.kind === 'created') scope.addTree(scope.newPlaceOf(entry.path));
-      // The parent is compared with it, and gets its time back.
+      // The parent is compared too, which restores its modification time.
       else scope.addEntry(scope.newPlaceOf(entry.path));
       if (entry.kind === 'renamed') scope.addEntry(entry.to);
     }
@@ -51,7 +51,7 @@ export class Scope {
     return scope;
   }
 
-  /** Notes that an entry leaves its old path, for a new one or for good. */
+  /** Records that an entry leaves its old path: it is moved to `newPath`, or deleted if that is undefined. */
   vacate(oldPath: string, newPath: string | undefined): void {
     if (!isMirrored(oldPath)) return;
     const to = newPath !== undefined && isMirrored(newPath) ? newPath : undefined;
@@ -59,7 +59,7 @@ export class Scope {
     if (to !== undefined) this.movedFrom.set(to, oldPath);
   }
 
-  /** Has the entry at a new path compared, and the directories above it. */
+  /** Marks the entry at a new path, and its ancestors, for comparison. */
   addEntry(newPath: string | undefined): void {
     if (newPath === undefined || !isMirrored(newPath)) return;
     for (let path = newPath; path !== ''; path = parentOf(path)) {
@@ -83,7 +83,7 @@ export class Scope {
     return this.vacated.has(oldPath) ? this.vacated.get(oldPath) : this.newPlaceOf(oldPath);
   }
 
-  /** The same name in the same directory, wherever that directory will be. */
+  /** The new path of an entry's parent, joined with the entry's old name. */
   newPlaceOf(oldPath: string): string | undefined {
     if (oldPath === '') return '';
     const parent = this.newPathOf(parentOf(oldPath));
@@ -96,7 +96,7 @@ export class Scope {
     return this.movedFrom.get(newPath) ?? (this.vacated.has(beside) ? undefined : beside);
   }
 
-  /** The same, and everything below it. */
+  /** Like `addEntry`, but also marks all descendants. */
   addTree(newPath: string | undefined): void {
     this.addEntry(newPath);
     if (newPath !== undefined) this.trees.add(newPath);

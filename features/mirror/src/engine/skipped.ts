@@ -6,10 +6,13 @@ import type { Changes } from './plan.js';
 /** HdfsConstants.MAX_PATH_LENGTH and MAX_PATH_DEPTH. A rename of a directory can take the paths below it beyond them. */
 const LIMITS = { chars: 8000, levels: 1000 };
 
-/** Any user can cause these, and no operator can mend them. The words are those of HDFS. */
+/** Errors that any user can cause and no operator can fix, matched by HDFS's message texts. */
 const PERMANENT = /^[^/]*Pathname too long|^Access is denied for .* the superuser is not allowed/;
 
-/** Throws what the namenode would throw for a rename to this absolute path, which would be after the commit point. */
+/**
+ * Throws the namenode's error for an over-long absolute path now, because the rename would fail only after the commit
+ * point.
+ */
 export function checkPathLength(path: string): void {
   if (path.length <= LIMITS.chars && depthOf(path.slice(1)) <= LIMITS.levels) return;
   const text = `Pathname too long. Limit ${LIMITS.chars} characters, ${LIMITS.levels} levels`;
@@ -23,23 +26,23 @@ export class Skipped {
   private readonly skipsAll: boolean;
   private readonly passedOn = new Set<unknown>();
 
-  /** @param skipsAll also skips for causes that may pass, or that an operator can mend */
+  /** @param skipsAll also skips entries after transient errors, and errors that an operator can fix */
   constructor(skipsAll: boolean) {
     this.skipsAll = skipsAll;
   }
 
-  /** Notes the entry, or throws an error that names it. */
+  /** Records the entry as skipped, or throws an error that names it. */
   add(path: string, error: unknown): void {
     if (!(error instanceof FailureError) || this.passedOn.has(error)) throw error;
     const cause = error.failure.message.split('\n', 1)[0]!;
     if (!this.skipsAll && !PERMANENT.test(cause)) {
-      const text = `./${path} cannot be copied: ${cause}. If that lasts, remove it from the source, or use --skip-failed`;
+      const text = `./${path} cannot be copied: ${cause}. If this persists, remove it from the source, or use --skip-failed`;
       this.failRound(new FailureError(failure('IOException', text)));
     }
     this.causes.set(path, cause);
   }
 
-  /** Throws the error, for which none of the directories above is then skipped. */
+  /** Rethrows the error so that it fails the round, instead of causing an ancestor directory to be skipped. */
   failRound(error: unknown): never {
     this.passedOn.add(error);
     throw error;

@@ -13,7 +13,7 @@ import { claimStaging, tryAttributes } from './staging.js';
 import type { Tree } from './tree.js';
 import type { Workers } from './workers.js';
 
-/** The target may have lower limits for these than the source, or may not know them. */
+/** Attributes for which the target may have lower limits than the source, or no support. */
 const LIMITED: readonly (keyof Attributes)[] = ['acl', 'xattrs', 'replication'];
 
 export interface StagerOptions {
@@ -63,8 +63,8 @@ export class Stager {
   }
 
   /**
-   * Makes the changes by which `path` gets the entry `wanted`, while `old` is what it would get without any.
-   * Returns true if they change the parent directory.
+   * Plans the changes that turn the target's entry at `path` from `old` into `wanted`. Returns true if they modify the
+   * parent directory.
    */
   private async compare(
     path: string,
@@ -196,7 +196,7 @@ export class Stager {
     return copy.fileId;
   }
 
-  /** Stages an entry of a new directory. Nothing of one that is skipped stays there. */
+  /** Stages an entry of a new directory. If the entry is skipped, its partial copy is removed. */
   private async stageInside(
     path: string,
     wanted: FileStatus,

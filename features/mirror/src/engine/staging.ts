@@ -19,8 +19,8 @@ export async function createStaging(target: Tree): Promise<FileStatus> {
 }
 
 /**
- * The same before a round stages anything. Who may write to the top of the target can put a directory of their own there, and
- * would then read or exchange the staged files. So only one of this process's user is kept.
+ * Like `createStaging`, but replaces a directory that this process's user does not own. Anyone with write access to the
+ * target's root could create one, and then read or replace staged files.
  */
 export async function claimStaging(target: Tree): Promise<FileStatus> {
   const owner = await ownName(target);
@@ -29,7 +29,9 @@ export async function claimStaging(target: Tree): Promise<FileStatus> {
   if (found !== undefined && !(isOwn(found) && found.mode === MODE)) await target.client.delete(found.path, true);
   const status = await createStaging(target);
   if (isOwn(status)) return status;
-  throw new FailureError(failure('IOException', `${status.owner} has created ${status.path}, which is the mirror's`));
+  throw new FailureError(
+    failure('IOException', `${status.owner} created ${status.path}, a path that is reserved for the mirror`),
+  );
 }
 
 /** The name that the target's namenode gives this process's user. With Kerberos or a token, the client cannot be sure of it. */
@@ -40,7 +42,10 @@ async function ownName(target: Tree): Promise<string | undefined> {
   return (await target.client.getFileInfo(probe))?.owner;
 }
 
-/** Sets attributes on an empty entry. So the target refuses them before the commit point, after which each step must succeed. */
+/**
+ * Tries the attributes on an empty entry, so that the target rejects them before the commit point, after which every
+ * step must succeed.
+ */
 export async function tryAttributes(target: Tree, like: FileStatus, attributes: Attributes): Promise<void> {
   const { client } = target;
   const probe = join(STAGING, `${like.fileId}.probe`);

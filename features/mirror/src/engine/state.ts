@@ -6,7 +6,7 @@ import type { Plan } from './plan.js';
 import { MirrorRefused } from './refusal.js';
 import type { Tree } from './tree.js';
 
-/** Has a directory for each target in the cluster, with its state and its locks. */
+/** Contains one directory for each mirror target in the cluster, with its state and locks. */
 export const MIRRORS_DIRECTORY = `${SYSTEM_DIRECTORY}/mirror`;
 
 const FORMAT_VERSION = 1;
@@ -20,18 +20,18 @@ export interface Checkpoint {
   readonly skipped: readonly string[];
 }
 
-/** All that a mirror remembers. It is stored in the target's cluster. */
+/** The persistent state of a mirror, stored in the target cluster. */
 export interface State {
   readonly mirrorId: string;
-  /** The inode of the target. A directory that is made anew at its path has no state. */
+  /** The inode id of the target. A directory that is recreated at the same path has no state. */
   readonly targetId: number;
-  /** For messages. The proof that a directory is the source is that it has the snapshot `complete`. */
+  /** The source, for messages only. A directory is identified as the source by having the snapshot `complete`. */
   readonly source: string;
   readonly startedMs: number;
   readonly isPromoted: boolean;
   /** Undefined before the first round has ended. */
   readonly complete?: Checkpoint | undefined;
-  /** Until the first round has ended: the snapshot with what the target had of its own. */
+  /** Until the first round has ended: the snapshot that preserves the target's original contents. */
   readonly saved?: string | undefined;
   /** A round that has all its bytes in the target's cluster. Storing it is the commit point. */
   readonly committed?: (Checkpoint & { readonly plan: Plan }) | undefined;
@@ -80,7 +80,10 @@ export async function writeState(target: Tree, state: State): Promise<void> {
   await target.client.rename2(`${path}.new`, path, { overwrite: true });
 }
 
-/** Only superusers can write the file, and its blocks have checksums. So the version tells its shape. */
+/**
+ * Only superusers can write the state file, and its blocks have checksums. So checking the version is enough
+ * validation.
+ */
 async function readStored(client: DfsClient, path: string): Promise<{ target: string; state: State }> {
   const stream = await client.open(path);
   const bytes = Buffer.alloc(stream.lengthBytes);
@@ -92,6 +95,7 @@ async function readStored(client: DfsClient, path: string): Promise<{ target: st
     if (!(error instanceof SyntaxError)) throw error;
   }
   throw new MirrorRefused(
-    `${path} is not the state of a mirror in format ${FORMAT_VERSION}. Use the version of rfs that wrote it, or delete it and begin again with --once --overwrite`,
+    `${path} is not the state of a mirror in format ${FORMAT_VERSION}. Use the version of rfs that wrote it, or ` +
+      'delete it and start over with --once --overwrite',
   );
 }

@@ -18,7 +18,7 @@ export interface MirrorEnvironment extends LockOptions {
   readonly streams: number;
 }
 
-/** So many entries are named in a message. */
+/** The maximum number of entries named in a message. */
 const NAMED_COUNT = 5;
 
 /** A locked target: the part of a round that needs no source. */
@@ -65,7 +65,7 @@ export class LockedTarget {
     const found = await foreignChangesOf(this.tree, state);
     if (found.length > 0)
       throw new ForeignWrite(
-        `Somebody else has written to ${this.tree.uri}: ${firstFew(found.map(({ kind, path }) => `./${path} was ${kind}`))}. ${OVERWRITE_ADVICE}`,
+        `Another client has written to ${this.tree.uri}: ${firstFew(found.map(({ kind, path }) => `./${path} was ${kind}`))}. ${OVERWRITE_ADVICE}`,
       );
   }
 
@@ -95,14 +95,14 @@ export async function foreignChangesOf(tree: Tree, { saved, complete, committed 
     );
   }
   if (!(await tree.hasSnapshot(base))) {
-    throw new MirrorRefused(`Somebody has deleted the snapshot ${base} of ${tree.uri}. ${OVERWRITE_ADVICE}`);
+    throw new MirrorRefused(`The snapshot ${base} of ${tree.uri} was deleted. ${OVERWRITE_ADVICE}`);
   }
   return foreignChanges(await tree.client.snapshots.diff(tree.root, base), plan);
 }
 
 /**
- * Makes a target a directory of its own, to which no mirror writes. A committed round is finished, and any other one is dropped.
- * Returns the newest snapshot from the source.
+ * Promotes a target to an independent directory, to which no mirror writes. A committed round is finished, and an
+ * uncommitted one is discarded. Returns the newest snapshot from the source.
  */
 export function promote(tree: Tree, environment: MirrorEnvironment): Promise<string> {
   return LockedTarget.use(tree, environment, async (target) => {
@@ -112,7 +112,9 @@ export function promote(tree: Tree, environment: MirrorEnvironment): Promise<str
     } catch (error) {
       // The owners of the copy may write to it now, so their changes do not stop a promotion.
       if (!(error instanceof ForeignWrite)) throw error;
-      environment.notify(`The last round has no snapshot, because somebody else has written to ${tree.uri} during it`);
+      environment.notify(
+        `The last round has no snapshot, because another client wrote to ${tree.uri} during the round`,
+      );
     }
     const { snapshot } = promotedCheckpoint(tree, { ...state, committed: undefined });
     await tree.client.delete(tree.absolute(STAGING), true);
@@ -125,7 +127,7 @@ export function promote(tree: Tree, environment: MirrorEnvironment): Promise<str
 /** Throws MirrorRefused if the directory has no state. */
 export function checkTarget(tree: Tree, state: State | undefined): State {
   if (state !== undefined) return state;
-  throw new MirrorRefused(`${tree.uri} is not the target of a mirror. Name the copy, not the original`);
+  throw new MirrorRefused(`${tree.uri} is not the target of a mirror. Specify the copy, not the original`);
 }
 
 /** The round that a target has after its promotion. Throws MirrorRefused if there is none. */
@@ -133,8 +135,9 @@ export function promotedCheckpoint(tree: Tree, { committed, complete, saved, sou
   const checkpoint = committed ?? (saved === undefined ? complete : undefined);
   if (checkpoint !== undefined) return checkpoint;
   throw new MirrorRefused(
-    `${tree.uri} is no copy yet: the first round from ${source} has not ended. Run the mirror again. To give it up, delete ` +
-      `${controlPath(tree, 'state.json')} and the attribute trusted.${MIRROR_TARGET_XATTR.name} of ${tree.root}`,
+    `${tree.uri} is not a complete copy yet: the first round from ${source} has not finished. Run the mirror ` +
+      `again. To abandon it, delete ${controlPath(tree, 'state.json')} and the attribute ` +
+      `trusted.${MIRROR_TARGET_XATTR.name} of ${tree.root}`,
   );
 }
 

@@ -31,7 +31,7 @@ export async function unsentChanges(
   for (const path of skipped) scope.addEntry(scope.newPathOf(path));
   const open = (await source.openFiles()).filter(isMirrored);
   const losses = open.map((path): Loss => ({ kind: 'open', path, reason: 'still being written at the source' }));
-  // The source's snapshot of an open file goes on growing, so it does not show what was sent.
+  // The source's snapshot of an open file keeps growing, so it does not show what was sent.
   for (const path of round.openFiles.flatMap((each) => scope.newPathOf(each) ?? []))
     losses.push({ kind: 'open', path, reason: 'being written at the recovery point' });
   for (const [path, to] of scope.vacated) {

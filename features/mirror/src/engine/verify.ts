@@ -52,8 +52,7 @@ export async function verify(
       if (wanted === undefined || found === undefined)
         return `only the ${found === undefined ? 'source' : 'target'} has it`;
       if (wanted.kind !== found.kind) return `it is a ${found.kind}, and not a ${wanted.kind}`;
-      if (wanted.kind === 'link')
-        return wanted.linkTarget === found.linkTarget ? undefined : 'the link leads elsewhere';
+      if (wanted.kind === 'link') return wanted.linkTarget === found.linkTarget ? undefined : 'the link target differs';
       const { lengthBytes } = found;
       if (open.has(path) ? lengthBytes > wanted.lengthBytes : lengthBytes !== wanted.lengthBytes)
         return `it has ${lengthBytes} bytes, and not ${wanted.lengthBytes}`;
@@ -61,7 +60,7 @@ export async function verify(
         (await crcOf(source.client, wanted, lengthBytes, onBytes)) !==
         (await crcOf(target.client, found, lengthBytes, onBytes))
       )
-        return 'it has other bytes';
+        return 'the content differs';
       const differing = differingAttributes(
         await attributesOf(target.client, found),
         await attributesOf(source.client, wanted),

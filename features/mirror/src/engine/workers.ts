@@ -1,4 +1,7 @@
-/** Works on many entries of a tree at once. Loops may be nested: all of them together have one limit, and none waits for a worker. */
+/**
+ * Processes the entries of a tree concurrently. Loops may be nested: they share one concurrency limit, and never wait
+ * for a free worker.
+ */
 export class Workers {
   private spare: number;
   private readonly stop: AbortSignal;
@@ -8,7 +11,7 @@ export class Workers {
     this.stop = stop;
   }
 
-  /** Ends when no work is running any more. After an error it begins no more, and throws the first one. */
+  /** Resolves when all work has finished. After an error it starts no more work, and throws the first error. */
   async each<T>(items: Iterable<T>, work: (item: T) => Promise<void>): Promise<void> {
     const waiting = [...items];
     const helpers: Promise<void>[] = [];

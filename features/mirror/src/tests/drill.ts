@@ -52,9 +52,9 @@ export function round(source: Tree, target: Tree, more: Partial<MirrorOptions> =
 type Call = (method: string, request: unknown, ...more: unknown[]) => Promise<unknown>;
 
 /**
- * Runs a round that dies as a killed process does: one call takes effect, and after it none reaches a namenode. Returns the method of
- * that call, or undefined if the round has ended before.
- * @param isLast is asked about each call that changes something
+ * Runs a round that dies as a killed process does: one call takes effect, and after it none reaches a namenode. Returns
+ * the method of that call, or undefined if the round has ended before.
+ * @param isLast is called for each call that changes something
  */
 export async function killedRound(
   source: Tree,
@@ -85,7 +85,7 @@ export async function killedRound(
   } finally {
     for (const { client } of mortal) client.close();
   }
-  // This stands for the minute after which the lease ends.
+  // Simulates the lease expiry, which takes a minute.
   for (const path of await target.client.snapshots.openFiles('/system/mirror'))
     if (path.endsWith('/lock')) await target.client.recoverLease(path);
   return last;
@@ -183,7 +183,7 @@ export async function failOverAndBack(first: Tree, second: Tree, seed: number): 
   await assert.rejects(round(second, first), /is not empty/);
   const { losses } = await failbackLosses(second, first, mirrorOptions());
   assert.ok(losses.some(({ kind, path }) => kind === 'lost' && path === first.absolute('unsent')));
-  // Each attempt gets further, until one ends.
+  // Each attempt makes progress, until one completes.
   for (
     let steps = 5, left = steps;
     await killedRound(second, first, () => --left === 0, { start: 'failback' });

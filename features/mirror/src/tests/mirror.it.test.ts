@@ -115,7 +115,7 @@ test('a staging directory of somebody else is not used, and one that is deleted 
   await killedRound(source, target, isRenameTo('/state.json'));
   assert.notEqual((await target.existing('.rfs-mirror')).owner, 'mallory');
   await client.delete(staging, true);
-  await assert.rejects(round(source, target), /has removed what was staged for .*\/f\./);
+  await assert.rejects(round(source, target), /removed the data staged for .*\/f\./);
   assert.equal(await promote(target, mirrorOptions()), newest);
 });
 
@@ -145,7 +145,7 @@ test('nothing is deleted at the target when the owner of the source deletes the 
     if (path.endsWith(`${taken}/f`) && taken !== '') await snapshots.remove('/pulled', taken);
     return info(path);
   });
-  await assert.rejects(round(source, target, { skipsFailed: true }), /Somebody has deleted the snapshot/);
+  await assert.rejects(round(source, target, { skipsFailed: true }), /The snapshot .* was deleted/);
   assert.equal(await textOf(target, 'f'), 'one');
 });
 

@@ -40,7 +40,7 @@ test('verify names each difference, and a full round repairs them', async () => 
   const found: string[] = [];
   await verify(source, target, mirrorOptions(), (path, difference) => found.push(`${path}: ${difference}`));
   assert.deepEqual(found.sort(), [
-    'bytes: it has other bytes',
+    'bytes: the content differs',
     'lost: only the source has it',
     'mode: these differ: mode',
     'more: only the target has it',
@@ -73,7 +73,7 @@ test('nothing is deleted for swapped arguments, another source, or a target with
   await assert.rejects(round(target, source), /is itself a copy.*swapped/);
   await assert.rejects(round(target, source, { start: 'overwrite' }), /is itself a copy/);
   await assert.rejects(round(other, target), /is a copy of .*\/wrong, and .*\/other does not have its snapshot/);
-  await assert.rejects(round(other, source, { start: 'failback' }), /is no promoted copy/);
+  await assert.rejects(round(other, source, { start: 'failback' }), /is not a promoted copy/);
   await assert.rejects(promote(source, mirrorOptions()), /is not the target of a mirror/);
   // A source that is restored from a backup lacks the newest snapshot too.
   await source.client.snapshots.remove('/wrong', (await source.snapshotNames())[0]!);
@@ -94,7 +94,7 @@ test('a write to the target stops the mirror, also in the middle of a round; an 
   const [source, target] = await sites('/foreign', { f: 'one' });
   await round(source, target);
   await fill(target, { mine: 'kept' });
-  await assert.rejects(round(source, target), /Somebody else has written to .*: \.\/mine was created/);
+  await assert.rejects(round(source, target), /Another client has written to .*: \.\/mine was created/);
   await round(source, target, { start: 'overwrite' });
   await assertEqualTrees(source, target);
   const [saved, newest] = await target.snapshotNames();
@@ -139,7 +139,7 @@ test('the commands of docs/guides/emergencies/disaster-recovery.md', async () =>
   await assertEqualTrees(target, source);
   guide.checkAllRan();
   const { code, err } = await runRfs(['mirror', '--overwrite', source.uri, target.uri]);
-  assert.deepEqual([code, /needs --once/.test(err)], [2, true]);
+  assert.deepEqual([code, /requires --once/.test(err)], [2, true]);
 });
 
 test('an attribute that the target refuses fails the round before its commit, or is skipped and tried again', async () => {

@@ -1,7 +1,7 @@
 import type { Condition, Range } from '@rfs/namenode/policy-engine';
 import type { JsonObject } from './json.js';
 
-/** How Ranger's conditions know this cluster. */
+/** The identity of this cluster, as Ranger's conditions see it. */
 export interface Cluster {
   readonly clusterName: string;
   readonly clusterType: string;

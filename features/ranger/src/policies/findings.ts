@@ -4,7 +4,7 @@ import type { JsonObject, PolicyError } from './json.js';
 const MAX_WARNINGS = 10;
 const MAX_WARNING_LENGTH = 300;
 
-/** Collects what is wrong with documents, but does not make them unusable. */
+/** Collects non-fatal problems in Ranger's documents. */
 export class Findings {
   /** The first warning of each kind, by the kind. */
   private readonly found = new Map<string, string>();

@@ -1,4 +1,4 @@
-/** A document of Ranger cannot be had, or is not what it should be. The message says where. */
+/** A Ranger document is unavailable or invalid. The message gives the location. */
 export class PolicyError extends Error {}
 
 /**

@@ -79,7 +79,10 @@ function policyOf(json: JsonObject, id: number, service: Service, zone: string):
 /** Reports values that no path can match, such as `hdfs://lake/sales`. */
 export function checkPaths(holder: JsonObject, values: readonly string[], findings: Findings): void {
   for (const value of values.filter((each) => !MATCHES_PATHS.test(each)))
-    findings.ignored(holder, `has the path "${value}", which matches nothing: a path begins with "/", and is no URI`);
+    findings.ignored(
+      holder,
+      `has the path "${value}", which matches nothing: a path must begin with "/" and must not be a URI`,
+    );
 }
 
 /** Widens a resource to all that it could match, whatever its scripts would return. */

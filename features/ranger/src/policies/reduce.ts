@@ -34,7 +34,10 @@ export interface PluginSettings extends Cluster {
 /** Checking the fields of an object takes about 1 µs. */
 const OBJECTS_PER_SLICE = 1024;
 
-/** A document must have one of these fields. Otherwise any JSON object would count as one without denials. */
+/**
+ * A document must have one of these fields to be accepted. Otherwise any JSON object would count as a document without
+ * denials.
+ */
 const TELLING_FIELDS: Record<DocumentKind, readonly string[]> = {
   policies: ['policies', 'serviceDef'],
   roles: ['rangerRoles', 'roleVersion'],
@@ -43,7 +46,7 @@ const TELLING_FIELDS: Record<DocumentKind, readonly string[]> = {
 };
 
 /**
- * Checks Ranger's documents, and reduces them to what decisions need. `read` is asked only for the documents that the
+ * Checks Ranger's documents, and reduces them to what decisions need. `read` is called only for the documents that the
  * policies depend on. `pause` is awaited between slices of the work. Throws PolicyError.
  */
 export async function reducePolicies(
@@ -99,7 +102,7 @@ function checkWhole(document: JsonObject, kind: DocumentKind): JsonObject {
   const fields = TELLING_FIELDS[kind];
   if (!fields.some((name) => document.has(name))) throw document.error(`has none of the fields ${fields.join(', ')}`);
   if (document.flag('isDelta') || document.objects('policyDeltas').length > 0) {
-    throw document.error('has only changes, and not the whole state');
+    throw document.error('contains only deltas, not the full state');
   }
   return document;
 }
@@ -114,7 +117,7 @@ async function rulesOf(
   for (const resource of service.serviceDef.objects('resources')) {
     const options = resource.object('matcherOptions');
     if (options.option('ignoreCase') === 'true' || options.option('wildCard') === 'false') {
-      throw options.error('is not supported: paths are matched with wildcards, and with their case');
+      throw options.error('is not supported: paths are always matched with wildcards, case-sensitively');
     }
   }
   const [byName, tags] = [main.object('securityZones'), main.object('tagPolicies')];

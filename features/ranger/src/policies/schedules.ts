@@ -3,7 +3,7 @@ import type { JsonObject } from './json.js';
 
 const MINUTE_MS = 60_000;
 const DAY_MINUTES = 24 * 60;
-/** A decision looks at each day of a recurrence's length. */
+/** The maximum length of a recurrence, because an access check iterates over each of its days. */
 const MAX_RECURRENCE_MINUTES = 366 * DAY_MINUTES;
 const ANY: readonly Range[] = [[0, 9999]];
 

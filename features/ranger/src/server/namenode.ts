@@ -63,17 +63,17 @@ function startPolicies({
     metrics.measure('rfs_policies_interval_seconds', options.rangerPollMs.key, () => intervalMs / 1000);
     metrics.measure(
       'rfs_policies_age_seconds',
-      'Time since the source of the access policies last confirmed those in force; +Inf before the first ones',
+      'Time since the policy source last confirmed the access policies in effect; +Inf before the first load',
       () => (clock.nowMs() - (policiesOf(machine.tree)?.header.confirmedMs ?? Number.NEGATIVE_INFINITY)) / 1000,
     );
     metrics.measure(
       'rfs_policies_version',
-      "Ranger's version of the access policies in force; -1 before the first ones",
+      "Ranger's version of the access policies in effect; -1 before the first load",
       () => policiesOf(machine.tree)?.engine.set.version ?? -1,
     );
     metrics.measureTotal(
       'rfs_policies_failed_polls_total',
-      'Attempts of this namenode to update the access policies that have failed',
+      'Failed attempts of this namenode to update the access policies',
       () => poller?.failureCount ?? 0,
     );
   }

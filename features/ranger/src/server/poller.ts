@@ -9,7 +9,7 @@ import type { Proposer } from '@rfs/namenode/runtime';
 import { type DocumentKind, type JsonObject, type PluginSettings, reducePolicies } from '../policies/index.js';
 import type { PolicySource } from '../sources/index.js';
 
-/** The longest pause while the log has no policies, and users are refused. */
+/** The maximum retry interval while the Raft log has no policies yet, during which users are denied access. */
 const FIRST_RETRY_MS = 2000;
 /** The deadline for reading one document. */
 const READ_TIMEOUT_MS = 60_000;
@@ -25,13 +25,13 @@ export interface PollerDeps {
 }
 
 export interface PollerSettings {
-  /** Without one, the policies in the log are removed. */
+  /** If undefined, the policies are removed from the Raft log. */
   readonly source: PolicySource | undefined;
   readonly intervalMs: number;
   readonly plugin: Omit<PluginSettings, 'utcOffsetMs'>;
 }
 
-/** What the last successful poll has read, and made of it. */
+/** The documents of the last successful poll, and the policies derived from them. */
 interface Polled {
   readonly documents: ReadonlyMap<DocumentKind, JsonObject>;
   readonly utcOffsetMs: number;
@@ -56,7 +56,7 @@ export class PolicyPoller {
   private readonly unwatch: () => void;
   private polled: Polled | undefined;
   private timer: Timer | undefined;
-  /** Set while this node leads. It is aborted when that ends. */
+  /** Set while this node leads, and aborted when it loses leadership. */
   private term: AbortController | undefined;
 
   constructor(deps: PollerDeps, settings: PollerSettings) {
@@ -87,7 +87,7 @@ export class PolicyPoller {
     if (term.aborted) return;
     if (reason !== undefined) this.failureCount++;
     if (reason !== undefined && reason !== this.error) {
-      log.error('the access policies could not be updated; those in the log stay in force', { reason });
+      log.error('the access policies could not be updated; the previous policies stay in effect', { reason });
     }
     this.error = reason;
     if (source === undefined && reason === undefined) return;
@@ -143,7 +143,7 @@ export class PolicyPoller {
   ): Promise<JsonObject> {
     term.throwIfAborted();
     const reading = new AbortController();
-    const abort = (): void => reading.abort(new Error(`there was no answer within ${READ_TIMEOUT_MS / 1000} s`));
+    const abort = (): void => reading.abort(new Error(`no response within ${READ_TIMEOUT_MS / 1000} s`));
     const timer = this.deps.clock.setTimer(READ_TIMEOUT_MS, abort);
     term.addEventListener('abort', abort);
     try {

@@ -7,7 +7,7 @@ export interface AdminSettings {
   readonly service: string;
   readonly clusterName: string;
   readonly hostName: string;
-  /** Whether `fetch` logs in. Ranger Admin has other paths for that. */
+  /** Whether `fetch` authenticates. Ranger Admin has separate URL paths for authenticated requests. */
   readonly logsIn: boolean;
   /** Must follow no redirect. */
   readonly fetch: (url: URL, init: RequestInit) => Promise<Response>;
@@ -22,11 +22,11 @@ const DOWNLOADS: Record<DocumentKind, readonly [string, string, string, string]>
 };
 const NOT_MODIFIED = 304;
 
-/** Downloads documents from Ranger Admin, as RangerAdminRESTClient does. It never asks for deltas. */
+/** Downloads documents from Ranger Admin, as RangerAdminRESTClient does. It never requests deltas. */
 export class AdminSource implements PolicySource {
   readonly name: string;
   private readonly settings: AdminSettings;
-  /** The instance that is asked first. It changes after each error. */
+  /** The instance that is tried first. It changes after each error. */
   private current = 0;
 
   constructor(settings: AdminSettings) {
@@ -75,9 +75,9 @@ export class AdminSource implements PolicySource {
     if (response.status !== 200) {
       await response.body?.cancel();
       if (response.status === NOT_MODIFIED && known !== undefined) return known;
-      throw new PolicyError(`the answer has the status ${response.status}`);
+      throw new PolicyError(`the response has status ${response.status}`);
     }
-    const document = JsonObject.parse(await textOf(response), 'the answer');
+    const document = JsonObject.parse(await textOf(response), 'the response');
     if (kind === 'policies' && (document.text('serviceName') !== service || !document.has(field))) {
       throw document.error(`is not a version of the policies of the service ${service}`);
     }
@@ -91,7 +91,7 @@ async function textOf({ body }: Response): Promise<string> {
   let bytes = 0;
   for await (const piece of body ?? []) {
     bytes += piece.length;
-    if (bytes > MAX_DOCUMENT_BYTES) throw new PolicyError(`the answer has more than ${MAX_DOCUMENT_BYTES} bytes`);
+    if (bytes > MAX_DOCUMENT_BYTES) throw new PolicyError(`the response is larger than ${MAX_DOCUMENT_BYTES} bytes`);
     text += decoder.decode(piece, { stream: true });
   }
   return text + decoder.decode();

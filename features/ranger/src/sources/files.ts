@@ -2,7 +2,9 @@ import { readFile, stat } from 'node:fs/promises';
 import { type DocumentKind, JsonObject, PolicyError } from '../policies/index.js';
 import { MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
 
-/** How the files in the cache directory of Ranger's plugin differ from that of the policies. */
+/**
+ * The file name suffixes of the other documents in the cache directory of Ranger's plugin, relative to the policy file.
+ */
 const SUFFIXES: Record<Exclude<DocumentKind, 'policies'>, string> = {
   roles: '_roles.json',
   tags: '_tag.json',

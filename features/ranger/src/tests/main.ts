@@ -5,7 +5,7 @@ import { type AccessRequest, PolicyEngine } from '@rfs/namenode/policy-engine';
 import { JsonObject, reducePolicies } from '../policies/index.js';
 import { type RandomCase, RandomCases } from './random-cases.js';
 
-// main.js SEED CASES ORACLE...: asks rfs's engine and the oracle (RangerOracle.java) the same random questions.
+// main.js SEED CASES ORACLE...: sends the same random requests to rfs's engine and to the oracle (RangerOracle.java).
 const [seed, caseCount, program = '', ...words] = process.argv.slice(2);
 const REQUESTS_PER_CASE = 300;
 const SETTINGS = {

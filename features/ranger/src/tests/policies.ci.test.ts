@@ -6,7 +6,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { type TestContext, test } from 'node:test';
-import { callRfs, killHard, ProcessCluster, until } from '@rfs/testing/cluster';
+import { callRfs, killHard, ProcessCluster, STABLE_LEADER, until } from '@rfs/testing/cluster';
 
 const ROOT = userInfo().username;
 const ALL = ['read', 'write', 'execute'].map((type) => ({ type }));
@@ -116,7 +116,7 @@ test('nobody gains a right while Ranger Admin returns garbage, is killed, and th
   site.put('login', 'hdfs:secret');
   const port = await site.startAdmin();
   await site.start(
-    ['--namenodes', '3'],
+    ['--namenodes', '3', ...STABLE_LEADER],
     [
       'dfs.namenode.inode.attributes.provider.class=org.apache.ranger.authorization.hadoop.RangerHdfsAuthorizer',
       'xasecure.add-hadoop-authorization=true',
@@ -126,7 +126,7 @@ test('nobody gains a right while Ranger Admin returns garbage, is killed, and th
     ],
   );
   await site.reports('Only superusers are served');
-  assert.match(await site.get('bob', '/api/v1/export?path=/open'), /has not got its first access policies/);
+  assert.match(await site.get('bob', '/api/v1/export?path=/open'), /has not loaded the access policies/);
   assert.notEqual(await site.call('bob', 'GET', '/open', 'LISTSTATUS'), 200);
 
   site.put('roles.json', ROLES);
@@ -146,7 +146,7 @@ test('nobody gains a right while Ranger Admin returns garbage, is killed, and th
     assert.equal(await site.listings(), ALICE_DENIED, text);
   }
   site.put('status', '404');
-  await site.reports('the status 404');
+  await site.reports('has status 404');
   assert.equal(await site.listings(), ALICE_DENIED);
 
   await site.killAdmin();
@@ -156,7 +156,7 @@ test('nobody gains a right while Ranger Admin returns garbage, is killed, and th
   killHard(namenodes.find(({ id }) => id === leader)?.pid as number);
   await site.reports(`ECONNREFUSED 127.0.0.1:${port}`);
   assert.equal(await site.listings(), ALICE_DENIED);
-  assert.match(await site.rfs('doctor'), /The access policies are .* old, and stay in force/);
+  assert.match(await site.rfs('doctor'), /The access policies are .* old, and stay in effect/);
   assert.match(await site.get(ROOT, '/metrics'), /^rfs_policies_version 1$/m);
 
   rmSync(join(site.directory, 'status'));
@@ -250,7 +250,7 @@ test('policies stay when the settings no longer name their source, until they ar
   await until('the policies apply', async () => (await site.listings()) === ALICE_DENIED);
   await site.cluster.stop();
   await site.start(options, ['rfs.ranger.policy.file=']);
-  await site.reports('No setting names their source');
+  await site.reports('No policy source is configured');
   assert.equal(await site.listings(), ALICE_DENIED);
   await site.cluster.stop();
   await site.start(options, ['rfs.ranger.policy.file=', 'rfs.ranger.drop-policies=true']);

@@ -1,14 +1,17 @@
 import type { RangeRequest, RangeResult, Row } from '@rfs/namenode/store';
 
-/** This bounds one answer of a server, whatever the caller allows. */
+/** This bounds one response of a server, whatever the caller allows. */
 const MAX_PAGE_ROWS = 4096;
 
-/** How many rows of a range to ask a server for. The last one only shows that there are more. */
+/** The number of rows to fetch for a range, including one extra row that shows whether more exist. */
 export function rowsToFetch(range: RangeRequest): number {
   return Math.min(range.maxRows, MAX_PAGE_ROWS) + 1;
 }
 
-/** @param fetched the first {@link rowsToFetch} rows of the range, or all that it has, or one more than reach `maxBytes` */
+/**
+ * Builds one page of a range from the fetched rows.
+ * @param fetched the first {@link rowsToFetch} rows of the range, or all its rows, or one row beyond `maxBytes`
+ */
 export function pageOf(range: RangeRequest, fetched: readonly Row[]): RangeResult {
   let count = 0;
   let bytes = 0;

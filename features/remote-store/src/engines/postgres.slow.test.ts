@@ -36,7 +36,7 @@ test('a call that waits for a lock ends at its deadline, and the next one works'
   await (await open(t, url)).commit(undefined, bytes(1), []);
   const [engine, other] = [await open(t, url, 1000), await connect(t)];
   await other.query('BEGIN; LOCK locked');
-  await assert.rejects(headOf(engine), /no answer in 1000 ms|timeout/);
+  await assert.rejects(headOf(engine), /no response within 1000 ms|timeout/);
   await other.query('COMMIT');
   assert.equal(await headOf(engine), '1');
 });

@@ -10,14 +10,14 @@ const MAX_ATTEMPTS = 5;
 
 /** Error codes (https://www.postgresql.org/docs/current/errcodes-appendix.html). */
 const UNDEFINED_TABLE = '42P01';
-/** Another transaction came first, also with creating the table. The statement had no effect. */
+/** Conflicts with a concurrent transaction, including one that creates the table. The statement had no effect. */
 const LOST_A_RACE = ['40001', '40P01', '23505', '42P07', '42710'];
 
-/** The key of the head. It is before all rows. */
+/** The key of the head record, which every commit updates. It sorts before all rows. */
 const HEAD_KEY = Buffer.alloc(0);
 const FIRST_KEY = Buffer.alloc(1);
 
-/** For each connection. A server gets only those that it knows. */
+/** Settings for each connection. Only those that the server supports are applied. */
 const SESSION_SETTINGS = {
   default_transaction_isolation: 'repeatable read',
   // One plan that uses the index, also if it was made while the table was small.
@@ -30,7 +30,7 @@ const SESSION_SETTINGS = {
   tcp_keepalives_idle: '5',
   tcp_keepalives_interval: '5',
   tcp_keepalives_count: '4',
-  // CockroachDB asks whether the parts of a statement change different rows.
+  // CockroachDB needs this setting for a statement that modifies one table more than once.
   enable_multiple_modifications_of_table: 'on',
 };
 
@@ -52,12 +52,12 @@ function statementsFor(table: string) {
       deletes AS (DELETE FROM "${table}" WHERE key = ANY($3::bytea[]) AND EXISTS (SELECT 1 FROM head) RETURNING 1)
     SELECT 1 FROM head`;
   return {
-    // The room that is left in a page lets an update stay there, without a new entry in the index.
+    // Free space in each page allows heap-only (HOT) updates, which need no new index entry.
     create: `CREATE TABLE "${table}" (key bytea PRIMARY KEY, value bytea NOT NULL) WITH (fillfactor = 90)`,
     read: `SELECT 0::int4 AS n, key, value FROM "${table}" WHERE key = ANY($1::bytea[])
       UNION ALL ${scan(false)} UNION ALL ${scan(true)}`,
-    // A conflict with a head that is newer than the snapshot is an error, at each attempt while another writer goes on.
-    // So the snapshot is asked first.
+    // A conflict with a head that is newer than the snapshot is an error, at each attempt while another writer is
+    // active. So the snapshot is checked first.
     firstCommit: commit(`INSERT INTO "${table}" SELECT ''::bytea, $4::bytea
       WHERE NOT EXISTS (SELECT 1 FROM "${table}" WHERE key = '') ON CONFLICT DO NOTHING`),
     commit: commit(`UPDATE "${table}" SET value = $4 WHERE key = '' AND value = $5`),
@@ -66,7 +66,7 @@ function statementsFor(table: string) {
 
 type Statements = ReturnType<typeof statementsFor>;
 
-/** `n` is 0 for a row that was asked for by its key. Otherwise it is the number of its range, from 1. */
+/** `n` is 0 for a row that was requested by its key. Otherwise it is the number of its range, from 1. */
 interface FoundRow {
   readonly n: number;
   readonly key: Buffer;
@@ -89,7 +89,7 @@ export class PostgresEngine implements RemoteEngine {
       fallback_application_name: 'rfs',
       stream: unconnectedSocket,
       max: MAX_CONNECTIONS,
-      // These end the work that a call has given up on, and replace its connection.
+      // These timeouts cancel the work of an abandoned call, and replace its connection.
       connectionTimeoutMillis: timeoutMs,
       query_timeout: timeoutMs,
       onConnect: (client) => prepareSession(client, timeoutMs),
@@ -147,11 +147,11 @@ export class PostgresEngine implements RemoteEngine {
     return (await this.pool.query<FoundRow>({ name, text: this.statements[name], values })).rows;
   }
 
-  /** Gives `work` its deadline, and repeats it after a conflict. */
+  /** Runs `work` with a deadline, and retries it after a conflict. */
   private async run<T>(work: () => Promise<T>): Promise<T> {
     let timer: Timer | undefined;
     const deadline = new Promise<never>((_, reject) => {
-      timer = this.clock.setTimer(this.timeoutMs, () => reject(new Error(`no answer in ${this.timeoutMs} ms`)));
+      timer = this.clock.setTimer(this.timeoutMs, () => reject(new Error(`no response within ${this.timeoutMs} ms`)));
     });
     try {
       for (let attempt = 1; ; attempt++) {
@@ -169,9 +169,11 @@ export class PostgresEngine implements RemoteEngine {
   }
 }
 
-/** Nothing of this is in the startup packet, because PgBouncer refuses parameters that it does not know. */
+/**
+ * Applies the session settings. They are not sent in the startup packet, because PgBouncer rejects unknown parameters.
+ */
 async function prepareSession(client: pg.ClientBase, timeoutMs: number): Promise<void> {
-  // The journal is cut behind a commit, so that must be durable. Stronger levels than `on` stay.
+  // The journal is truncated after a commit, so commits must be durable. Levels stronger than `on` are kept.
   await client.query(
     `SELECT set_config(name, coalesce($1::jsonb ->> name, 'on'), false) FROM pg_settings
       WHERE $1::jsonb ? name OR (name = 'synchronous_commit' AND setting = 'off')`,

@@ -11,7 +11,7 @@ const FOREIGN_KEYS = [
   { start: Buffer.from(''), end: Buffer.from('rfs/') },
   { start: Buffer.from('rfs0'), end: Buffer.from('') },
 ];
-/** TiKV's clients take an empty value for none, so each value begins with this byte. */
+/** TiKV's clients treat an empty value as absent, so each value begins with this byte. */
 const VALUE_PREFIX = Uint8Array.of(0);
 /** TiKV limits a scan only by its rows, and a row of extended attributes has up to 512 KB by default. */
 const ROWS_PER_SCAN = 256;
@@ -78,14 +78,14 @@ export class TikvEngine implements RemoteEngine {
   }
 
   /**
-   * TiKV keeps old versions until somebody advances the safe point, which holds for the whole cluster. So rfs does that
-   * only if the cluster has nobody else's keys. Commits call this from time to time.
+   * TiKV keeps old versions until a client advances the safe point, which applies to the whole cluster. So rfs does
+   * that only if the cluster has no keys of other applications. Commits call this from time to time.
    */
   async collectGarbage(): Promise<void> {
     const snapshot = await this.client.snapshot();
     const foreign = await Promise.all(FOREIGN_KEYS.map((range) => snapshot.scan(range, 1)));
     if (foreign.flat().length === 0) await this.client.advanceSafePoint(GC_PERIOD_MS);
-    else this.log.info('TiKV has keys of another program, so it is left to that program to advance the GC safe point');
+    else this.log.info('TiKV contains keys of another application, so rfs does not advance the GC safe point');
   }
 
   close(): Promise<void> {

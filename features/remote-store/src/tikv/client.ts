@@ -26,7 +26,7 @@ export class TikvClient {
     this.regions = new Regions(options.transport, new Pd(options.transport, options.pd));
   }
 
-  /** Has every transaction that was committed before this call. */
+  /** A snapshot that includes every transaction committed before this call. */
   async snapshot(): Promise<Snapshot> {
     const deadline = this.newDeadline();
     return new Snapshot(this.regions, await this.regions.pd.timestamp(deadline), deadline);
@@ -52,13 +52,13 @@ export class TikvClient {
 
   /**
    * Allows TiKV to remove versions that were replaced more than `keepMs` ago. This holds for the whole cluster, so it
-   * breaks the older snapshots of everybody who uses it. A TiDB does it itself.
+   * breaks the older snapshots of all its clients. A TiDB does it itself.
    */
   advanceSafePoint(keepMs: number): Promise<void> {
     return advanceSafePoint(this.regions, keepMs, () => this.newDeadline());
   }
 
-  /** Running operations fail. */
+  /** Closes the connections. Running operations fail. */
   close(): void {
     this.regions.pd.close();
     this.options.transport.close();

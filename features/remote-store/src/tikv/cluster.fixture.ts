@@ -11,7 +11,9 @@ export const bytes = (text: string): Buffer => Buffer.from(text);
 export const text = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
 
 type Fields = Record<string, unknown>;
-/** What the next call of a method gets: an answer, an error of the connection, or a function that makes one of these. */
+/**
+ * What the next call of a method gets: a response, an error of the connection, or a function that makes one of these.
+ */
 type Step = Fields | Error | (() => Fields | Error);
 
 /**

@@ -37,7 +37,7 @@ export class TwoPhaseCommit {
   /** False after a conflict. Then nothing was written. */
   async run(): Promise<boolean> {
     const { primary, secondaries } = this;
-    // The primary key goes first. So of two writers with the same one, the loser has no locks.
+    // Prewrite the primary key first, so that the loser of a conflict on it holds no locks.
     if (!(await this.prewrite([primary]))) return false;
     if (!(await this.prewrite(secondaries))) {
       await this.rollBack([primary, ...secondaries]);
@@ -46,7 +46,7 @@ export class TwoPhaseCommit {
     let commitTs: bigint;
     do commitTs = await this.regions.pd.timestamp(this.deadline);
     while (!(await this.commit([primary], commitTs)));
-    // The transaction is committed now. Whoever meets a lock that is left will finish this.
+    // The transaction is committed now. Any client that encounters a leftover lock resolves it.
     await this.commit(secondaries, commitTs).catch(() => undefined);
     return true;
   }
@@ -64,7 +64,7 @@ export class TwoPhaseCommit {
         start_version: this.startTs,
         lock_ttl: deadline.timeoutMs,
         txn_size: batch.length,
-        // Only if this is set may readers raise it.
+        // Readers can push the commit timestamp forward only if this field is set.
         min_commit_ts: this.startTs + 1n,
       }),
       async ({ errors }) => {
@@ -78,7 +78,7 @@ export class TwoPhaseCommit {
     return !hasConflict;
   }
 
-  /** False if a reader has asked for a later timestamp. */
+  /** False if a reader has required a later timestamp. */
   private async commit(mutations: readonly Mutation[], commitTs: bigint): Promise<boolean> {
     let isExpired = false;
     await this.regions.callInBatches(

@@ -14,17 +14,17 @@ export class Deadline {
     this.endMs = clock.monotonicMs() + timeoutMs;
   }
 
-  /** For one call. If a server hangs, this leaves time to try the one that takes its place. */
+  /** The timeout of one call. If a server hangs, enough time remains to try its replacement. */
   get callTimeoutMs(): number {
     return Math.min(this.timeoutMs / 2, this.remainingMs);
   }
 
-  /** Throws if the time is over. `cause` says what it was spent on. */
+  /** Throws if the deadline has expired. `cause` says what the time was spent on. */
   check(cause: string, neededMs = 0): void {
     if (this.remainingMs <= neededMs) throw new Error(`TiKV: gave up after ${this.timeoutMs} ms: ${cause}`);
   }
 
-  /** Waits after `attempt`, which counts from 0: not at all at first, then twice as long each time. Throws like `check`. */
+  /** Exponential backoff after `attempt`, which counts from 0. The first retry is immediate. Throws like `check`. */
   async backOff(attempt: number, cause: string): Promise<void> {
     const delayMs = Math.min(2 ** attempt - 1, MAX_BACKOFF_MS);
     this.check(cause, delayMs);

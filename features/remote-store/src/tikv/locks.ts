@@ -11,7 +11,7 @@ export function throwIfError(error: KeyError | undefined): void {
   throw new Error(`TiKV: ${error.abort ?? error.retryable ?? kinds[0] ?? 'an unknown error of a key'}`);
 }
 
-/** The locks among the errors of an answer. Throws for any other error. */
+/** The locks among the errors of a response. Throws for any other error. */
 export function locksOf(errors: readonly (KeyError | undefined)[]): LockInfo[] {
   for (const error of errors) if (!error?.locked) throwIfError(error);
   return errors.flatMap((error) => error?.locked ?? []);

@@ -15,7 +15,10 @@ export class Pd {
   private readonly seeds: readonly string[];
   private members: readonly string[] = [];
   private leader: Promise<string> | undefined;
-  /** From the first answer. PD refuses calls with another, so a new cluster at the same address is noticed. */
+  /**
+   * The cluster id from the first response. PD rejects calls with a different id, which detects a new cluster at the
+   * same address.
+   */
   private clusterId: bigint | undefined;
   private isClosed = false;
 
@@ -28,11 +31,11 @@ export class Pd {
   /** A timestamp that is larger than all that were given out before this call, to anybody. */
   async timestamp(deadline: Deadline): Promise<bigint> {
     const { physical, logical = 0 } = (await this.call('Tso', { count: 1 }, deadline)).timestamp ?? {};
-    if (physical === undefined) throw new Error('TiKV: PD has answered without a timestamp');
+    if (physical === undefined) throw new Error('TiKV: PD responded without a timestamp');
     return (BigInt(physical) << LOGICAL_BITS) + BigInt(logical);
   }
 
-  /** Repeats the call until a leader answers it without an error. */
+  /** Repeats the call until a leader responds without an error. */
   async call<N extends Name>(name: N, request: RequestOf<N>, deadline: Deadline): Promise<ResponseOf<N>> {
     for (let attempt = 0; !this.isClosed; attempt++) {
       this.leader ??= this.findLeader(deadline);

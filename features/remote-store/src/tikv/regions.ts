@@ -42,9 +42,9 @@ export class Regions {
   }
 
   /**
-   * Repeats a call until a leader answers it without a region error. It may take effect more than once.
+   * Repeats a call until a leader responds without a region error. It may take effect more than once.
    * @param build makes the request for a region. It is called for each attempt, because regions split and merge.
-   * @returns also the region that has answered
+   * @returns also the region that has responded
    */
   async call<N extends Name>(
     name: N,
@@ -122,7 +122,8 @@ export class Regions {
       region.leader = error.not_leader.leader;
       return;
     }
-    // The region has split, merged, moved or no leader, or its store does not answer or has another address. PD will know.
+    // Evict the cached region: it has split, merged, moved or lost its leader, or its store is unreachable. PD is
+    // queried next.
     this.cached = this.cached.filter((other) => other !== region);
     this.storeAddresses.delete(region.leader.store_id);
   }
@@ -139,7 +140,7 @@ export class Regions {
     }
   }
 
-  /** How many of the cached regions start early enough for this place. */
+  /** The number of cached regions whose start key is early enough to contain `place`. */
   private countStartedAt(place: Place): number {
     let low = 0;
     for (let high = this.cached.length; low < high; ) {

@@ -4,7 +4,7 @@ import { resolveLocks, throwIfError } from './locks.js';
 import { LOGICAL_BITS } from './pd.js';
 import type { Regions } from './regions.js';
 
-/** PD expects the one that advances the safe point under this name, and forever. */
+/** PD expects the garbage collector to register under this service id, with an unlimited TTL. */
 const GC_WORKER = { service_id: 'gc_worker', TTL: 2n ** 63n - 1n };
 const MAX_LOCKS_PER_CALL = 1024;
 
@@ -16,7 +16,7 @@ export async function advanceSafePoint(regions: Regions, keepMs: number, newDead
   const services = await pd.call('UpdateServiceGCSafePoint', { ...GC_WORKER, safe_point: wanted }, newDeadline());
   const allowed = services.min_safe_point ?? 0n;
   const safePoint = allowed < wanted ? allowed : wanted;
-  // Older locks must go first. The record that says whether their transaction has committed may be collected.
+  // Resolve older locks first, because garbage collection may remove the commit records of their transactions.
   let start = EMPTY;
   do start = await resolveRegion(regions, start, safePoint, newDeadline());
   while (start.length > 0);

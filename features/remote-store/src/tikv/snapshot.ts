@@ -70,8 +70,8 @@ export class Snapshot {
 
   /** Undefined if there were locks. Then the call must be repeated. */
   private async pairsOf(response: { error?: KeyError | undefined; pairs: KvPair[] }): Promise<Pair[] | undefined> {
-    // A process that was stopped for long must not believe what garbage collection has left of its snapshot.
-    this.deadline.check('the answer to a read came too late');
+    // A process that was paused for a long time must not trust its snapshot, which garbage collection may have changed.
+    this.deadline.check('the response to a read arrived too late');
     const locks = locksOf([response.error, ...response.pairs.map(({ error }) => error)]);
     if (locks.length === 0) return response.pairs.map(({ key = EMPTY, value = EMPTY }) => ({ key, value }));
     pushAll(this.context.resolved_locks, await resolveLocks(this.regions, locks, this.deadline, this.timestamp));

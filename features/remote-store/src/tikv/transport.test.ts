@@ -29,7 +29,7 @@ test('only a whole message with the status OK is an answer, and a connection tha
   };
   const whole = '0000000003120178';
   await assert.rejects(call(send(whole, 14)), { message: `/a/B at ${address}: gRPC status 14 ` });
-  await assert.rejects(call(send('0000000003', 0)), /not one uncompressed message/);
+  await assert.rejects(call(send('0000000003', 0)), /not a single uncompressed message/);
   await assert.rejects(
     call((stream) => stream.close()),
     /closed/,
@@ -40,7 +40,7 @@ test('only a whole message with the status OK is an answer, and a connection tha
   );
   await assert.rejects(
     call(() => clock.advance(1000)),
-    /no answer in time/,
+    /the request timed out/,
   );
   assert.deepEqual(await call(send(whole, 0)), { address: 'x' });
   assert.equal(connections, 2);

@@ -55,12 +55,12 @@ export class GrpcTransport implements Transport {
     timeoutMs: number,
   ): Promise<Response> {
     const session = this.sessionTo(address);
-    // The connection may be dead without a sign, so the next call gets a new one.
-    const timer = this.clock.setTimer(timeoutMs, () => session.destroy(new Error('no answer in time')));
+    // The connection may be silently dead, so the next call opens a new one.
+    const timer = this.clock.setTimer(timeoutMs, () => session.destroy(new Error('the request timed out')));
     try {
       const body = await exchange(session, method.path, frame(method.request, request));
       if (body.length < PREFIX_BYTES || body[0] !== 0 || body.readUInt32BE(1) !== body.length - PREFIX_BYTES) {
-        throw new Error('the answer is not one uncompressed message');
+        throw new Error('the response is not a single uncompressed message');
       }
       return method.response.decode(new ByteReader(body, PREFIX_BYTES), body.length);
     } catch (error) {
@@ -128,7 +128,7 @@ function exchange(session: ClientHttp2Session, path: string, request: Buffer): P
     stream.on('data', (piece: Buffer) => {
       bytes += piece.length;
       if (bytes <= MAX_RESPONSE_BYTES) pieces.push(piece);
-      else stream.destroy(new Error(`the answer has more than ${MAX_RESPONSE_BYTES} bytes`));
+      else stream.destroy(new Error(`the response is larger than ${MAX_RESPONSE_BYTES} bytes`));
     });
     stream.on('error', reject);
     stream.on('close', () => {

@@ -3,8 +3,9 @@ import { Mistake } from '@rfs/cli/commands/dfsadmin';
 
 /** The value of an option such as `-after 30d`, in ms. Throws Mistake. */
 export function parseAge(option: string, text: string): number {
-  // A number without a unit is too easily meant as another one.
+  // A unit is required, because a bare number is ambiguous.
   const ageMs = /[a-z]$/.test(text) ? types.duration('ms').parse(text) : undefined;
-  if (ageMs === undefined) throw new Mistake(`${option} needs a time with a unit, such as 30d or 12h, not ${text}.`);
+  if (ageMs === undefined)
+    throw new Mistake(`${option} needs a duration with a unit, such as 30d or 12h, not ${text}.`);
   return ageMs;
 }

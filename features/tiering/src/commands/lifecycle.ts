@@ -10,7 +10,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   '-set': {
     usage:
       '-path <directory> [-id <name>] [-prefix <text>] [-expire <time>] [-abortUploads <time>] [-largerThan <size>] [-smallerThan <size>]',
-    help: 'Adds a rule, or replaces the one with this name. Files expire when they were not modified for a time, such as 30d.',
+    help: 'Adds a rule, or replaces the rule with this name. Files expire when they have not been modified for a period, such as 30d.',
     parse(words) {
       const word = requiredPath(words);
       const rule = ruleFrom(words);
@@ -58,9 +58,9 @@ function ruleFrom(words: string[]): LifecycleRule {
   if ((rule.expireAfterMs ?? rule.abortUploadsAfterMs) === undefined)
     throw new Mistake('Please specify -expire, -abortUploads or both.');
   if (rule.abortUploadsAfterMs !== undefined && (rule.largerThanBytes ?? rule.smallerThanBytes) !== undefined)
-    throw new Mistake('An upload has no size yet. Set -abortUploads in a rule of its own.');
+    throw new Mistake('Size filters do not apply to uploads. Set -abortUploads in a separate rule.');
   if (rule.prefix.startsWith('/'))
-    throw new Mistake('-prefix is relative to the directory, and has no slash at its start.');
+    throw new Mistake('-prefix is relative to the directory, and must not start with a slash.');
   return rule;
 }
 

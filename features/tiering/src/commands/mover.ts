@@ -14,22 +14,22 @@ import { Mover, type MoverCounts, noMoves } from '../mover.js';
 
 const USAGE = `Usage: rfs mover [-fs hdfs://host:port] [--json] [-p <files/dirs> | -f <local file>]
 
-Moves replicas to the storage types of their files' storage policies. For superusers. Ctrl-C stops it without harm.
+Moves replicas to the storage types of their files' storage policies. Requires superuser privileges. It is safe to interrupt with Ctrl-C.
 Datanodes limit its bandwidth as for the balancer ("rfs dfsadmin -setBalancerBandwidth").
 
   -p <files/dirs>   the paths, separated by spaces; by default /
   -f <local file>   a file with one path on each line
 `;
 
-/** The files whose replicas are moved at a time. */
+/** The number of files whose replicas are moved concurrently. */
 const WIDTH = 8;
 
-/** HDFS's last lines (Mover.run). */
+/** The final output lines of HDFS's mover, by exit status (Mover.run). */
 const ENDINGS: { readonly [S in StatusName]?: string } = {
   SUCCESS: 'Mover Successful: all blocks satisfy the specified storage policy. Exiting...',
   NO_MOVE_BLOCK: "Some blocks can't be moved. Exiting...",
   NO_MOVE_PROGRESS: 'Failed to move some blocks. Run the mover again. Exiting...',
-  INTERRUPTED: 'Stopped. Run the mover again to go on.',
+  INTERRUPTED: 'Stopped. Run the mover again to resume.',
 };
 
 /** `rfs mover`: with HDFS's options and exit codes. It also works with Apache's servers. */
@@ -65,7 +65,7 @@ export const mover: Command = {
 function pathsFrom([option, ...values]: readonly string[], workingDirectory: string): readonly string[] {
   if (option === undefined) return ['/'];
   if (option === '-p' && values.length > 0) return values;
-  if (option !== '-f' || values.length !== 1) throw new UsageError('Give -p with paths, or -f with one file');
+  if (option !== '-f' || values.length !== 1) throw new UsageError('Specify -p with paths, or -f with one file');
   try {
     const lines = readFileSync(resolve(workingDirectory, values[0] as string), 'utf8').split('\n');
     return lines.map((line) => line.trim()).filter((line) => line !== '');

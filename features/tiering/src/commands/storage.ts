@@ -26,15 +26,15 @@ import {
 
 const HELP = `rfs storage set | unset | get | estimate | optimize PATH [options]
 
-Datanodes can compress the replicas below a path, and store equal blocks of one owner once. Clients notice nothing.
+Datanodes can compress the replicas below a path, and deduplicate identical blocks of one owner. Both are transparent to clients.
 
   set PATH       with --compression, --dedup or --no-dedup; everything below inherits it
   unset PATH     removes the path's own settings; replicas stay as they are
-  get PATH       shows the settings, and to a superuser the space
-  estimate PATH  says what each would save; for superusers
-  optimize PATH  does now what the cluster would do in the background; for superusers`;
+  get PATH       shows the settings, and the space usage for superusers
+  estimate PATH  estimates the savings of each; for superusers
+  optimize PATH  runs the background optimization immediately; for superusers`;
 
-/** The files that are worked on at a time. */
+/** The number of files that are processed concurrently. */
 const WIDTH = 8;
 
 /** The path of the command line. */
@@ -42,7 +42,7 @@ interface Target {
   readonly path: string;
   readonly connector: NamenodeConnector;
   readonly terminal: Terminal;
-  /** What could not be done. Each has been printed. */
+  /** The number of failures. Each has already been printed. */
   problems: number;
 }
 
@@ -51,7 +51,10 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
     const value = Buffer.from(JSON.stringify({ ...(await ownSettings(namenodes, path)), ...given }));
     await files.attributes.setXAttr(path, { ...STORAGE_XATTR, value });
     const { json, text } = await settingsOf(namenodes, path);
-    return { json, text: `${text}The cluster does the work in the background. "rfs storage optimize" does it now.\n` };
+    return {
+      json,
+      text: `${text}The cluster applies the settings in the background. To apply them now, run "rfs storage optimize".\n`,
+    };
   },
 
   async unset({ path, connector: { namenodes, files } }) {
@@ -65,7 +68,7 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
     if (!(await isSuperuser(target.connector))) {
       return {
         json: { ...json, logicalBytes: null, physicalBytes: null },
-        text: `${text}Only a superuser sees the space.\n`,
+        text: `${text}Only a superuser can see the space usage.\n`,
       };
     }
     const usage = await measure(target);
@@ -97,7 +100,7 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
       const text = `Replicas: ${compressed} compressed, ${decompressed} decompressed, ${shared} shared, ${moved} moved for that.\n`;
       return { json: { path: target.path, ...optimizer.counts, problems: target.problems }, text };
     });
-    const stopped = { json: { stopped: true }, text: 'Stopped. Run the command again to go on.\n' };
+    const stopped = { json: { stopped: true }, text: 'Stopped. Run the command again to resume.\n' };
     return output || { ...stopped, exitCode: EXIT_INTERRUPTED };
   },
 };
@@ -112,8 +115,8 @@ export const storage: Command = {
       const parser = yargs([])
         .parserConfiguration({ 'parse-positional-numbers': false, 'duplicate-arguments-array': false })
         .usage(paragraphs(HELP))
-        .option('compression', { choices: COMPRESSIONS, describe: "set: none brings back HDFS's layout" })
-        .option('dedup', { type: 'boolean', describe: 'set: store equal blocks once' })
+        .option('compression', { choices: COMPRESSIONS, describe: "set: the codec; none restores HDFS's layout" })
+        .option('dedup', { type: 'boolean', describe: 'set: deduplicate identical blocks' })
         .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
       const parsed = await parseOptions('rfs storage', parser, generic.rest, terminal);
       if (typeof parsed === 'number') return parsed;
@@ -144,7 +147,7 @@ async function settingsOf(namenodes: NamenodeConnector['namenodes'], path: strin
   return { json: { path, compression, dedup }, text };
 }
 
-/** Datanodes answer only superusers, and so does this call of the namenode. */
+/** Datanodes serve these requests only for superusers, so check early with a superuser-only namenode call. */
 function checkSuperuser(connector: NamenodeConnector): Promise<unknown> {
   return connector.reports();
 }

@@ -33,7 +33,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-setStoragePolicy': {
     usage: '-path <path> -policy <policy>',
-    help: 'Sets the storage types for the blocks at and below a path. Existing blocks do not move by this.',
+    help: 'Sets the storage policy of a path. Existing blocks are not moved.',
     parse(words) {
       const word = required(words, '-path', PATH_TO_SET);
       const policyName = required(words, '-policy', 'Please specify the policy name.');
@@ -54,7 +54,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-unsetStoragePolicy': {
     usage: '-path <path>',
-    help: "Takes a path's own storage policy away; that of the directory above holds then.",
+    help: 'Removes the storage policy of a path, which then inherits the policy of its parent.',
     parse(words) {
       const word = required(words, '-path', 'Please specify the path from which the storage policy will be unset.');
       return async (admin) => {
@@ -66,7 +66,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-satisfyStoragePolicy': {
     usage: '-path <path>',
-    help: 'Asks the cluster to move the blocks to the storage types of their policy. "rfs mover" does it and waits.',
+    help: 'Schedules moves of blocks to the storage types of their policy. "rfs mover" does the same and waits for completion.',
     parse(words) {
       const word = required(words, '-path', PATH_TO_SET);
       return async (admin) => {
@@ -78,7 +78,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-setRule': {
     usage: '-path <directory> -after <time> [-policy <policy>] [-ecPolicy <policy>]',
-    help: 'The cluster gives these policies to files that were not modified for a time, such as 30d, and moves them.',
+    help: 'Sets a tiering rule: files that have not been modified for a period, such as 30d, get these policies and are moved.',
     parse(words) {
       const word = requiredPath(words);
       const rule = ruleFrom(words);
@@ -93,7 +93,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-getRule': {
     usage: '-path <path>',
-    help: 'Shows the rule for a path: that of the nearest directory with one.',
+    help: 'Shows the tiering rule that applies to a path: that of the nearest directory with a rule.',
     parse(words) {
       const word = requiredPath(words);
       return (admin) => getRule(admin, word);
@@ -101,7 +101,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-unsetRule': {
     usage: '-path <directory>',
-    help: 'Removes the rule of a directory. Files keep the policies that they have got.',
+    help: 'Removes the tiering rule of a directory. Files keep their current policies.',
     parse(words) {
       const word = requiredPath(words);
       return async (admin) => {
@@ -155,7 +155,7 @@ async function getRule(admin: Admin, word: string): Promise<Output> {
     const found = xAttrs.find(({ namespace, name }) => namespace === RULE_XATTR.namespace && name === RULE_XATTR.name);
     const rule = parseTieringRule(found?.value);
     if (rule !== undefined) return ruleOutput(src, rule);
-    if (src === '/') return { text: `No rule applies to ${word}, as far as you may see rules\n`, json: null };
+    if (src === '/') return { text: `No rule that is visible to you applies to ${word}\n`, json: null };
   }
 }
 

@@ -5,9 +5,12 @@ import type { Compression } from '@rfs/protocol/attributes';
 import type { HdfsFileStatusProto } from '@rfs/protocol/messages';
 import type { StoredBlock } from './stored-blocks.js';
 
-/** About 40 bytes each. Later blocks are still found equal to these, but not to each other. */
+/**
+ * The maximum number of indexed blocks, at about 40 bytes each. Later blocks are matched against these, but not against
+ * each other.
+ */
 const MAX_DISTINCT_BLOCKS = 4_194_304;
-/** The id of the file, the position of the block, and its rank. */
+/** The words per slot: the file id, the block's position in the file, and the block's rank as a candidate original. */
 const WORDS = 3;
 
 /** Where a block is in the namespace. */
@@ -17,9 +20,9 @@ export interface BlockPlace {
 }
 
 /**
- * A text that is equal for blocks that may share their data files; undefined for a block that shares with none. It has
- * the owner, because locations and sizes would otherwise tell what another user stores. Internal blocks of block groups
- * cannot follow each other to a datanode, because each has an internal block of the group already.
+ * A key that is equal for blocks that may share data files; undefined if the block cannot share. It includes the owner,
+ * because locations and sizes would otherwise reveal what another user stores. Internal blocks cannot be moved to a
+ * common datanode, because each datanode already stores an internal block of the group.
  */
 export function sharingKey(
   { owner, storagePolicy, ecPolicy }: HdfsFileStatusProto,
@@ -31,10 +34,12 @@ export function sharingKey(
   return [Buffer.from(digest).toString('base64'), length, storagePolicy, compression ?? 'none', owner].join(' ');
 }
 
-/** For each set of equal blocks, the original: the one to whose datanodes the others are brought. Off the heap. */
+/**
+ * For each set of identical blocks, the original: the block to whose datanodes the others are moved. Stored off-heap.
+ */
 export class Originals {
   private readonly slots = new IdMap();
-  /** So that nobody can choose contents that collide in the map. */
+  /** Salts the key hashes, so that nobody can craft contents that collide in the map. */
   private readonly salt: Uint8Array;
   private words = new Float64Array(WORDS * 256);
 
@@ -47,9 +52,9 @@ export class Originals {
   }
 
   /**
-   * Returns true if an equal block was offered before. The block with the most replicas becomes the original, so that each
-   * replica has a partner. Among these it is the one that is shared most, so that little moves, and then that of the
-   * oldest file, so that two passes agree.
+   * Returns true if an identical block was offered before. The block with the most replicas becomes the original, so
+   * that each replica has a partner. Ties go to the most shared block, which minimizes moves, and then to the oldest
+   * file, so that passes agree.
    */
   offer(key: string, { fileId = 0, block_replication = 1 }: HdfsFileStatusProto, block: StoredBlock): boolean {
     const id = this.idOf(key);

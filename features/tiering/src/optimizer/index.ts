@@ -1,4 +1,4 @@
-// Compression and deduplication of existing files: what they save, and the pass that asks the datanodes for them.
+// Compression and deduplication of existing files: what they save, and the pass that requests them from the datanodes.
 
 export { SavingsEstimate } from './estimate.js';
 export { StorageOptimizer } from './optimizer.js';

@@ -20,7 +20,7 @@ export interface OptimizerCounts {
   compressed: number;
   decompressed: number;
   shared: number;
-  /** To the datanode of an equal block. */
+  /** Replicas moved to a datanode that stores an identical block. */
   moved: number;
 }
 
@@ -29,12 +29,16 @@ const CODECS = { lz4: Codec.LZ4, none: Codec.NONE } as const;
 const CACHED_FILES = 16;
 /** A step also fails when another pass, or the namenode, is moving the same replica. */
 const RETRY_PAUSES_MS = [500, 2000, 8000];
-/** After this many files have failed in spite of the pauses, the others get one attempt. Else a full disk stalls the pass. */
+/**
+ * After this many files have failed despite retries, the remaining files get one attempt. Otherwise a full disk would
+ * stall the pass.
+ */
 const MAX_RETRIED_FAILURES = 8;
 
 /**
- * One pass that makes replicas lie on disk as the settings of their files say. Give all files to `index`, and then all to
- * `optimize`. Each step is atomic at a datanode and checked there, so a pass can be stopped, or run beside another one.
+ * One pass that compresses and deduplicates replicas according to their files' storage settings. Call `index` for all
+ * files, and then `optimize`. Each step is atomic and verified on the datanode, so a pass can be stopped or run
+ * concurrently with another.
  */
 export class StorageOptimizer {
   readonly counts: OptimizerCounts = { compressed: 0, decompressed: 0, shared: 0, moved: 0 };
@@ -72,7 +76,7 @@ export class StorageOptimizer {
     }
   }
 
-  /** Works on the complete blocks of a file, and tells `advance` their lengths. Throws FailureError. */
+  /** Optimizes the complete blocks of a file, and reports their lengths to `advance`. Throws FailureError. */
   async optimize({ path, status }: FoundFile, advance: (bytes: number) => void = () => undefined): Promise<void> {
     this.stop.throwIfAborted();
     const settings = await this.settings.of(path);
@@ -95,7 +99,7 @@ export class StorageOptimizer {
     }
   }
 
-  /** Goes on behind a block that fails, and returns the first error. */
+  /** Continues after a block fails, and returns the first error. */
   private async attempt(
     fileId: number | undefined,
     { compression, dedup }: StorageSettings,
@@ -119,7 +123,10 @@ export class StorageOptimizer {
     return failed;
   }
 
-  /** Another block with the same key, which has got its codec. */
+  /**
+   * The original with the same sharing key, recompressed with the wanted codec if necessary; undefined if there is
+   * none.
+   */
   private async originalOf(
     key: string,
     { block }: StoredBlock,
@@ -137,7 +144,7 @@ export class StorageOptimizer {
     return (await this.recode(original.replicas, compression)) ? describe() : original;
   }
 
-  /** Gives each replica the data file of one of the original's. Returns the replicas that have found no partner. */
+  /** Makes each replica share the data file of a replica of the original. Returns the replicas without a partner. */
   private async share({ block, replicas, holders }: StoredBlock, original: StoredBlock): Promise<StoredReplica[]> {
     const places = [...holders];
     const alone: StoredReplica[] = [];
@@ -156,7 +163,7 @@ export class StorageOptimizer {
       } else if (partner.stored.fileId === replica.stored.fileId) continue;
       const { id } = partner.node;
       const outcome = await this.ended(() =>
-        this.connector.askDatanode(id, 'rfsShareReplica', { block, source: original.block }),
+        this.connector.callDatanode(id, 'rfsShareReplica', { block, source: original.block }),
       );
       if (outcome === Outcome.UNSHAREABLE) {
         alone.push({ ...replica, node: partner.node });
@@ -196,7 +203,7 @@ export class StorageOptimizer {
       ({ stored }) => stored.codec !== codec && (codec === Codec.NONE || !stored.incompressible),
     );
     const recodeOne = async ({ node, block }: StoredReplica): Promise<void> => {
-      const outcome = await this.ended(() => this.connector.askDatanode(node.id, 'rfsSetCodec', { block, codec }));
+      const outcome = await this.ended(() => this.connector.callDatanode(node.id, 'rfsSetCodec', { block, codec }));
       if (outcome === Outcome.DONE) this.counts[codec === Codec.NONE ? 'decompressed' : 'compressed']++;
     };
     for (const end of await Promise.allSettled(pending.map(recodeOne))) if (end.status === 'rejected') throw end.reason;

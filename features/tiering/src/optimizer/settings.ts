@@ -15,7 +15,7 @@ export async function ownSettings(namenodes: NamenodeCalls, src: string): Promis
   return parseStorageSettings(xAttrs.find((each) => each.namespace === namespace && each.name === name)?.value) ?? {};
 }
 
-/** The settings that hold for paths. Those of directories are cached, so use one object for one walk. */
+/** Resolves the effective storage settings of paths. Directory settings are cached, so use one object per walk. */
 export class InheritedSettings {
   private readonly namenodes: NamenodeCalls;
   private readonly directories = new LruCache<string, StorageSettings>(CACHED_DIRECTORIES);

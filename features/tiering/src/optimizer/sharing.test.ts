@@ -106,7 +106,7 @@ function passOver(count: number, settings: object, setCodec: () => object) {
     clock: { setTimer },
     files: { open: () => Promise.reject(new FailureError(failure('AccessControlException', 'unreadable'))) },
     replace: () => Promise.reject(new BlockPinned('pinned')),
-    askDatanode: async (_id: unknown, method: string) =>
+    callDatanode: async (_id: unknown, method: string) =>
       method === 'rfsSetCodec' ? setCodec() : { replicas: [{ index: 0, ...blockOn('a').replicas[0]?.stored }] },
   } as unknown as NamenodeConnector;
   const optimizer = new StorageOptimizer(connector, new AbortController().signal);

@@ -10,10 +10,10 @@ import {
 
 /** The limit of rfsDescribeReplicas. */
 const MAX_DESCRIBED = 1000;
-/** What Apache's datanodes answer. */
+/** The exception that Apache's datanodes return. */
 const UNKNOWN_METHOD = 'RpcNoSuchMethodException';
 
-/** A replica, and how it lies on its datanode's disk. */
+/** A replica, and how its datanode stores it. */
 export interface StoredReplica extends Replica {
   readonly stored: Omit<RfsStoredReplicaProto, 'index'>;
 }
@@ -34,9 +34,9 @@ export interface LocatedFile {
   readonly blocks: readonly (readonly Replica[])[];
 }
 
-/** Asks datanodes how they store replicas. For superusers. Use one object for one walk. */
+/** Queries datanodes for how they store replicas. For superusers. Use one object for one walk. */
 export class StoredBlocks {
-  /** The datanodes that did not answer, by UUID, with the reason. They are not asked again. */
+  /** The datanodes that did not respond, by UUID, with the reason. They are not queried again. */
   readonly silent = new Map<string, string>();
   private readonly connector: NamenodeConnector;
 
@@ -81,11 +81,11 @@ export class StoredBlocks {
     if (this.silent.has(id.datanodeUuid)) return [];
     const blocks = replicas.map(({ block }) => block);
     try {
-      return (await this.connector.askDatanode(id, 'rfsDescribeReplicas', { blocks })).replicas;
+      return (await this.connector.callDatanode(id, 'rfsDescribeReplicas', { blocks })).replicas;
     } catch (error) {
       if (!(error instanceof FailureError) || error.failure.code === 'AccessControlException') throw error;
       if (error.failure.code === UNKNOWN_METHOD) return blocks.map(plainForEver);
-      this.silent.set(id.datanodeUuid, `datanode ${id.ipAddr}:${id.xferPort} does not answer: ${error.message}`);
+      this.silent.set(id.datanodeUuid, `datanode ${id.ipAddr}:${id.xferPort} does not respond: ${error.message}`);
       return [];
     }
   }

@@ -1,10 +1,16 @@
 import type { StoredBlock } from './stored-blocks.js';
 
-/** The space of replicas, without their checksums. Logical less the two savings is physical. */
+/**
+ * The space used by replicas, excluding checksums. Physical bytes are logical bytes minus the compression and
+ * deduplication savings.
+ */
 export interface StorageUsage {
   /** What all replicas would take as plain files. Quotas count this. */
   logicalBytes: number;
-  /** What they take. A shared data file is divided among its replicas, so the figures of two paths add up. */
+  /**
+   * The actual disk usage of the replicas. A shared data file is divided among its replicas, so the figures of two
+   * paths add up.
+   */
   physicalBytes: number;
   savedByCompressionBytes: number;
   savedByDedupBytes: number;

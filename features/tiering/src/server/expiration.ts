@@ -4,7 +4,7 @@ import { FailureError, orThrow } from '@rfs/base/failure';
 import { inodePath, SYSTEM_DIRECTORY } from '@rfs/client/moving';
 import type { TrashSettings } from '@rfs/namenode/active';
 import { callInternally } from '@rfs/namenode/clients';
-import type { NextTurn } from '@rfs/namenode/consensus/replicator';
+import type { Defer } from '@rfs/namenode/consensus/replicator';
 import { ageAtLeader, type StateMachine } from '@rfs/namenode/namespace';
 import {
   fieldsOf,
@@ -28,17 +28,17 @@ export interface ExpirationDeps {
   readonly service: ClientService;
   readonly machine: StateMachine;
   readonly clock: Clock;
-  readonly defer: NextTurn;
+  readonly defer: Defer;
   readonly trash: Pick<TrashSettings, 'retentionMs' | 'homes' | 'besideSnapshots'>;
-  /** Tells the usual mode of a directory from one that somebody has chosen. */
+  /** Distinguishes the default mode of a directory from one that a user has set. */
   readonly umask: number;
 }
 
-/** What a pass asks and tells the service that runs it. */
+/** The interface between an expiration pass and the service that runs it. */
 export interface ExpirationJob {
   /** False when the pass must end: the rules have changed, or this node no longer leads. */
   isWanted(): boolean;
-  /** True for an inode that another nameservice or other rules look after. */
+  /** True for an inode that belongs to another nameservice, or that other lifecycle rules govern. */
   skips(inodeId: number): boolean;
   removed(what: 'file' | 'upload'): void;
   failed(reason: string): void;
@@ -52,9 +52,9 @@ const CREATE_OR_REPLACE = 3;
 const OVERTAKEN = ['InvalidPathHandleException', 'FileNotFoundException', 'PathIsNotEmptyDirectoryException'];
 
 /**
- * One pass of lifecycle rules over their directory. It makes the calls of a client, as the directory's owner, so it removes
- * only what that user could remove. Each removal names the state in which the entry was listed, and is refused when it is
- * applied if the entry has changed or is open.
+ * One pass of lifecycle rules over their directory. It makes the calls of a client, as the directory's owner, so it
+ * removes only what that user could remove. Each removal is conditional on the listed version of the entry, and is
+ * refused if the entry has changed or is open.
  */
 export class ExpirationPass {
   private readonly deps: ExpirationDeps;
@@ -190,7 +190,7 @@ export class ExpirationPass {
     if (!isAbandoned) return;
     if (isFile) await this.delete(path, staged);
     else {
-      // By its id, because another directory could take its name.
+      // Address the directory by inode id, because another directory could take its name.
       const directory = inodePath(staged.fileId);
       for await (const part of this.entriesOf(directory)) {
         // A part that is newer than the listing of the upload shows that its client is back.
@@ -209,7 +209,7 @@ export class ExpirationPass {
   /** The entries of a directory, as long as the pass is wanted. */
   private async *entriesOf(src: string): AsyncGenerator<RfsEntryProto, void> {
     for (let from = '', hasMore = true; hasMore && this.job.isWanted(); ) {
-      // Reads are answered at once, and clients must get their turn.
+      // Reads complete synchronously, so this yields to the calls of clients.
       await new Promise<void>((resolve) => this.deps.defer(resolve));
       const range = { query: { xattrNames: [UPLOAD_ATTRIBUTE] }, prefix: '', from, limit: PAGE_ENTRIES };
       const { page } = await this.call('rfsListEntries', { src, range });
@@ -222,7 +222,7 @@ export class ExpirationPass {
     }
   }
 
-  /** A refusal of the work on one path does not end the pass. */
+  /** Runs the work for one path. A failure is reported, and does not end the pass. */
   private async reporting(path: string, work: () => Promise<void>): Promise<void> {
     try {
       await work();

@@ -32,27 +32,29 @@ export interface TieringDeps extends ExpirationDeps {
   readonly isActive: () => boolean;
   /** A superuser's connection to this namenode. The caller closes it. */
   readonly connect: () => NamenodeConnector;
-  /** Gives a file another policy. Its bytes must not pass through this process. Throws FailureError. */
+  /**
+   * Converts a file to another erasure coding policy. The data must not pass through this process. Throws FailureError.
+   */
   readonly convert: (file: FoundFile, policy: ErasureCodingPolicy, stop: AbortSignal) => Promise<unknown>;
   readonly log: Logger;
   readonly metrics: Metrics;
 }
 
 const CHECK_MS = 1000;
-/** The marks that one check looks at. The next one goes on behind them. */
+/** The number of inodes in the TIERED table that one check examines. The next check resumes after them. */
 const MARKS_PER_CHECK = 100;
 /** The default of dfs.storage.policy.satisfier.retry.max.attempts. */
 const MAX_PASSES = 3;
-/** The pause after a round in which a request could not be ended. */
+/** The delay after a round that left a satisfyStoragePolicy request unfinished. */
 const RETRY_MS = 60_000;
 
 const METRICS = {
-  converted: { kind: 'counter', name: 'rfs_tiering_converted_files_total', help: 'Files that rules have converted' },
+  converted: { kind: 'counter', name: 'rfs_tiering_converted_files_total', help: 'Files converted by tiering rules' },
   moved: { kind: 'counter', name: 'rfs_tiering_moved_bytes_total', help: 'Bytes moved to other storage types' },
   failed: {
     kind: 'counter',
     name: 'rfs_tiering_failures_total',
-    help: 'Files and replicas that could not be moved, compressed or shared',
+    help: 'Files and replicas that could not be moved, compressed or deduplicated',
   },
   expired: {
     kind: 'counter',
@@ -71,10 +73,10 @@ const METRICS = {
   },
 } as const;
 
-/** The marks that get a pass every `intervalMs`, and as soon as they have changed. */
+/** The kinds of rules that get a pass every `intervalMs`, and immediately after they change. */
 type RuleKind = 'rule' | 'lifecycle';
 
-/** What a job works with. `stop` is aborted when the job is no longer wanted. */
+/** The context of a background job. `stop` is aborted when the job is cancelled. */
 interface Job {
   readonly connector: NamenodeConnector;
   readonly stop: AbortSignal;
@@ -147,7 +149,7 @@ export class TieringService {
     }
   }
 
-  /** Starts a pass for a rule. It is wanted as long as the directory has this rule and this path. */
+  /** Starts a pass for a rule if one is due. The pass is cancelled if the directory's rule or path changes. */
   private runIfDue(kind: RuleKind, tiered: Tiered, pass: (job: Job, isWanted: () => boolean) => Promise<void>): void {
     if (tiered[kind] === undefined) return;
     const { clock } = this.deps;
@@ -186,20 +188,25 @@ export class TieringService {
       });
   }
 
-  /** For jobs. One that misses a row of a remote store fails, and a later check starts it again. */
+  /**
+   * The next inode in the TIERED table, for jobs. If a row of a remote store is not cached, the job fails and a later
+   * check restarts it.
+   */
   private after(id: number): Tiered | undefined {
     const tiered = this.deps.machine.misses.orMiss(() => tieredAfter(this.deps.machine.tree, id));
     if (tiered instanceof RowMiss) throw tiered;
     return tiered;
   }
 
-  /** The marks of the inode as they are now. */
+  /** The inode's current tiering settings; undefined if it has none. */
   private current(id: number): Tiered | undefined {
     const tiered = this.after(id - 1);
     return tiered?.id === id ? tiered : undefined;
   }
 
-  /** One round over all requests. So none waits for ever behind one that always fails, or that is made again and again. */
+  /**
+   * One round over all satisfyStoragePolicy requests, so that a failing or repeated request cannot starve the others.
+   */
   private async satisfyAll(job: Job): Promise<void> {
     const { clock } = this.deps;
     for (let at = this.after(0); at !== undefined; at = this.after(at.id)) {
@@ -268,7 +275,10 @@ export class TieringService {
     }
   }
 
-  /** Each nameservice has the marks of shared directories, and looks after its own files below them. */
+  /**
+   * True if another nameservice owns the inode. Every nameservice has the settings of shared directories, but processes
+   * only its own files below them.
+   */
   private isForeign(id = 0): boolean {
     const { machine } = this.deps;
     const { federation } = machine;
@@ -289,7 +299,7 @@ export class TieringService {
     const { expired, aborted, refused } = this.counters;
     const job = {
       isWanted,
-      // The nearest rules count.
+      // A subdirectory's own lifecycle rules take precedence.
       skips: (id: number) => this.isForeign(id) || this.current(id)?.lifecycle !== undefined,
       removed: (what: 'file' | 'upload') => (what === 'file' ? expired : aborted).inc(),
       failed: (reason: string) => {
@@ -305,7 +315,7 @@ export class TieringService {
     const { clock } = this.deps;
     const { path } = tiered;
     const rule = tiered.rule as TieringRule;
-    // The nearest rule counts.
+    // A subdirectory's own tiering rule takes precedence.
     const files = this.ownFiles(job, path, (below) => this.current(below)?.rule !== undefined);
     try {
       // Without enough datanodes, each pass would copy all files in vain.

@@ -14,7 +14,7 @@ export function decodeSchema(metadata: Uint8Array): Schema {
   try {
     return RecordBatchReader.from(encapsulated(metadata)).open().schema;
   } catch (error) {
-    throw unsupported(`The schema is not understood (${(error as Error).message}), ${ONLY_WHOLE}`);
+    throw unsupported(`The schema is not supported (${(error as Error).message}), ${ONLY_WHOLE}`);
   }
 }
 
@@ -23,7 +23,7 @@ export async function* decodeBatches(
   schema: ArrowMessage,
   messages: AsyncIterable<ArrowMessage>,
 ): AsyncGenerator<RecordBatch, void> {
-  // The reader takes an error of its source for the end of the data.
+  // Arrow's reader treats an error of its source as the end of the data, so the error is saved and rethrown.
   let problem: { readonly error: unknown } | undefined;
   async function* bytes(): AsyncGenerator<Uint8Array, void> {
     try {
@@ -32,7 +32,7 @@ export async function* decodeBatches(
         if (kind === 'schema') throw unsupported('The data has a second schema');
         if (isCompressed(metadata)) throw unsupported(`The record batches are compressed, ${ONLY_WHOLE}`);
         yield encapsulated(metadata);
-        // The reader keeps what it gets, and the memory of a message may be used again.
+        // Copies the body: Arrow's reader retains its input, and the buffer of a message may be reused.
         if (body.length > 0) yield new Uint8Array(body);
       }
     } catch (error) {

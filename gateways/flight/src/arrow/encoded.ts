@@ -2,7 +2,7 @@ import { type RecordBatch, RecordBatchStreamWriter, type Schema } from 'apache-a
 import { MemorySource } from '../bytes.js';
 import { type ArrowMessage, readMessages } from './messages.js';
 
-/** The messages of some record batches. The first one is the schema. */
+/** Encodes record batches as Arrow messages. The first message is the schema. */
 export function encoded(schema: Schema, batches: readonly RecordBatch[]): AsyncGenerator<ArrowMessage, void> {
   const writer = new RecordBatchStreamWriter();
   writer.reset(undefined, schema);

@@ -7,10 +7,10 @@ import { FlightRefusal, invalid } from '../errors.js';
 import { status } from '../status.js';
 import { flightData } from './flight-data.js';
 
-/** Before each message are this marker and the length of its metadata, with 4 bytes each. */
+/** Each message is preceded by this marker and by the length of its metadata, 4 bytes each. */
 const CONTINUATION = 0xffffffff;
 const PREFIX_BYTES = 8;
-/** The schema of a table is never longer than this. */
+/** The size limit for the metadata of one message. No realistic schema exceeds it. */
 const MAX_METADATA_BYTES = 64 * 1024 * 1024;
 /** gRPC needs a whole message in memory. */
 const MAX_BODY_BYTES = 256 * 1024 * 1024;
@@ -19,7 +19,7 @@ const MAX_BODY_BYTES = 256 * 1024 * 1024;
 export interface ArrowMessage {
   readonly kind: 'schema' | 'dictionary' | 'batch';
   readonly metadata: Uint8Array;
-  /** The end of `data`. */
+  /** The message body: a view of the last bytes of `data`. */
   readonly body: Uint8Array;
   /** The encoded FlightData. */
   readonly data: Buffer;
@@ -27,8 +27,8 @@ export interface ArrowMessage {
 
 /**
  * Reads messages of Arrow's IPC stream format, up to the marker of its end. The bodies are not decoded.
- * @param reuse use the memory of a message again for the one after the next. New memory for each would take as long as
- *   copying the data.
+ * @param reuse whether to reuse the buffer of message n for message n + 2. Allocating a buffer per message would take
+ * as long as copying the data.
  */
 export async function* readMessages(source: ByteSource, reuse = false): AsyncGenerator<ArrowMessage, void> {
   let [writer, other] = [new ByteWriter(0), new ByteWriter(0)];

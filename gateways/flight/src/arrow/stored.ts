@@ -18,7 +18,7 @@ export interface Batches {
 
 /**
  * The messages of a stored Arrow file, or of a range of its record batches. Nothing is decoded. The first message is
- * the schema. Arrow's JavaScript library writes files that have it only in the footer.
+ * the schema. Arrow's JavaScript library writes files that have the schema only in the footer.
  * @param reuse see `readMessages`
  */
 export async function* readStored(
@@ -55,7 +55,7 @@ export async function* readStored(
   yield* messagesFrom(file, first.offset, last.offset + last.metaDataLength + last.bodyLength, reuse);
 }
 
-/** The messages of an Arrow file that is read from its start to its end, and that has the schema there. */
+/** Reads the messages of an Arrow file sequentially. The file must have its schema at the start. */
 export async function* readStream(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<ArrowMessage, void> {
   const source = new StreamSource(bytes);
   try {
@@ -93,7 +93,7 @@ async function readFooter(file: StoredFile): Promise<Footer> {
   try {
     return Footer.decode(footer);
   } catch (error) {
-    throw invalid(`The footer of the Arrow file is damaged: ${(error as Error).message}`);
+    throw invalid(`The footer of the Arrow file is corrupt: ${(error as Error).message}`);
   }
 }
 

@@ -5,14 +5,14 @@ import { status } from '../status.js';
 
 /** Who makes a request. The namenode checks whether `realUser` may act for `user`. */
 export interface FlightUser extends NamedUser {
-  /** The delegation token with which a worker acts for them; undefined in an insecure cluster. */
+  /** The delegation token with which a worker acts for the user; undefined in an insecure cluster. */
   readonly token: string | undefined;
 }
 
 export interface CallerRules {
   /** The user of requests without a name. */
   readonly staticUser: string;
-  /** The pattern of names that WebHDFS accepts too. */
+  /** The pattern of valid user names, the same as in WebHDFS. */
   readonly userPattern: RegExp;
   /** In a secure cluster, the proxy has replaced the caller's headers by what a namenode has confirmed. */
   readonly isSecure: boolean;

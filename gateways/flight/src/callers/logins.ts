@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import type { Address } from '@rfs/base/config';
 import { type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
-import type { TokenAnswer } from '@rfs/protocol/http';
+import type { TokenResponse } from '@rfs/protocol/http';
 import { FlightRefusal } from '../errors.js';
 import { status } from '../status.js';
 import { credentialOf, textOf } from './headers.js';
@@ -10,18 +10,18 @@ import { credentialOf, textOf } from './headers.js';
 export type Identify = (headers: IncomingHttpHeaders) => Promise<IncomingHttpHeaders>;
 
 const TIMEOUT_MS = 10_000;
-/** More calls whose credential is being checked are refused. */
+/** The limit on concurrent credential checks. Further calls are refused. */
 const MAX_PENDING = 256;
 
 /**
- * Lets a namenode check each call of a secure cluster. So the rules, the audit log and the counter of failed logins are
- * those of WebHDFS, and a stranger never gets a worker.
+ * Has a namenode authenticate each call in a secure cluster. The authentication rules, audit log and failed-login
+ * counter are therefore those of WebHDFS, and an unauthenticated client never gets a worker.
  */
 export function identifyAt(client: HttpClient, namenodes: readonly Address[]): Identify {
   let pending = 0;
-  /** The position of the namenode that has answered last. */
+  /** The index of the namenode that responded last. */
   let current = 0;
-  const confirm = async (bearer: string, doAs: string | undefined): Promise<TokenAnswer> => {
+  const confirm = async (bearer: string, doAs: string | undefined): Promise<TokenResponse> => {
     const path = doAs === undefined ? '/auth/token' : `/auth/token?${new URLSearchParams({ doas: doAs })}`;
     let reason = '';
     for (let tried = 0, at = current; tried < namenodes.length; tried++, at = (at + 1) % namenodes.length) {
@@ -48,18 +48,21 @@ export function identifyAt(client: HttpClient, namenodes: readonly Address[]): I
   };
 }
 
-/** Returns the reason as a text when another namenode may know better. */
-async function ask(client: HttpClient, url: URL): Promise<TokenAnswer | string> {
+/**
+ * Requests a token from one namenode. Returns the error message if the request should be retried at another namenode.
+ * Throws FlightRefusal if authentication or authorization fails.
+ */
+async function ask(client: HttpClient, url: URL): Promise<TokenResponse | string> {
   let response: Response;
   let text: string;
   try {
     response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     text = await response.text();
   } catch (error) {
-    return `no answer from ${url.host}: ${reasonOf(error as Error)}`;
+    return `no response from ${url.host}: ${reasonOf(error as Error)}`;
   }
-  if (response.ok) return JSON.parse(text) as TokenAnswer;
-  const { code, message } = refusalIn(text, `${url.host} answers ${response.status}`);
+  if (response.ok) return JSON.parse(text) as TokenResponse;
+  const { code, message } = refusalIn(text, `${url.host} responded with status ${response.status}`);
   if (code === 'AuthorizationException') throw new FlightRefusal(status.PERMISSION_DENIED, message);
   if (code === 'InvalidToken' || code === 'AuthenticationException')
     throw new FlightRefusal(status.UNAUTHENTICATED, message);

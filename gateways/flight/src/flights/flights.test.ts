@@ -184,12 +184,12 @@ test('a request that makes no sense is refused', async () => {
     [{ path: '/t.parquet', filter: [['day', '==', '06']] }, /but not with "06"/],
     [{ path: '/t.parquet', filter: [['day', '==', '2023-02-30']] }, /but not with/],
     [{ path: '/t.parquet', filter: [['list', '==', 1]] }, /cannot compare the column "list"/],
-    [{ ...partOf('/t.arrow', ARROW.length), partitions: [['a', 'int32', 'x']] }, /partitions .* wrong/],
+    [{ ...partOf('/t.arrow', ARROW.length), partitions: [['a', 'int32', 'x']] }, /partitions .* invalid/],
     [partOf('/t.arrow', 1), /has changed/],
-    [{ file: '/t.arrow' }, /file in the ticket is wrong/],
+    [{ file: '/t.arrow' }, /file in the ticket is invalid/],
     [{ ...partOf('/t.arrow', ARROW.length), range: [2, 9] }, /fewer record batches/],
     [{ ...partOf('/t.parquet', PARQUET.length), range: [2, 9] }, /fewer row groups/],
-    [{ ...partOf('/t.arrow', ARROW.length), partitions: [['a', 'map', '']] }, /partitions .* wrong/],
+    [{ ...partOf('/t.arrow', ARROW.length), partitions: [['a', 'map', '']] }, /partitions .* invalid/],
   ];
   for (const [request, message] of refusals) {
     const read = async (): Promise<unknown> => {

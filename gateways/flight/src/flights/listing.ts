@@ -4,8 +4,8 @@ import { dataFiles, formatOf, formatOfName, isHidden, type UserFiles } from '../
 import { type PlanningContext, planFlight } from './planning.js';
 
 /**
- * The tables directly in a directory: Parquet and Arrow files, and directories with such files or with partitions. `skipped`
- * is told about those that cannot be read.
+ * The tables directly in a directory: Parquet and Arrow files, and directories with such files or with partitions.
+ * `skipped` is called for those that cannot be read.
  */
 export async function* listFlights(
   context: PlanningContext,

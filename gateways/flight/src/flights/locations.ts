@@ -4,9 +4,9 @@ import type { Clock } from '@rfs/base/env';
 import type { HttpClient } from '@rfs/client/http';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 
-/** How long an answer is used again. */
+/** How long the Flight address of a datanode is cached. */
 const VALID_MS = 60_000;
-/** A datanode that does not answer in this time is not named. */
+/** A datanode that does not respond within this time is omitted from the locations. */
 const ANSWER_MS = 1000;
 const MAX_DATANODES = 10_000;
 
@@ -16,7 +16,7 @@ interface Known {
 }
 
 /**
- * Finds the Flight ports of datanodes. HDFS's protocols do not have such a port, so each datanode is asked for it at
+ * Finds the Flight ports of datanodes. HDFS's protocols do not have such a port, so each datanode is queried for it on
  * its HTTP port (`/flight`). Apache's datanodes have none.
  */
 export class Locations {
@@ -56,13 +56,13 @@ export class Locations {
   }
 }
 
-/** The answer of `/flight`: where the daemon listens. */
+/** The response of `/flight`: where the daemon listens. */
 export interface FlightAddress {
   readonly host: string;
   readonly port: number;
 }
 
-/** The address for clients; undefined when only the datanode's own machine can reach it, and that is another one. */
+/** The Flight address to give to clients; undefined if a remote datanode listens only on loopback. */
 function reachableAt(address: FlightAddress, ip: string, name: string): FlightAddress | undefined {
   const { host, port } = address;
   if (isWildcard(host)) return { host: name, port };
@@ -70,7 +70,7 @@ function reachableAt(address: FlightAddress, ip: string, name: string): FlightAd
   return isLocal(host) && !isLocal(ip) ? undefined : address;
 }
 
-/** Resolves to undefined when there is no answer: then the client gets the data from another server. */
+/** Resolves to undefined when there is no response: then the client gets the data from another server. */
 async function askFor(http: HttpClient, url: URL): Promise<FlightAddress | undefined> {
   try {
     const answer = await http.fetchWithoutLogin(url, { signal: AbortSignal.timeout(ANSWER_MS) });

@@ -11,7 +11,7 @@ export interface PlanningContext extends ReadingContext {
   readonly locations: Locations;
 }
 
-/** How many files are looked at together. */
+/** The number of files that are planned concurrently. */
 const TOGETHER = 16;
 
 /**
@@ -39,8 +39,8 @@ export async function planFlight(
 }
 
 /**
- * Most clients read from the first location. So the datanode that comes first least often until then is moved to the
- * front.
+ * Balances reads across datanodes. Most clients read from the first location, so each endpoint's locations are sorted
+ * by how often they came first in earlier endpoints.
  */
 function spread(endpoints: readonly FlightEndpoint[]): void {
   const uses = new Map<string, number>();

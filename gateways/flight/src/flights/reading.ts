@@ -22,9 +22,12 @@ export interface ReadingContext {
 
 /** The files of a table. */
 export interface FoundTable {
-  /** Its schema is that of the table, as in Spark and pyarrow. */
+  /** The first file. Its schema is the schema of the table, as in Spark and pyarrow. */
   readonly first: TableFile;
-  /** Those whose partition columns meet the filter. If there is none, the first file: clients expect an endpoint. */
+  /**
+   * The files whose partition columns match the filter. If none matches, the first file, because clients expect an
+   * endpoint.
+   */
   readonly wanted: readonly TableFile[];
 }
 
@@ -36,8 +39,8 @@ export async function findTable({ files, engine }: ReadingContext, request: Tabl
 }
 
 /**
- * The rows of a part of a file. The first message is the schema. The data of a message is valid until the one after the
- * next is requested.
+ * The rows of a part of a file. The first message is the schema. The data of message n is valid until message n + 2 is
+ * requested.
  */
 export async function* readPart(context: ReadingContext, part: PartRequest): AsyncGenerator<ArrowMessage, void> {
   const selector = await selectorOf(context, part.schemaFile, part.partitions, part);
@@ -72,7 +75,7 @@ export async function openData(
   return { stored, format };
 }
 
-/** The error, with the name of the file that has caused it. Those of the file system have it already. */
+/** Adds the path of the file to an error that the file caused. File system errors already include the path. */
 export function naming({ path }: FileVersion, error: unknown): unknown {
   return error instanceof FlightRefusal ? new FlightRefusal(error.code, `${path}: ${error.message}`) : error;
 }
@@ -103,7 +106,7 @@ async function* selectFrom(
     const { value: schema } = await messages.next();
     if (schema?.kind !== 'schema') throw invalid('The file has no schema');
     yield* selector.select(schema, messages, part.partitions);
-    // Blocks are looked up by the path. So a file that was replaced meanwhile may have given some of the bytes.
+    // Blocks are looked up by path, so some bytes may have come from a file that replaced this one during the read.
     await checkUnchanged(files, part.file);
   } catch (error) {
     throw naming(part.file, error);

@@ -1,19 +1,19 @@
 import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { status } from '../status.js';
 
-/** Sends the headers of an answer, unless they have been sent or the client has gone. */
+/** Sends the headers of a response, unless they have been sent or the client has gone. */
 export function begin(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders = {}): void {
   if (stream.headersSent || stream.destroyed || stream.closed) return;
   stream.respond({ ':status': 200, 'content-type': 'application/grpc', ...headers }, { waitForTrailers: true });
 }
 
-/** Ends an answer. The trailers must have its status. */
+/** Ends a response. The trailers must have its status. */
 export function end(stream: ServerHttp2Stream, trailers: OutgoingHttpHeaders): void {
   if (stream.destroyed || stream.closed) return;
   begin(stream);
   stream.once('wantTrailers', () => stream.sendTrailers(trailers));
   stream.end();
-  // What the client still sends is not wanted.
+  // Discards the rest of the client's request.
   stream.resume();
 }
 

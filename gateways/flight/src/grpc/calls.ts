@@ -11,22 +11,22 @@ export interface GrpcCall {
   readonly headers: IncomingHttpHeaders;
   /** The messages of the client. */
   readonly requests: AsyncGenerator<Buffer, void>;
-  /** Headers of the answer. They are sent with the first message. */
+  /** Headers of the response. They are sent with the first message. */
   readonly answer: Record<string, string>;
   /** Headers that are sent with the status, after the last message. */
   readonly trailers: Record<string, string>;
 }
 
 /**
- * Answers a call with messages. The bytes of a message must not change until the one after the next is requested. An
- * error ends the call.
+ * Responds to a call with messages. The bytes of message n must not change until message n + 2 is requested. An error
+ * ends the call.
  */
 export type GrpcMethod = (call: GrpcCall) => AsyncIterable<Uint8Array>;
 
 export interface GrpcOptions {
   /** The methods by their paths, such as `/package.Service/Method`. */
   readonly methods: Readonly<Record<string, GrpcMethod>>;
-  /** What a client is told about an error. */
+  /** The status that a client gets for an error. */
   readonly refusalOf: (error: unknown, path: string) => { readonly code: status; readonly details: string };
   /** Longer messages of clients are refused. */
   readonly maxReceivedBytes: number;
@@ -36,10 +36,9 @@ export interface GrpcOptions {
 const PREFIX_BYTES = 5;
 
 /**
- * Answers gRPC calls with these methods (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md). It sends
- * messages no faster than the client reads them, and stops when the client has gone.
- * PERF: it sends messages from where they are. The package @grpc/grpc-js copies each one, which takes as long as all the
- * rest of reading a stored table.
+ * Serves gRPC calls with these methods (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md). It sends
+ * messages no faster than the client reads them, and stops when the client has gone. PERF: messages are sent without
+ * copying. The package @grpc/grpc-js copies each one, which takes as long as all the rest of reading a stored table.
  */
 export function grpcHandler(options: GrpcOptions): StreamHandler {
   return (stream, headers) => void serve(options, stream, headers);
@@ -79,7 +78,7 @@ async function serve(options: GrpcOptions, stream: ServerHttp2Stream, headers: I
     begin(stream, answer);
     end(stream, { ...trailers, ...statusTrailers(status.OK, '') });
   } catch (error) {
-    // The refusal is also for the log, so it is made even if the client has gone.
+    // If the client has disconnected, the call counts as cancelled, and the error is not passed to `refusalOf`.
     const { code, details } = stream.destroyed ? { code: status.CANCELLED, details: '' } : refusalOf(error, path);
     begin(stream, answer);
     end(stream, { ...trailers, ...statusTrailers(code, details) });
@@ -93,7 +92,7 @@ function prefixOf({ length }: Uint8Array): Buffer {
 }
 
 async function* readRequests(stream: ServerHttp2Stream, maxBytes: number): AsyncGenerator<Buffer, void> {
-  // The stream must stay open for the answer.
+  // The stream must stay open for the response.
   const source = new StreamSource(stream.iterator({ destroyOnReturn: false }));
   const prefix = Buffer.alloc(PREFIX_BYTES);
   while ((await source.fill(prefix)) === PREFIX_BYTES) {

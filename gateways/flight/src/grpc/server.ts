@@ -9,10 +9,10 @@ import type { Socket } from 'node:net';
 import { plainAddress } from '@rfs/base/address';
 import { acceptedConnections } from '@rfs/base/connections';
 
-/** Answers one call. */
+/** Serves one call. */
 export type StreamHandler = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
-/** What a client may send before it hears that the server has read it, in one call and in all of a connection. */
+/** The HTTP/2 flow-control windows, per call and per connection. */
 const CALL_WINDOW_BYTES = 1 << 20;
 const CONNECTION_WINDOW_BYTES = 8 << 20;
 /**
@@ -51,12 +51,15 @@ export class GrpcServer {
     });
   }
 
-  /** Serves a connection that somebody else has accepted. */
+  /** Serves a connection that another process has accepted. */
   accept(socket: Socket): void {
     this.server.emit('connection', socket);
   }
 
-  /** The same for a connection from outside. It counts as anonymous until its session has a login. */
+  /**
+   * Like `accept`, for a connection from an external client. The connection counts as anonymous until its session has
+   * authenticated.
+   */
   acceptAnonymous(socket: Socket): void {
     const count = (session: ServerHttp2Session): void =>
       acceptedConnections.add(session, plainAddress(socket.remoteAddress), () => socket.destroy());

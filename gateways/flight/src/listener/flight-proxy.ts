@@ -39,6 +39,6 @@ function serve({ settings, workerProgram }: FlightStart): void {
   });
 }
 
-// The daemon ends this process. Ctrl-C in a terminal reaches both.
+// Ctrl-C in a terminal also signals this process. Ignore it: the daemon stops the proxy.
 process.on('SIGINT', () => undefined);
 process.once('message', (start) => serve(start as FlightStart));

@@ -9,7 +9,7 @@ import { joinProxy, type WorkerStart } from '../proxy/index.js';
 import { FlightServer } from '../server/index.js';
 import { readSettings } from './settings.js';
 
-/** Answers the requests of the Flight proxy, as a client of the file system. */
+/** Serves the requests of the Flight proxy, as a client of the file system. */
 function serve(start: WorkerStart): void {
   const { config, log, callers, http } = readSettings(start.settings);
   const random = systemRandom().fork('flight');
@@ -50,6 +50,6 @@ function serve(start: WorkerStart): void {
   process.on('disconnect', () => server.close());
 }
 
-// The proxy ends this process. Ctrl-C in a terminal reaches both.
+// Ctrl-C in a terminal also signals this process. Ignore it: the proxy stops its workers.
 process.on('SIGINT', () => undefined);
 process.once('message', (start) => serve(start as WorkerStart));

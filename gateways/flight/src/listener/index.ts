@@ -7,8 +7,8 @@ interface Daemon {
 }
 
 /**
- * Starts a daemon, and before it the Flight port if one is configured. The daemon gets the address, because others ask
- * it for it.
+ * Starts a daemon, and before it the Flight port if one is configured. The daemon gets the address, because it
+ * advertises the address to other daemons.
  */
 export async function withFlight(
   config: Config,

@@ -5,11 +5,11 @@ import { acceptedConnections } from '@rfs/base/connections';
 import type { Logger } from '@rfs/base/log';
 import { listenOn, type OpenPort } from '@rfs/base/network';
 
-/** The program of the process. The build puts it next to this code, bundled or not. */
+/** The script of the Flight proxy process. The build puts the script next to this module, bundled or not. */
 const PROGRAM = new URL('./flight-proxy.js', import.meta.url);
 const WORKER_PROGRAM = new URL('./flight-worker.js', import.meta.url);
 
-/** The first message to the process: all settings of the daemon, as texts. */
+/** The first message to the proxy process: all settings of the daemon, as strings. */
 export interface FlightStart {
   readonly settings: Readonly<Record<string, string>>;
   /** The URL of the workers' program. */
@@ -17,9 +17,9 @@ export interface FlightStart {
 }
 
 /**
- * The Flight port of a daemon. The requests are answered by a separate process, which starts with the first connection
- * and gets each connection from here. So gRPC and Arrow neither slow down the daemon's start nor hold up its event
- * loop.
+ * The Flight port of a daemon. The requests are served by a separate process, which starts with the first connection
+ * and is handed each connection by this listener. So gRPC and Arrow neither slow down the daemon's start nor block its
+ * event loop.
  */
 export class FlightListener {
   private port!: OpenPort;
@@ -35,7 +35,7 @@ export class FlightListener {
   /** Resolves when the port is open. */
   static async open(address: Address, config: Config, log: Logger): Promise<FlightListener> {
     const listener = new FlightListener(config, log);
-    // Only the process may read from the connections.
+    // Connections start paused, because only the proxy process may read from them.
     const server = createServer({ pauseOnConnect: true }, (socket) => listener.pass(socket));
     listener.port = await listenOn(server, address);
     return listener;
@@ -46,7 +46,7 @@ export class FlightListener {
     return { host, port };
   }
 
-  /** Closes the port and ends the process with its connections. */
+  /** Closes the port, and stops the proxy process with its connections. */
   close(): void {
     this.port.close();
     this.child?.disconnect();
@@ -59,7 +59,7 @@ export class FlightListener {
       socket.destroy();
       return;
     }
-    // While the process is slow, the descriptors wait here.
+    // Counts the socket until the handoff completes: if the proxy process is slow, descriptors queue in the daemon.
     acceptedConnections.addSocket(socket);
     this.child.send('connection', socket, { keepOpen: false }, (error) => {
       acceptedConnections.remove(socket);
@@ -71,12 +71,13 @@ export class FlightListener {
 
   /** Returns undefined when the system has no file descriptors left for another process. */
   private start(): ChildProcess | undefined {
-    // The child's messages go to the daemon's log. When the daemon ends in any way, the channel closes and the process ends.
+    // The child's messages go to the daemon's log. When the daemon exits for any reason, the channel closes and the
+    // child exits.
     const child = fork(PROGRAM, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'], execArgv: [] });
-    // There can be several errors, and one without a listener would end the daemon.
+    // The child can emit several errors, and an error without a listener would crash the daemon.
     child.on('error', (error) => {
       this.log.error('the Flight process cannot be reached', { error });
-      // A process that has not started does not end either.
+      // A process that failed to spawn emits no exit event.
       if (child.pid === undefined && this.child === child) this.child = undefined;
     });
     if (!child.connected) return undefined;
@@ -84,9 +85,9 @@ export class FlightListener {
     child.send(start);
     child.once('exit', (code, signal) => {
       if (this.child !== child) return;
-      // The next connection starts it again.
+      // The next connection restarts the proxy process.
       this.child = undefined;
-      this.log.error('the Flight process has ended', { code, signal });
+      this.log.error('the Flight process has exited', { code, signal });
     });
     return child;
   }

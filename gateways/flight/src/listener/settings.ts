@@ -25,12 +25,12 @@ const TABLE = {
   logLevel: namenodeOptions.logLevel,
 };
 
-/** What both kinds of process make of the daemon's settings. */
+/** Parses the daemon's settings for the proxy or a worker. */
 export function readSettings(properties: Readonly<Record<string, string>>): {
   readonly config: Config;
   readonly log: Logger;
   readonly callers: CallerRules;
-  /** It trusts the cluster's certificates. Requests for a caller must use `as`. */
+  /** An HTTP client that trusts the cluster's certificates. Requests on behalf of a caller must use `as`. */
   readonly http: HttpClient;
 } {
   const config = loadConfig(TABLE, { properties });

@@ -56,7 +56,7 @@ export function amendedFooter({ bytes }: Footer, rowCount: number, arrowSchema: 
     writer.uint8(NEXT_STRING_FIELD);
     writer.delimited(Buffer.from(text));
   }
-  // The ends of the pair, and of the footer.
+  // Terminates the key-value struct and the FileMetaData struct.
   writer.bytes(Uint8Array.of(STOP, STOP));
   const tail = Buffer.from(bytes.subarray(-TAIL_BYTES));
   tail.writeUInt32LE(writer.offset);

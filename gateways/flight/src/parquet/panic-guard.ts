@@ -11,7 +11,7 @@ export class PanicGuard {
   private reject: ((error: unknown) => void) | undefined;
   private readonly onPanic = (error: unknown): void => void this.fail(invalid(`${this.what}: ${error}`));
 
-  /** @param what begins the message of the refusal */
+  /** @param what the prefix of the error message */
   constructor(what: string) {
     this.what = what;
     process.on('uncaughtException', this.onPanic);
@@ -36,7 +36,10 @@ export class PanicGuard {
     }
   }
 
-  /** Ends the work with an error of its input. The library cannot handle one, so it gets a promise that never settles. */
+  /**
+   * Fails the running library call with an error from its input. The library cannot handle a rejected read, so it gets
+   * a promise that never settles.
+   */
   fail(error: unknown): Promise<never> {
     this.failure ??= { error };
     this.reject?.(this.failure.error);

@@ -70,7 +70,10 @@ export async function groupStarts(file: StoredFile): Promise<readonly number[]> 
   );
 }
 
-/** The decoder takes no options, but it follows the footer. So it is shown an amended one where that is needed. */
+/**
+ * Opens a file with the decoder. The decoder takes no options but obeys the footer, so it gets an amended footer where
+ * needed.
+ */
 async function open(file: StoredFile, footer: Footer, guard: PanicGuard): Promise<ParquetFile> {
   const openWith = (bytes: Uint8Array): Promise<ParquetFile> =>
     guard.run(() => ParquetFile.fromFile(blobOf(file, { ...footer, bytes }, guard)));
@@ -106,7 +109,7 @@ function hasColumn(schema: { indexOf(name: string): number }, name: string): boo
   try {
     return schema.indexOf(name) >= 0;
   } catch {
-    // This is how it says that there is none.
+    // The library reports a missing column by throwing.
     return false;
   }
 }

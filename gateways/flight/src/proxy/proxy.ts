@@ -13,7 +13,7 @@ import { OUT_OF_MEMORY_SIGNAL, RSS_TRAILER, type WorkerOptions, WorkerProcess } 
 
 export interface FlightProxyOptions extends WorkerOptions {
   readonly workerCount: number;
-  /** A request ends when no byte of it has moved for so long. */
+  /** A request is aborted after this time without any transferred bytes. */
   readonly timeoutMs: number;
   readonly callers: CallerRules;
   /** Undefined in an insecure cluster. */
@@ -23,12 +23,14 @@ export interface FlightProxyOptions extends WorkerOptions {
 
 /** The headers of a client that a worker needs. */
 const FORWARDED = [':path', 'authorization', 'user.name', 'doas', 'delegation'];
-/** After other statuses, a decoder may have panicked and left its memory in disorder. */
+/**
+ * The statuses after which a worker is reused. After any other, a decoder may have panicked and corrupted its memory.
+ */
 const HARMLESS: readonly number[] = [status.OK, status.NOT_FOUND, status.PERMISSION_DENIED];
 
 /**
- * Accepts Flight calls, and has each one answered by a worker process of its own. It decodes nothing itself. So whatever
- * a request or a file does to a decoder (a panic, a loop, too much memory) ends only this request.
+ * Accepts Flight calls, and has each one served by a worker process of its own. It decodes nothing itself. So whatever
+ * a request or a file does to a decoder (a panic, a loop, too much memory) fails only this request.
  */
 export class FlightProxy {
   private readonly pool: WorkerPool<WorkerProcess>;
@@ -50,7 +52,7 @@ export class FlightProxy {
     });
   }
 
-  /** Serves a connection that somebody else has accepted. */
+  /** Serves a connection that another process has accepted. */
   accept(socket: Socket): void {
     this.server.acceptAnonymous(watchPeer(socket));
   }
@@ -87,7 +89,7 @@ class ProxiedCall implements Waiter<WorkerProcess> {
     this.headers = headers;
     this.progressMs = options.clock.monotonicMs();
     this.timer = options.clock.setTimer(options.timeoutMs, () => this.checkProgress());
-    client.once('close', () => this.fail(status.CANCELLED, 'The client has gone'));
+    client.once('close', () => this.fail(status.CANCELLED, 'The client has disconnected'));
   }
 
   run(worker: WorkerProcess): void {
@@ -104,7 +106,7 @@ class ProxiedCall implements Waiter<WorkerProcess> {
     stream.on('trailers', (all) => {
       trailers = all;
     });
-    // Without trailers, the worker has died. Its end tells why.
+    // If the stream ends without trailers, the worker has died. The worker's exit reports the cause.
     stream.on('error', () => undefined);
     const onEnd = (): void => (trailers === undefined ? this.reportDeath(worker) : this.complete(trailers));
     stream.once('end', onEnd).once('close', () => stream.readableEnded || onEnd());
@@ -122,7 +124,8 @@ class ProxiedCall implements Waiter<WorkerProcess> {
   }
 
   private complete({ [RSS_TRAILER]: rss = '0', ...trailers }: IncomingHttpHeaders): void {
-    // WebAssembly gives no memory back, and the next request must have its share.
+    // WebAssembly never releases memory. A worker that has grown is not reused, so that the next request has enough
+    // room.
     const isSmall = Number(rss) < this.options.maxMemoryBytes / 3;
     this.finish(trailers, isSmall && HARMLESS.includes(Number(trailers['grpc-status'])));
   }

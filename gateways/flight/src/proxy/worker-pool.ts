@@ -7,14 +7,14 @@ export interface PooledWorker {
   stop(): void;
 }
 
-/** A request that wants a worker. Exactly one of the functions is called, unless the request is withdrawn. */
+/** A request that waits for a worker. Exactly one of the callbacks is called, unless the request is withdrawn. */
 export interface Waiter<W> {
   readonly user: string;
   run(worker: W): void;
   refuse(reason: string): void;
 }
 
-/** A worker without a request ends after this time. */
+/** An idle worker is stopped after this time. */
 const IDLE_MS = 60_000;
 const MAX_WAITING = 1000;
 const MAX_WAITING_OF_ONE_USER = 250;
@@ -24,7 +24,9 @@ export class WorkerPool<W extends PooledWorker> {
   private readonly size: number;
   private readonly spawn: () => W;
   private readonly clock: Clock;
-  /** All workers that have not ended, with the user who has them. A worker counts for its user until it has stopped. */
+  /**
+   * All live workers, each with the user that it serves. A worker counts against its user's limit until it has exited.
+   */
   private readonly users = new Map<W, string | undefined>();
   private readonly idle = new Map<W, Timer>();
   private readonly waiting = new Set<Waiter<W>>();
@@ -72,7 +74,7 @@ export class WorkerPool<W extends PooledWorker> {
 
   private dispatch(): void {
     for (const waiter of this.waiting) {
-      // The worker that was used last comes first, so that the others can end.
+      // Prefers the most recently used worker, so that the others reach their idle timeout.
       const idle = [...this.idle.keys()].findLast((worker) => worker.isConnected);
       if (idle === undefined && this.users.size >= this.size) return;
       if ([...this.users.values()].filter((user) => user === waiter.user).length >= Math.ceil(this.size / 2)) continue;

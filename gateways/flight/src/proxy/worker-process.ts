@@ -20,17 +20,17 @@ export interface WorkerOptions extends Omit<WorkerStart, 'scratchDirectory'> {
   readonly clock: Clock;
 }
 
-/** In this trailer, a worker tells its resident memory in bytes after a request. */
+/** The trailer in which a worker reports its resident memory after a request, in bytes. */
 export const RSS_TRAILER = 'rfs-worker-rss';
 export const CONNECTION_FD = 4;
 export const OUT_OF_MEMORY_SIGNAL = 'SIGUSR2';
 
-/** The time in which a worker may remove the file of an upload that was cancelled. */
+/** The grace period before a stopping worker is killed, in which it can delete the file of a cancelled upload. */
 const STOP_MS = 5000;
 /** Large frames cost the proxy less. */
 const SETTINGS = { initialWindowSize: 4 << 20, maxFrameSize: 1 << 20 };
 
-/** A process that answers one Flight request at a time, over HTTP/2 on a pipe. */
+/** A process that serves one Flight request at a time, over HTTP/2 on a pipe. */
 export class WorkerProcess {
   readonly session: ClientHttp2Session;
   /** Resolves when the process has ended or could not be started: to a signal, an exit code or an error. */
@@ -61,7 +61,7 @@ export class WorkerProcess {
     return !this.session.destroyed && !this.session.closed;
   }
 
-  /** Asks the process to end, and kills it if it does not. */
+  /** Asks the process to exit, and kills it after `STOP_MS`. */
   stop(): void {
     this.session.destroy();
     if (this.child.connected) this.child.disconnect();

@@ -5,8 +5,9 @@ import { lowerThreadPriority } from '@rfs/base/system';
 import { CONNECTION_FD, OUT_OF_MEMORY_SIGNAL, type WorkerStart } from './worker-process.js';
 
 /**
- * Ends the process when it has too much memory, or when the proxy has died. It is a thread, because a decoder may never
- * return to the event loop. No option of Node.js limits buffers, WebAssembly and native libraries together.
+ * The source of a watchdog that kills the worker process when it exceeds its memory limit or the proxy has died. The
+ * watchdog is a thread, because a decoder may never return to the event loop. No option of Node.js limits buffers,
+ * WebAssembly and native libraries together.
  */
 const WATCHDOG = `
 const { maxBytes, signal } = require('node:worker_threads').workerData;
@@ -23,7 +24,7 @@ export function joinProxy({ maxMemoryBytes, scratchDirectory }: WorkerStart): So
   const workerData = { maxBytes: maxMemoryBytes, signal: OUT_OF_MEMORY_SIGNAL };
   new Worker(WATCHDOG, { eval: true, workerData }).unref();
   lowerThreadPriority();
-  // The proxy removes it too, but may have been killed.
+  // The proxy also removes the scratch directory, but the proxy may have been killed.
   process.on('exit', () => rmSync(scratchDirectory, { recursive: true, force: true }));
   return new Socket({ fd: CONNECTION_FD });
 }

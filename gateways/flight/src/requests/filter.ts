@@ -13,7 +13,7 @@ export interface Condition {
   readonly values: readonly Literal[];
 }
 
-/** A limit for requests from outside. */
+/** The maximum number of conditions in a client's filter. */
 const MAX_CONDITIONS = 100;
 
 /** Reads `[[column, operator, value], ...]`. A row must meet all conditions. */

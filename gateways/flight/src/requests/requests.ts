@@ -4,7 +4,7 @@ import { DescriptorType, type FlightDescriptor } from '../generated/flight.js';
 import { type FileVersion, fits, PARTITION_TYPES, type PartitionValue } from '../tables/index.js';
 import { type Condition, readFilter, writeFilter } from './filter.js';
 
-/** What a client wants of a table. */
+/** The columns and rows that a client requests from a table. */
 export interface Selection {
   /** The wanted columns in their order; undefined means all. */
   readonly columns: readonly string[] | undefined;
@@ -27,7 +27,7 @@ export interface PartRequest extends Selection {
 
 /** Longer requests are refused before they are parsed. */
 const MAX_REQUEST_BYTES = 1024 * 1024;
-/** The longest path in HDFS. Its directories give the partition columns, so these cannot have longer texts. */
+/** The maximum path length in HDFS. Partition values come from directory names, so the limit applies to them too. */
 const MAX_PATH_CHARS = 8000;
 
 /** Reads a descriptor: a path, or a command in JSON, `{"path": ..., "columns": [...], "filter": [...]}`. */
@@ -40,8 +40,8 @@ export function readDescriptor({ type, cmd, path }: FlightDescriptor): TableRequ
 }
 
 /**
- * Reads a ticket. It comes from outside and gives no rights: the files are read as the user who presents it. A command
- * is a ticket too, for the whole table in one stream.
+ * Reads a ticket. A ticket is untrusted input and grants no access: the files are read as the user who presents it. A
+ * command is a ticket too, for the whole table in one stream.
  */
 export function readTicket(ticket: Uint8Array | undefined): TableRequest | PartRequest {
   const fields = parse(ticket ?? new Uint8Array(0));
@@ -79,7 +79,7 @@ export function writeCommand({ path, columns, filter }: TableRequest): Uint8Arra
   return new TextEncoder().encode(stringify({ path, columns, filter: writeFilter(filter) }));
 }
 
-/** An absolute path for HDFS, which then checks it. */
+/** Makes a path absolute. HDFS validates the rest. */
 export function absolute(path: string): string {
   const trimmed = path.replace(/\/+$/, '');
   return trimmed.startsWith('/') ? trimmed : `/${trimmed}`;
@@ -96,13 +96,13 @@ function readSelection({ columns, filter }: Fields): Selection {
   const isNames = (value: unknown): value is string[] =>
     Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === 'string');
   if (columns !== undefined && !isNames(columns)) throw invalid('"columns" must be a list of names');
-  if (columns !== undefined && new Set(columns).size < columns.length) throw invalid('"columns" names one twice');
+  if (columns !== undefined && new Set(columns).size < columns.length) throw invalid('"columns" contains a duplicate');
   return { columns, filter: readFilter(filter) };
 }
 
 function readFileVersion(value: unknown): FileVersion {
   const [path, version] = Array.isArray(value) ? (value as unknown[]) : [];
-  if (typeof path !== 'string' || typeof version !== 'string') throw invalid('The file in the ticket is wrong');
+  if (typeof path !== 'string' || typeof version !== 'string') throw invalid('The file in the ticket is invalid');
   return { path: absolute(path), version };
 }
 
@@ -110,14 +110,14 @@ function readRange(value: unknown): { readonly from: number; readonly to: number
   const [from, to] = Array.isArray(value)
     ? value.map((each) => (each instanceof LosslessNumber ? Number(each.value) : undefined))
     : [];
-  if (!isCount(from) || !isCount(to) || from >= to) throw invalid('The range in the ticket is wrong');
+  if (!isCount(from) || !isCount(to) || from >= to) throw invalid('The range in the ticket is invalid');
   return { from, to };
 }
 
 function readPartitions(value: unknown): readonly PartitionValue[] {
   if (value === undefined) return [];
-  if (!Array.isArray(value)) throw invalid('The partitions in the ticket are wrong');
-  // Each row gets a copy of these texts. So long ones could use up the memory of the machine.
+  if (!Array.isArray(value)) throw invalid('The partitions in the ticket are invalid');
+  // Partition values are copied into every row, so long values could exhaust the machine's memory.
   if (JSON.stringify(value).length > 2 * MAX_PATH_CHARS) throw invalid('The partitions in the ticket are too long');
   return value.map((each: unknown) => {
     const [name, given, text] = Array.isArray(each) ? (each as unknown[]) : [];
@@ -128,7 +128,7 @@ function readPartitions(value: unknown): readonly PartitionValue[] {
       (text !== null && typeof text !== 'string') ||
       !fits(type, text)
     ) {
-      throw invalid('The partitions in the ticket are wrong');
+      throw invalid('The partitions in the ticket are invalid');
     }
     return { name, type, value: text };
   });
@@ -138,7 +138,7 @@ function parse(bytes: Uint8Array): Fields {
   if (bytes.length > MAX_REQUEST_BYTES) throw invalid('The request is too long');
   let value: unknown;
   try {
-    // Numbers stay texts: an id of 64 bits does not fit into a double.
+    // Numbers are kept as strings, because a 64-bit id does not fit into a double.
     value = parseJson(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   } catch (error) {
     throw invalid(`The request must be JSON such as {"path": "/data"}: ${(error as Error).message}`);

@@ -29,7 +29,7 @@ export class FilterEngine {
   private connection: Promise<Connection> | undefined;
   private fileCount = 0;
 
-  /** @param directory for the temporary files. It must be the only user. */
+  /** @param directory for the temporary files. Nothing else may use the directory. */
   constructor(directory: string) {
     this.directory = directory;
   }
@@ -69,7 +69,7 @@ export class FilterEngine {
 async function connect(): Promise<Connection> {
   let found: DuckDbPackage;
   try {
-    // As a `string`, the name needs no types.
+    // The cast to `string` stops the compiler from resolving the types of this optional package.
     found = ((await import('@duckdb/node-api' as string)) as { readonly default: DuckDbPackage }).default;
   } catch (error) {
     const reason = (error as Error).message.split('\n', 1)[0];

@@ -6,7 +6,7 @@ import { fits } from '../tables/index.js';
 /** A filter as SQL. It calls the column of the first condition `c0`, and so on. */
 export interface Predicate {
   readonly sql: string;
-  /** The values of `$1`, `$2` and so on. No text of a client becomes SQL. */
+  /** The values of `$1`, `$2` and so on. Client strings are never interpolated into the SQL. */
   readonly parameters: readonly string[];
   /** The type in which the engine gets each column. It has the same bytes as the type of the column. */
   readonly types: readonly DataType[];
@@ -15,7 +15,7 @@ export interface Predicate {
 /** How the values of a column are compared. */
 interface Domain {
   readonly type: DataType;
-  /** For refusals. */
+  /** Describes the expected literal, for error messages. */
   readonly expects: string;
   /** The literal as SQL; undefined if it does not belong to the domain. */
   sqlOf(literal: Literal, bind: (text: string) => string): string | undefined;
@@ -96,7 +96,10 @@ function valueType(type: DataType): DataType {
   return DataType.isDictionary(type) ? type.dictionary : type;
 }
 
-/** A text with a number counts too: the directory `month=06` gives the number 6. */
+/**
+ * The domain of a numeric column. Numeric strings are accepted too, because the directory `month=06` gives the number
+ * 6.
+ */
 function numbers(type: DataType, scale: number): Domain {
   const sqlOf = (literal: Literal): string | undefined => {
     const [, sign, whole, fraction = '', exponent = '0'] = NUMBER.exec(String(literal)) ?? [];

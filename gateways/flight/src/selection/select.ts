@@ -8,10 +8,13 @@ import type { FilterEngine } from './filter-engine.js';
 import { type Predicate, predicateOf } from './predicate.js';
 import { takeRows } from './take.js';
 
-/** Record batches are collected for one call of the engine until they have so many rows or bytes. */
+/** Record batches are grouped into one call of the filter engine, up to this many rows or bytes. */
 const GROUP_ROWS = 131_072;
 const GROUP_BYTES = 16 * 1024 * 1024;
-/** After so many record batches without a matching row, an empty one is sent. It shows that the work goes on. */
+/**
+ * After this many record batches without a matching row, an empty one is sent. It shows that the scan is making
+ * progress.
+ */
 const MAX_SKIPPED_BATCHES = 256;
 
 /** The names of the columns that a selection reads; undefined means all. */
@@ -41,7 +44,7 @@ export async function matchingFiles(
 /** What is needed to change the record batches of a table. */
 interface Plan {
   readonly schema: Schema;
-  /** The column of each condition. */
+  /** The column that each filter condition compares. */
   readonly compared: readonly Field[];
   readonly predicate: Predicate;
 }
@@ -64,7 +67,7 @@ export class Selector {
   /**
    * Throws INVALID_ARGUMENT if the selection does not fit the columns of the table.
    * @param stored the schema of the table's first file
-   * @param partitions those of any of its files
+   * @param partitions the partition values of any file of the table
    */
   static async create(
     stored: ArrowMessage,
@@ -83,7 +86,7 @@ export class Selector {
    * The selected rows of one file, without a schema. Columns are matched by name, as in Spark and pyarrow: those that
    * the file lacks are null, and those that the table lacks are left out. Throws INVALID_ARGUMENT if a type differs.
    * @param schema the first message of the file
-   * @param messages the others
+   * @param messages the remaining messages of the file
    */
   async *select(
     schema: ArrowMessage,
@@ -116,7 +119,7 @@ export class Selector {
 
 function planOf(stored: ArrowMessage, partitions: readonly PartitionValue[], { columns, filter }: Selection): Plan {
   const schema = decodeSchema(stored.metadata);
-  // If a file also has a partition column, the value of the directory counts, as in Spark.
+  // If a file also has a partition column, the value from the directory name takes precedence, as in Spark.
   const own = fieldsOf(schema).filter(({ name }) => !partitions.some((partition) => partition.name === name));
   const fields = new Map([...own, ...partitions.map(partitionField)].map((field) => [field.name, field]));
   const named = (name: string): Field => {
@@ -163,7 +166,10 @@ function columnReader(
   };
 }
 
-/** Equal for types with the same values and bytes. Writers differ in what they call the elements of lists and maps. */
+/**
+ * A string that is equal for types with the same values and memory layout. Writers differ in how they name the elements
+ * of lists and maps.
+ */
 function layoutOf(type: DataType, hasNames = true): string {
   if (DataType.isDictionary(type)) return `Dictionary<${type.indices}, ${layoutOf(type.dictionary)}>`;
   if (!type.children || DataType.isUnion(type)) return `${type}${DataType.isDecimal(type) ? type.bitWidth : ''}`;

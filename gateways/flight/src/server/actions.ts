@@ -8,8 +8,7 @@ const ACTIONS: Readonly<
   Record<string, { readonly description: string; run(files: UserFiles, path: string): Promise<boolean> }>
 > = {
   delete: {
-    description:
-      'Deletes the table {"path": ...}: a file, or a directory with everything in it. Nothing goes to the trash.',
+    description: 'Deletes the table {"path": ...}: a file, or a directory with its contents. The trash is bypassed.',
     run: (files, path) => files.delete(path, true),
   },
   mkdirs: {

@@ -67,7 +67,7 @@ export interface FlightServerOptions {
   /** `release` must be called when the request has ended. */
   readonly acquire: (user: FlightUser) => Access & { readonly release: () => void };
   readonly callers: CallerRules;
-  /** Asks datanodes for their Flight ports. */
+  /** Queries datanodes for their Flight ports. */
   readonly http: HttpClient;
   /** An empty directory that only this server uses. */
   readonly scratchDirectory: string;
@@ -85,7 +85,7 @@ const MAX_RECEIVED_BYTES = 256 * 1024 * 1024;
 const NO_MESSAGES: readonly Uint8Array[] = [];
 const SERVICE = '/arrow.flight.protocol.FlightService/';
 
-/** Answers Arrow Flight requests. It runs in a worker process, to which `FlightProxy` sends one request at a time. */
+/** Serves Arrow Flight requests. It runs in a worker process, to which `FlightProxy` sends one request at a time. */
 export class FlightServer {
   private readonly options: FlightServerOptions;
   private readonly locations: Locations;

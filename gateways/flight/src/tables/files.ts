@@ -37,10 +37,10 @@ const EXTENSIONS: ReadonlyMap<string, Format> = new Map([
   ['feather', 'arrow'],
   ['ipc', 'arrow'],
 ]);
-/** The files of a table are listed in memory. */
+/** The maximum number of files in a table, because the list is held in memory. */
 const MAX_FILES = 100_000;
 
-/** The format that the name of a file promises; undefined for other names. */
+/** The format that a file's extension indicates; undefined for other extensions. */
 export function formatOfName(path: string): Format | undefined {
   return EXTENSIONS.get(/\.([a-z]+)$/.exec(path)?.[1] ?? '');
 }
@@ -82,7 +82,7 @@ export async function filesOf(files: UserFiles, path: string): Promise<readonly 
   return withPartitions(found, path);
 }
 
-/** All files below a directory that are not hidden or empty. Directories are listed only when the loop gets there. */
+/** All files below a directory that are neither hidden nor empty. Subdirectories are listed lazily. */
 export async function* dataFiles(files: UserFiles, directory: string): AsyncGenerator<FileStatus, void> {
   for await (const entry of files.list(directory)) {
     checkEntry(entry);
@@ -97,7 +97,7 @@ export async function* dataFiles(files: UserFiles, directory: string): AsyncGene
 export async function checkUnchanged(files: UserFiles, { path, version }: FileVersion): Promise<void> {
   const now = await files.getFileInfo(path);
   if (now === undefined || versionOf(now) !== version) {
-    throw new FlightRefusal(status.FAILED_PRECONDITION, 'The file has changed. Ask for the FlightInfo again');
+    throw new FlightRefusal(status.FAILED_PRECONDITION, 'The file has changed. Request the FlightInfo again');
   }
 }
 

@@ -3,10 +3,10 @@ import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import { type FlightRefusal, unsupported } from '../errors.js';
 
-// These table formats say in their metadata which files count, and keep files with deleted or uncommitted rows. Reading
-// all their files would give wrong rows, so they are refused.
+// Table formats such as Delta and Iceberg list their live files in metadata, and keep files with deleted or uncommitted
+// rows. Reading all files would return wrong rows, so such tables are refused.
 
-/** The formats that are known by one entry in the directory of the table. */
+/** The table formats that are recognized by the name of one entry in the table's directory. */
 const BY_NAME: ReadonlyMap<string, string> = new Map([
   ['_delta_log', 'Delta Lake'],
   ['.hoodie', 'Apache Hudi'],
@@ -15,9 +15,9 @@ const BY_NAME: ReadonlyMap<string, string> = new Map([
 const ICEBERG_METADATA = /\/metadata\/[^/]+\.metadata\.json(\.gz)?$/;
 const PAIMON_SNAPSHOT = /\/snapshot\/snapshot-\d+$/;
 const HIVE_TRANSACTION = /\/(base_\d{7,}|(delete_)?delta_\d{7,}_\d{7,})(_v?\d+)*$/;
-/** The directories in which Iceberg and Paimon have such files. */
+/** The directories in which Iceberg and Paimon keep their metadata files. */
 const METADATA_DIRECTORIES = ['metadata', 'snapshot'];
-/** So many entries of such a directory are checked. It may also be a large directory of something else. */
+/** The maximum number of entries checked in a possible metadata directory, which may be a large unrelated directory. */
 const MAX_METADATA_ENTRIES = 10_000;
 
 /** Throws UNIMPLEMENTED if this file or directory belongs to the metadata of a table format. */
@@ -29,7 +29,9 @@ export function checkEntry({ path }: FileStatus): void {
   if (PAIMON_SNAPSHOT.test(path)) throw refusal(posix.join(path, '../..'), 'Apache Paimon');
 }
 
-/** Throws UNIMPLEMENTED if the directory is inside such a table, as a partition is. */
+/**
+ * Throws UNIMPLEMENTED if the directory is inside a table of an unsupported table format, for example as a partition.
+ */
 export async function checkAncestors(files: Pick<DfsClient, 'getFileInfo' | 'list'>, directory: string): Promise<void> {
   // In `/.snapshot` and `/.reserved`, HDFS refuses other names than its own.
   for (let at = directory; at !== '/' && !at.startsWith('/.reserved/.inodes'); ) {
@@ -52,7 +54,8 @@ async function checkMetadata(files: Pick<DfsClient, 'list'>, directory: string):
       if (++count === MAX_METADATA_ENTRIES) return;
     }
   } catch (error) {
-    // Somebody's private `/metadata` must not make all tables unreadable. Who may read a table may read its metadata.
+    // A private `/metadata` of another user must not make all tables unreadable. A user who may read a table may also
+    // read its metadata.
     if (!(error instanceof FailureError && error.failure.code === 'AccessControlException')) throw error;
   }
 }

@@ -10,7 +10,7 @@ export interface Incoming {
   readonly kind: ArrowMessage['kind'];
   readonly metadata: Uint8Array;
   readonly body: Uint8Array;
-  /** For the values of a dictionary: which one, and whether they are added to those before. */
+  /** For a dictionary batch: the dictionary's id, and whether the values are a delta to the earlier ones. */
   readonly dictionary: { readonly id: number; readonly isDelta: boolean } | undefined;
 }
 

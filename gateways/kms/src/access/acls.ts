@@ -26,7 +26,7 @@ export interface Caller {
   readonly groups: readonly string[];
 }
 
-/** Whom the defaults name. */
+/** The user and group that the default ACLs refer to. */
 export interface Owners {
   /** The user who runs the KMS. */
   readonly owner: string;
@@ -40,7 +40,7 @@ export interface Owners {
  */
 export class KmsAcls {
   private readonly lists: ReadonlyMap<string, AccessList>;
-  /** The keys that have ACLs of their own. The default ACLs do not hold for them. */
+  /** The keys that have their own ACLs. The default ACLs do not apply to these keys. */
   private readonly namedKeys = new Set<string>();
 
   /** Throws ConfigError for an unknown name: a misspelt blacklist would allow too much. */
@@ -75,7 +75,10 @@ export class KmsAcls {
     return this.has(blacklist, caller) ? blacklist : undefined;
   }
 
-  /** The same for a key. `aclName` is the key's name, unless its attribute key.acl.name has another one. */
+  /**
+   * Like `refusing`, for an operation on one key. `aclName` is the key's name, unless its attribute key.acl.name
+   * overrides it.
+   */
   refusingKey(caller: Caller, permission: KeyPermission, aclName: string): string | undefined {
     const acls = this.namedKeys.has(aclName)
       ? [`key.acl.${aclName}.${permission}`, `key.acl.${aclName}.ALL`]
@@ -92,7 +95,8 @@ export class KmsAcls {
 const RELOAD_MS = 1000;
 
 /**
- * Follows the file of the ACLs. When it becomes invalid or disappears, the last valid ones stay. Throws ConfigError.
+ * Watches the ACL file. If the file becomes invalid or disappears, the last valid ACLs stay in effect. Throws
+ * ConfigError.
  * @param isOptional without the file, the KMS starts with the defaults
  */
 export function watchAcls(
@@ -120,7 +124,8 @@ export function watchAcls(
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       seen = error.message;
-      if (seen !== before) log.error('the ACLs of the KMS stay as they were', { reason: seen });
+      if (seen !== before)
+        log.error('the ACLs of the KMS were not reloaded; the previous ACLs stay in effect', { reason: seen });
     }
     timer = clock.setTimer(RELOAD_MS, reload);
   };

@@ -16,14 +16,16 @@ export interface HdfsLoginsDeps {
   readonly random: Random;
 }
 
-/** A cancelled token still works here for this long. */
+/** How long a validated token is cached. The KMS accepts a cancelled token for at most this long. */
 const TRUSTED_MS = 10_000;
 const MAX_TRUSTED = 10_000;
-/** Anybody can make the KMS ask the namenodes, so few questions run at a time. */
+/** Any client can make the KMS query the namenodes, so the number of concurrent queries is limited. */
 const MAX_RUNNING = 64;
 const TIMEOUT_MS = 15_000;
 
-/** Finds out what the namenodes accept, by logging in there. So the KMS needs none of their secrets. */
+/**
+ * Validates credentials by logging in to the namenodes with them, so that the KMS needs none of the namenodes' secrets.
+ */
 export class HdfsLogins {
   private readonly deps: HdfsLoginsDeps;
   private readonly trusted = new LruCache<string, number>(MAX_TRUSTED);
@@ -54,14 +56,13 @@ export class HdfsLogins {
       }
       const refusal = await this.running.get(key);
       if (refusal?.code === 'InvalidToken') return refusal;
-      if (refusal !== undefined)
-        return failure('IOException', `The KMS cannot have a token checked: ${refusal.message}`);
+      if (refusal !== undefined) return failure('IOException', `The KMS cannot verify the token: ${refusal.message}`);
       this.trusted.set(key, clock.monotonicMs() + TRUSTED_MS);
     }
     return { user, realUser: content.realUser || undefined, groups: content.groups };
   }
 
-  /** Whether the cluster refuses a user without a proof; undefined when no namenode answers. */
+  /** Whether the cluster refuses an unauthenticated user; undefined if no namenode responds. */
   async isSecure(user: string): Promise<boolean | undefined> {
     const refusal = await this.logIn(user, new Credentials(this.deps.config, {}));
     if (refusal === undefined) return false;

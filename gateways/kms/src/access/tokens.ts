@@ -30,7 +30,7 @@ export interface TokenTimes {
   readonly lifetimeMs: number;
 }
 
-/** Every change writes the whole file. */
+/** The maximum number of tokens, because every change rewrites the whole token file. */
 const MAX_TOKENS = 20_000;
 const MAX_TOKENS_PER_USER = 2000;
 const MAX_RENEWER_LENGTH = 256;
@@ -40,8 +40,8 @@ function refuse(code: ExceptionCode, text: string): never {
 }
 
 /**
- * The delegation tokens of the KMS, with which the tasks of a job log in. They outlive a restart. The methods throw a
- * FailureError.
+ * The delegation tokens of the KMS, with which the tasks of a job log in. Tokens persist across restarts. The methods
+ * throw a FailureError.
  */
 export class KmsTokens {
   private readonly file: SealedFile<Stored>;
@@ -98,7 +98,7 @@ export class KmsTokens {
     return { user: owner, realUser: realUser || undefined, groups };
   }
 
-  /** Returns when the token expires now, in ms since 1970. */
+  /** Renews a token. Returns its new expiry time, in ms since 1970. */
   renew(token: TokenProto, user: string): number {
     const { owner, renewer, maxDateMs, sequenceNumber: number } = this.valid(token);
     if (renewer !== user) refuse('AccessControlException', `${user} tries to renew a token with another renewer`);

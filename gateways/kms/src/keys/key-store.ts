@@ -28,7 +28,7 @@ interface Stored {
   readonly deleted: readonly (readonly [name: string, nextVersion: number])[];
 }
 
-/** Every change writes the whole file. */
+/** The maximum number of key versions, because every change rewrites the whole key file. */
 const MAX_VERSIONS = 100_000;
 const MAX_METADATA_BYTES = 4096;
 /** Hadoop's key stores refuse upper case too. Such names are safe in URLs, XML and logs. */
@@ -65,7 +65,7 @@ export class KeyStore {
     return this.keys.get(name);
   }
 
-  /** From the oldest on; none for an unknown key. */
+  /** The versions of a key, oldest first; empty for an unknown key. */
   versionsOf(name: string): KeyVersion[] {
     const key = this.keys.get(name);
     return key?.materials.map((_, at) => versionAt(key, at)) ?? [];
@@ -87,7 +87,7 @@ export class KeyStore {
   create(wanted: NewKey, material: Buffer | undefined, nowMs: number): KeyVersion {
     const { name, cipher, length } = wanted;
     if (!KEY_NAME.test(name)) {
-      refuse('IllegalArgumentException', 'The name of a key has up to 255 lower-case letters, digits and _.:+=-');
+      refuse('IllegalArgumentException', 'A key name must consist of up to 255 lowercase letters, digits and _.:+=-');
     }
     if (this.keys.has(name)) refuse('IOException', `Key ${name} already exists`);
     if (OPENSSL_CIPHERS.get(cipher)?.(length) === undefined) {
@@ -101,7 +101,7 @@ export class KeyStore {
     return this.addVersion({ ...wanted, created: nowMs, firstVersion, materials: [] }, material);
   }
 
-  /** Adds a version. The old ones stay, for the files that have them. */
+  /** Adds a key version. Old versions are kept for the files that use them. */
   roll(name: string, material: Buffer | undefined): KeyVersion {
     return this.addVersion(this.newest(name).key, material);
   }
@@ -130,7 +130,7 @@ export class KeyStore {
     return crypt(version, iv, key);
   }
 
-  /** The same key of a file, encrypted with the newest version. */
+  /** Re-encrypts a file's key with the newest key version. */
   reencrypt(name: string, edek: Edek): Edek {
     const plain = this.decrypt(name, edek);
     const version = this.newest(name);
@@ -147,8 +147,7 @@ export class KeyStore {
     }
     let count = this.deleted.size;
     for (const { materials } of this.keys.values()) count += materials.length;
-    if (count >= MAX_VERSIONS)
-      refuse('IOException', `This KMS has ${MAX_VERSIONS} versions of keys, which is its limit`);
+    if (count >= MAX_VERSIONS) refuse('IOException', `This KMS has reached its limit of ${MAX_VERSIONS} key versions`);
     this.save(new Map(this.keys).set(key.name, { ...key, materials: [...key.materials, material.toString('base64')] }));
     return this.newest(key.name);
   }

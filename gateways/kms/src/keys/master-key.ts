@@ -5,7 +5,9 @@ import { NewerRelease, StartRefused } from '@rfs/base/failure';
 
 /** A JSON value on disk that only the holder of the master secret can read or change. */
 export interface SealedFile<T> {
-  /** Undefined when the file does not exist. Throws StartRefused when it is damaged or of another secret. */
+  /**
+   * Undefined when the file does not exist. Throws StartRefused when it is damaged or was sealed with another secret.
+   */
   read(): T | undefined;
   /** Replaces the file atomically and durably. */
   write(value: T): void;
@@ -52,11 +54,11 @@ export class MasterKey {
       throw new StartRefused(`the master secret in ${secretFile} must have at least ${MIN_SECRET_LENGTH} characters`);
     }
     this.salt = existing === undefined ? randomBytes(16) : Buffer.from(existing.salt, 'base64');
-    // A person may have chosen the secret, so guessing must be slow.
+    // The secret may be a human-chosen password, so key derivation is deliberately slow.
     this.key = scryptSync(secret, this.salt, KEY_BYTES);
   }
 
-  /** A key for one purpose. It tells nothing about those for others. */
+  /** Derives a subkey for one purpose. A subkey reveals nothing about the subkeys for other purposes. */
   derive(purpose: string): Buffer {
     return Buffer.from(hkdfSync('sha256', this.key, this.salt, purpose, KEY_BYTES));
   }

@@ -1,7 +1,7 @@
 import type { FailedLogin } from '@rfs/protocol/users';
 import type { Call } from './operations.js';
 
-/** The form of Hadoop's KMSAudit. Every call has its own line. */
+/** Formats an audit log line like Hadoop's KMSAudit. Every call has its own line. */
 export function auditLine(status: string, { operation, name, identity, clock }: Call): string {
   const { user, realUser, authMethod, clientAddress } = identity;
   const fields = { op: operation, key: name.slice(0, 300), user, realUser, auth: authMethod, ip: clientAddress };
@@ -14,7 +14,7 @@ export function failedLoginLine({ authMethod, clientAddress, cause }: FailedLogi
   return `${new Date(nowMs).toISOString()} UNAUTHENTICATED[${fields}] ${JSON.stringify(cause)}\n`;
 }
 
-/** A name that cannot be taken for another field or another line. */
+/** Escapes a name so that it cannot be mistaken for another field or line of the audit log. */
 function auditText(text: string): string {
   return text.replace(/[^\w@.:+ -]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

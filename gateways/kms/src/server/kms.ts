@@ -27,7 +27,7 @@ import { KeyStore, MasterKey } from '../keys/index.js';
 import { failedLoginLine } from './audit.js';
 import { kmsRoutes } from './routes.js';
 
-/** What the KMS needs from outside. */
+/** The dependencies of the KMS. */
 export interface KmsEnv {
   readonly clock: Clock;
   readonly random: Random;
@@ -35,7 +35,7 @@ export interface KmsEnv {
   readonly log: Logger;
   /** The user that runs the KMS. */
   readonly user: string;
-  /** The KMS cannot continue. */
+  /** Called when the KMS cannot continue. */
   readonly fatal: (error: Error) => void;
 }
 
@@ -47,7 +47,7 @@ export interface RunningKms {
 const CLOSE_TIMEOUT_MS = 5000;
 const AUDIT_FILE_BYTES = 256 << 20;
 const AUDIT_OLD_FILES = 20;
-/** How long the start of an open KMS waits for a namenode, and how often it asks again later. */
+/** How long an insecure KMS waits for a namenode at startup, and the interval of later probes. */
 const FIRST_PROBE_MS = 1000;
 const PROBE_MS = 60_000;
 
@@ -67,7 +67,9 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
   const { authentication } = securityOptions;
   if ((config.get(options.kmsAuthentication) ?? config.get(authentication)) !== config.get(authentication)) {
     const { key } = options.kmsAuthentication;
-    throw new StartRefused(`the KMS must check logins as its cluster does (${authentication.key}). Remove ${key}`);
+    throw new StartRefused(
+      `the KMS must use the same authentication as its cluster (${authentication.key}). Remove ${key}`,
+    );
   }
   const directory = resolve(config.get(options.kmsDirectory) as string);
   makeDurableDirectory(env.disk, directory);
@@ -162,8 +164,9 @@ function loginAtNamenodes(own: Credentials, user: string): { user: string; crede
 }
 
 /**
- * An open KMS gives keys to anybody who names a user, which would undo a secure cluster's encryption. The settings here
- * may not be those of the namenodes, so they are asked: at the start, and later again, because they may start or close later.
+ * An insecure KMS gives keys to any client that claims a user name, which would defeat the encryption of a secure
+ * cluster. The local settings may differ from those of the namenodes, so the namenodes are probed: at startup, and
+ * periodically, because they may start or become secure later.
  */
 async function refuseBesideClosedCluster(
   hdfs: HdfsLogins,
@@ -171,8 +174,8 @@ async function refuseBesideClosedCluster(
   lifecycle: Lifecycle,
 ): Promise<void> {
   const refusal = new StartRefused(
-    'the cluster in fs.defaultFS is closed, but this KMS would believe every user name. Start it with the settings of ' +
-      `the namenodes (${securityOptions.authentication.key})`,
+    'the cluster in fs.defaultFS is secure, but this KMS would accept unauthenticated clients. Start it with the ' +
+      `settings of the namenodes (${securityOptions.authentication.key})`,
   );
   let timer: Timer | undefined;
   let isStopped = false;

@@ -16,7 +16,9 @@ export interface LoginDeps {
 
 const COOKIE = 'hadoop.auth';
 
-/** Who sends a request. Delegation tokens are checked here, and all other logins as on every HTTP port. */
+/**
+ * Authenticates a request. This function checks delegation tokens; all other logins are checked as on every HTTP port.
+ */
 export async function identityOf(
   deps: LoginDeps,
   request: IncomingMessage,
@@ -38,15 +40,15 @@ export async function identityOf(
   const isOpen = authenticator.options.ways === undefined;
   const named = isOpen ? simpleUser(request, response, given('user.name')) : given('user.name');
   if (isOpen && named === undefined) {
-    return failure('AuthenticationException', 'Authentication required: give the parameter user.name');
+    return failure('AuthenticationException', 'Authentication required: specify the parameter user.name');
   }
   const login = await authenticator.login(request, response, (name) => (name === 'user.name' ? named : given(name)));
   return isFailure(login) ? login : login.identity;
 }
 
 /**
- * Hadoop's client names its user only in a first request, and then expects to be known by a cookie. A signature would add
- * nothing, because an open KMS believes every name.
+ * Hadoop's client names its user only in a first request, and then expects to be known by a cookie. A signature would
+ * add nothing, because an insecure KMS trusts every user name.
  */
 function simpleUser(
   { headers }: IncomingMessage,
@@ -61,7 +63,7 @@ function simpleUser(
 
 async function ownerOf({ tokens, hdfs }: LoginDeps, text: string): Promise<TokenOwner | Failure> {
   const token = tokenFromUrlString(text);
-  if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; has it been cut off?');
+  if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; it may be truncated');
   if (hdfs !== undefined && !tokens.isOwn(token)) return hdfs.ownerOf(token);
   try {
     return tokens.ownerOf(token);

@@ -7,7 +7,7 @@ import { tokenFromUrlString, tokenUrlString } from '@rfs/protocol/tokens';
 import type { Caller, KeyPermission, KmsAcls, KmsTokens, Permission } from '../access/index.js';
 import type { Key, KeyStore, KeyVersion } from '../keys/index.js';
 
-/** A request whose caller is known, and what answers it. */
+/** An authenticated request, and its reply. */
 export interface Call {
   readonly keys: KeyStore;
   readonly tokens: KmsTokens;
@@ -26,18 +26,18 @@ export interface Call {
 }
 
 export interface Operation {
-  /** Its name in the audit log and in refusals (KMS.KMSOp). */
+  /** The operation's name in the audit log and in errors (KMS.KMSOp). */
   readonly name: string;
   /** The method and the path below /kms/v1/, with `*` for a name. After a `?`, the parameter `op` or `eek_op`. */
   readonly route: string;
-  /** The caller needs one of these. Without any, `run` decides. */
+  /** The caller needs one of these permissions. If the list is empty, `run` checks access. */
   readonly needs: readonly Permission[];
   readonly status?: number;
-  /** Returns the JSON of the answer. Throws FailureError. */
+  /** Returns the JSON of the response. Throws FailureError. */
   run(call: Call): unknown;
 }
 
-/** The most EDEKs in one call (KMS.MAX_NUM_PER_BATCH). */
+/** The maximum number of EDEKs in one call (KMS.MAX_NUM_PER_BATCH). */
 const MAX_BATCH = 10_000;
 /** The attribute of a key that names its ACLs. */
 const ACL_NAME = 'key.acl.name';
@@ -55,7 +55,7 @@ export function checkPermission({ acls, caller, operation, name }: Call, needs: 
   refuse('AuthorizationException', `${text}. See ${refusing[0]} in kms-acls.xml${why}`);
 }
 
-/** Throws unless the caller may do this with the key. Returns the key, if it exists. */
+/** Throws unless the caller has the permission for the key. Returns the key, if it exists. */
 function allowed(
   { acls, caller, keys }: Call,
   permission: KeyPermission,
@@ -74,10 +74,10 @@ function allowed(
 function textIn({ body }: Call, field: string): string | undefined {
   const value: unknown = Object(body)[field] ?? undefined;
   if (value === undefined || typeof value === 'string') return value;
-  return refuse('IllegalArgumentException', `Parameter '${field}' must be a text`);
+  return refuse('IllegalArgumentException', `Parameter '${field}' must be a string`);
 }
 
-/** The bytes that the caller has chosen for a new version. */
+/** The key material that the caller supplied for a new version, if any. */
 function materialIn(call: Call): Buffer | undefined {
   const material = textIn(call, 'material');
   if (material !== undefined) checkPermission(call, ['SET_KEY_MATERIAL']);
@@ -88,7 +88,7 @@ function attributesIn({ body }: Call): Record<string, string> {
   const entries = Object.entries(Object(Object(body).attributes));
   if (entries.every(([, value]) => typeof value === 'string'))
     return Object.fromEntries(entries) as Record<string, string>;
-  return refuse('IllegalArgumentException', 'The attributes of a key must be texts');
+  return refuse('IllegalArgumentException', 'The attributes of a key must be strings');
 }
 
 function validEdek(keyName: string, json: unknown): Edek {
@@ -97,7 +97,7 @@ function validEdek(keyName: string, json: unknown): Edek {
   );
 }
 
-/** The EDEK of a call about a version, if the caller may do this with its key. */
+/** The EDEK in a request for a key version. Throws unless the caller has the permission for that key. */
 function edekIn(call: Call, permission: KeyPermission): [keyName: string, edek: Edek] {
   const keyName = textIn(call, 'name') ?? '';
   allowed(call, permission, keyName);
@@ -105,7 +105,10 @@ function edekIn(call: Call, permission: KeyPermission): [keyName: string, edek: 
   return [keyName, validEdek(keyName, { versionName: call.name, iv: textIn(call, 'iv'), encryptedKeyVersion })];
 }
 
-/** Only those who may GET keys see their bytes. What does not exist is an empty object. */
+/**
+ * A key version as JSON. Key material is included only for callers with the GET permission. A missing version gives an
+ * empty object.
+ */
 function versionJson({ acls, caller }: Call, version: KeyVersion | undefined): object {
   if (version === undefined) return {};
   const material = acls.refusing(caller, 'GET') === undefined ? version.material.toString('base64url') : null;
@@ -124,10 +127,13 @@ function tokenIn({ query }: Call) {
   return isFailure(token) ? refuse('IllegalArgumentException', 'The parameter token is not a delegation token') : token;
 }
 
-/** With a token, nobody gets a longer life than it has. */
+/** A caller who authenticated with a token must not obtain credentials that outlive it. */
 function checkNotByToken({ identity }: Call): void {
   if (identity.authMethod !== 'TOKEN') return;
-  refuse('AccessControlException', 'A delegation token cannot be issued or renewed for a login with a token');
+  refuse(
+    'AccessControlException',
+    'A client that authenticated with a token cannot obtain or renew a delegation token',
+  );
 }
 
 function createKey(call: Call): object {
@@ -159,7 +165,7 @@ function generate(call: Call): object[] {
 function reencryptBatch(call: Call): object[] {
   const { keys, name, body } = call;
   if (!Array.isArray(body) || body.length > MAX_BATCH) {
-    refuse('IllegalArgumentException', `A list of up to ${MAX_BATCH} encrypted keys is expected`);
+    refuse('IllegalArgumentException', `Expected a list of up to ${MAX_BATCH} encrypted keys`);
   }
   allowed(call, 'GENERATE_EEK', name);
   return body.map((json) => edekToJson(name, keys.reencrypt(name, validEdek(name, json))));
@@ -187,7 +193,7 @@ export const OPERATIONS: readonly Operation[] = [
     },
   },
   {
-    // Clients send it after every roll. This KMS has no cache, so what they ask for is true: no old version is handed out.
+    // Clients send this after every key roll. This KMS has no cache, so there is nothing to invalidate.
     name: 'INVALIDATE_CACHE',
     route: 'POST key/*/_invalidatecache',
     needs: ['ROLLOVER', 'DELETE'],

@@ -25,12 +25,8 @@ const BY_ROUTE: ReadonlyMap<string, Operation> = new Map(OPERATIONS.map((operati
 /** The routes of the KMS. The body of a request is read only after its caller is known. */
 export function kmsRoutes(deps: RouteDeps): HttpPlugin {
   const { metrics } = deps;
-  const calls = metrics.counters('rfs_kms_calls_total', 'Calls of the KMS that were answered', 'operation');
-  const refusals = metrics.counters(
-    'rfs_kms_refusals_total',
-    'Calls of the KMS that were refused or failed',
-    'operation',
-  );
+  const calls = metrics.counters('rfs_kms_calls_total', 'Requests that the KMS has served', 'operation');
+  const refusals = metrics.counters('rfs_kms_refusals_total', 'KMS requests that were rejected or failed', 'operation');
   metrics.measure('rfs_kms_keys', 'Keys of the KMS', () => deps.keys.names().length);
   const identities = new WeakMap<object, Identity>();
   return (app) => {
@@ -62,7 +58,7 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
         const groups =
           identity.groups ??
           (await new Promise<readonly string[] | Failure>((done) => deps.groups.resolve(user, done)));
-        // Without them, a blacklist of a group would not hold.
+        // Refuses the request if the user's groups are unknown, because a group blacklist could not be enforced.
         if (isFailure(groups)) return refuse(reply, groups);
         const call: Call = {
           keys: deps.keys,
@@ -111,7 +107,7 @@ function find(
     const name: unknown = encoded === undefined ? (Object(body).name ?? '') : decodeURIComponent(encoded);
     if (typeof name === 'string') return { operation, name, query, body };
   } catch {
-    // The parser's message would quote the body, which may have a key.
+    // The parser's message would quote the body, which may contain key material.
   }
   return failure('IllegalArgumentException', 'The request has an invalid name, or a body that is not JSON');
 }

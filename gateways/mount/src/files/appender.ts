@@ -4,7 +4,10 @@ import { ErrnoError } from '../fuse/index.js';
 import { zeros } from './holes.js';
 import { type Inode, statusOfWritten } from './inodes.js';
 
-/** After a truncate inside a block, the datanodes shorten their replicas. They get this command with a heartbeat. */
+/**
+ * The polling interval for block recovery. After a truncate inside a block, the datanodes shorten their replicas when
+ * they get the command with a heartbeat.
+ */
 const RECOVERY_POLL_MS = 50;
 const RECOVERY_TIMEOUT_MS = 60_000;
 
@@ -14,7 +17,7 @@ const RECOVERY_TIMEOUT_MS = 60_000;
  */
 export class Appender {
   readonly stream: DfsOutputStream;
-  /** With all written bytes. */
+  /** The file length, including all bytes written so far. */
   lengthBytes: number;
   private flushedBytes: number;
   private syncedBytes: number;
@@ -26,7 +29,7 @@ export class Appender {
     this.syncedBytes = lengthBytes;
   }
 
-  /** Takes the lease. */
+  /** Opens the file for append, which acquires the lease. */
   static async open(inode: Inode, client: DfsClient): Promise<Appender> {
     const options = { newBlock: inode.status.isErasureCoded, syncBlocks: true };
     const stream = await inode.withOwnerWrite(client, () => client.append(inode.address, options));

@@ -2,7 +2,7 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { DfsInputStream } from '@rfs/client/dfs';
 import { Serial } from '../fuse/index.js';
 
-/** A stream that nobody reads is ended after this time. It holds memory here and on a datanode. */
+/** An idle stream is closed after this time, because it holds memory in the mount and on a datanode. */
 const IDLE_MS = 2000;
 const NO_BYTES = new Uint8Array(0);
 
@@ -54,7 +54,7 @@ export class Cursor {
     while (filled < into.length) {
       if (stream.rest.length === 0) {
         const next = await stream.pieces.next();
-        // The file has grown since the stream began.
+        // The stream has ended, but the file has grown since the stream was opened.
         if (next.done) return filled + (await input.read(offset + filled, into.subarray(filled)));
         stream.rest = next.value;
       }

@@ -4,16 +4,22 @@ import type { SpoolFile } from './spool.js';
 
 /** One open(2), which all copies of its descriptor share. */
 export interface Handle {
-  /** Acts for the user who has opened the file. */
+  /** The client that acts for the user who opened the file. */
   readonly client: DfsClient;
   readonly cursor: Cursor;
   readonly reads: boolean;
   readonly writes: boolean;
-  /** The kernel allows a writable shared mapping. `OpenFile.open` withdraws this if the mapping could not be stored. */
+  /**
+   * Whether the kernel allows a writable shared mapping. `OpenFile.open` clears the flag if the mapping could not be
+   * stored.
+   */
   canMap: boolean;
   /** True once the kernel has written pages of a mapping through this handle. */
   hasMapped?: boolean;
-  /** The handle of an unfinished rewrite by another process. This one changes nothing until that rewrite is published. */
+  /**
+   * The handle through which another process is rewriting the file. Changes through this handle are refused until that
+   * rewrite is published.
+   */
   excludedBy?: Handle;
   /** `StoredContent.foreignChanges` at the end of the open. */
   foreignChanges?: number;

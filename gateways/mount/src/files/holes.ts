@@ -1,10 +1,10 @@
 import { ErrnoError } from '../fuse/index.js';
 
-/** HDFS has no holes, so zeros are stored. This is the most that one system call may cause. */
+/** The largest hole that one system call may create. HDFS has no sparse files, so holes are stored as zeros. */
 export const MAX_HOLE_BYTES = 1024 ** 3;
 const ZEROS = new Uint8Array(1024 * 1024);
 
-/** Throws EFBIG if `offset` is too far behind the end of a file. */
+/** Throws EFBIG if `offset` is too far beyond the end of a file. */
 export function limitHole(offset: number, lengthBytes: number): void {
   if (offset - lengthBytes > MAX_HOLE_BYTES) throw new ErrnoError('EFBIG', 'a hole of more than 1 GiB');
 }

@@ -11,27 +11,33 @@ export const Access = { READ: 4, WRITE: 2 } as const;
 
 /** A file, directory or link that the kernel knows. */
 export class Inode {
-  /** The node id of FUSE. It is never used again. */
+  /** The FUSE node id. Node ids are never reused. */
   readonly id: number;
   /**
-   * The path in calls to the namenode. It has the inode id, so it stays right when anybody renames anything. A file in a
-   * snapshot has the same inode id as the current one, so there it has names.
+   * The path used in namenode calls. It is based on the inode id, so it survives renames. A file in a snapshot has the
+   * same inode id as the current file, so its address is a path of names.
    */
   readonly address: string;
   readonly isInSnapshot: boolean;
-  /** True if the kernel still had a stale inode of the same file when it got this one. */
+  /** True if the kernel still held a stale inode for the same file when this inode was created. */
   readonly isSuccessor: boolean;
-  /** As last seen. */
+  /** The most recently fetched status. */
   status: FileStatus;
-  /** Where it was last seen. Undefined for the root, and when the name is known to be gone. */
+  /**
+   * The parent and name under which the inode was last seen. Undefined for the root, and when the name is known to be
+   * gone.
+   */
   place: { readonly parent: Inode; readonly name: string } | undefined;
   /** The entries of a directory that the kernel knows. */
   children: Map<string, Inode> | undefined;
-  /** How often the kernel has got it, less what the kernel has forgotten. */
+  /** The FUSE lookup count: the entries returned to the kernel, minus those released by FORGET. */
   lookups = 0;
-  /** The version of the table at the last known change of the inode, or of the names in it. */
+  /** `InodeTable.version` at the last known change of the inode or of its directory entries. */
   changedAt = 0;
-  /** The most bytes that were seen while the file had a writer. Closing or truncating the file sets another time. */
+  /**
+   * The greatest length seen while the file had a writer. Valid only for this modification time, which a close or
+   * truncate changes.
+   */
   private visible: { readonly lengthBytes: number; readonly modifiedMs: number } | undefined;
 
   constructor(id: number, address: string, status: FileStatus, isSuccessor: boolean) {
@@ -42,7 +48,10 @@ export class Inode {
     this.status = status;
   }
 
-  /** The namenode does not know how much of the last block a writer has written, so its length may be an older one. */
+  /**
+   * The best known file length. The namenode's length can be stale, because it does not know how much of the last block
+   * has been written.
+   */
   get lengthBytes(): number {
     const { visible, status } = this;
     return Math.max(status.lengthBytes, visible?.modifiedMs === status.modifiedMs ? visible.lengthBytes : 0);
@@ -77,18 +86,18 @@ export class Inode {
     return write.isStaged ? this.withOwnerWrite(client, check) : check();
   }
 
-  /** An undefined time stays as it is. */
+  /** Sets the modification and access times. An undefined time is left unchanged. */
   setTimes(client: DfsClient, modifiedMs: number | undefined, accessedMs: number | undefined): Promise<void> {
     return this.withOwnerWrite(client, () => client.setTimes(this.address, modifiedMs ?? -1, accessedMs ?? -1));
   }
 
   /**
-   * Runs a call for which HDFS wants write permission, and POSIX does not: the owner sets times, or goes on writing a
-   * file that was created read-only. The owner has that permission for the time of the call.
+   * Runs a call that needs write permission in HDFS but not in POSIX: the owner sets times, or continues writing a file
+   * that was created read-only. Grants the owner write permission for the duration of the call.
    */
   async withOwnerWrite<T>(client: DfsClient, call: () => Promise<T>): Promise<T> {
     const isLocked = () => this.status.owner === client.user && (this.status.mode & 0o200) === 0;
-    // The mode that is put back must be the current one.
+    // Refreshes first, so that the mode restored afterwards is the current one.
     if (isLocked()) await this.refresh(client);
     if (!isLocked()) return call();
     const { mode } = this.status;
@@ -103,7 +112,7 @@ async function statusAt(client: DfsClient, address: string): Promise<FileStatus>
   return status;
 }
 
-/** The status of a file that was just opened for writing. Without it, the lease is given back. */
+/** The status of a file that was just opened for writing. If the request fails, the stream is aborted. */
 export function statusOfWritten(client: DfsClient, stream: DfsOutputStream): Promise<FileStatus> {
   return statusAt(client, inodePath(stream.fileId)).catch((error) => {
     stream.abort();
@@ -119,10 +128,10 @@ function addressOf(status: FileStatus): string {
   return isSnapshotPath(status.path) ? status.path : inodePath(status.fileId);
 }
 
-/** The inodes that the kernel knows. It forgets them when it needs the memory, which limits this table too. */
+/** The inodes that the kernel knows. The kernel forgets inodes under memory pressure, which also bounds this table. */
 export class InodeTable {
   readonly root: Inode;
-  /** Counts the known changes. An answer that was requested before a change may be older than it. */
+  /** A counter of known changes, used to detect responses that were requested before a change and may be stale. */
   version = 0;
   private readonly byId = new Map<number, Inode>();
   private readonly byAddress = new Map<string, Inode>();
@@ -149,7 +158,7 @@ export class InodeTable {
   /** The inode with this status, if the kernel knows it. */
   known(status: FileStatus): Inode | undefined {
     const inode = this.byAddress.get(addressOf(status));
-    // A snapshot can be deleted, and another one can get its name.
+    // Compares file ids, because a snapshot can be deleted and its name reused.
     return inode?.status.fileId === status.fileId ? inode : undefined;
   }
 
@@ -164,7 +173,7 @@ export class InodeTable {
     this.superseded.add(inode);
   }
 
-  /** Records that the kernel gets an inode under a name. */
+  /** Records that an inode is returned to the kernel under a name. */
   enter(parent: Inode, name: string, status: FileStatus): Inode {
     const inode = this.known(status) ?? this.add(status);
     if (inode.status.lengthBytes !== status.lengthBytes) this.changed(inode);

@@ -9,7 +9,10 @@ export interface Listed {
   readonly status: FileStatus;
 }
 
-/** The entries of one open directory, by position. It holds one page of the namenode, however large the directory is. */
+/**
+ * The entries of one open directory, by position. Only one page of the namenode's listing is held in memory, however
+ * large the directory is.
+ */
 export class Listing {
   /** The version of the inode table when the listing began. */
   version = 0;
@@ -18,7 +21,7 @@ export class Listing {
   private readonly inodes: InodeTable;
   private readonly clock: Clock;
   private source: AsyncGenerator<Listed, void> | undefined;
-  /** The entries of the last reply. The kernel asks again for those that the program had no room for. */
+  /** The entries of the last reply. The kernel requests again those that did not fit into the program's buffer. */
   private window: Listed[] = [];
   private windowOffset = 0;
 

@@ -10,12 +10,12 @@ import { Writer } from './writer.js';
 
 /** Appended bytes become visible on other machines after this time, also when the program never flushes. */
 const FLUSH_MS = 1000;
-/** The namenode's refusal when the content was replaced or truncated. */
+/** The namenode's exception for a file whose content was replaced or truncated. */
 const OTHER_VERSION = 'InvalidPathHandleException';
 
 /**
- * What all handles of one file share. It runs their calls one after the other, and decides which handle may change and publish the
- * file, and which handles a failure reaches. docs/explanation/mount.md has the rules.
+ * The state shared by all handles of one file. It serializes their calls, and decides which handle may change and
+ * publish the file, and which handles a failure affects. docs/explanation/mount.md has the rules.
  */
 export class OpenFile {
   readonly inode: Inode;
@@ -38,12 +38,12 @@ export class OpenFile {
     return this.writer.state.name;
   }
 
-  /** With those that are being opened. */
+  /** All handles of the file, including those that are still being opened. */
   get handles(): ReadonlySet<Handle> {
     return this.writer.handles;
   }
 
-  /** True while somebody else writes the file. Then its length changes without an event. */
+  /** True while another client writes the file. Then its length changes without an event. */
   get isGrowing(): boolean {
     return this.state === 'stored' && this.writer.stored.input?.isClosed === false;
   }
@@ -57,7 +57,7 @@ export class OpenFile {
     return this.writer.unpublished !== undefined;
   }
 
-  /** The handle that has emptied the file, until the new content is published. */
+  /** The handle that truncated the file to zero, until the new content is published. */
   get rewriter(): Handle | undefined {
     return this.writer.unpublished?.rewriter;
   }
@@ -80,7 +80,10 @@ export class OpenFile {
     if (handle.reads) writer.stored.reader = handle.client;
   }
 
-  /** Adds a handle, which must be released also if this fails. Refuses what is known to fail later. */
+  /**
+   * Adds a handle, which must be released even if this call fails. Fails early if later use of the handle is known to
+   * fail.
+   */
   open(handle: Handle, truncates: boolean): Promise<void> {
     const { inode, writer } = this;
     const { client } = handle;
@@ -101,7 +104,7 @@ export class OpenFile {
     });
   }
 
-  /** Reads with everything that was written through this mount. */
+  /** Reads from the file. The result includes everything written through this mount. */
   async read({ client, cursor }: Handle, offset: number, sizeBytes: number): Promise<Uint8Array> {
     const { writer } = this;
     const find = async (): Promise<Uint8Array | DfsInputStream> => {
@@ -110,7 +113,7 @@ export class OpenFile {
       if (state.name === 'replacing') return state.replacement.read(offset, sizeBytes);
       return state.name === 'unlinked' ? spooled.read(offset, sizeBytes) : (stored.input ?? stored.locate(client));
     };
-    // Reads of the stored content run at the same time.
+    // Reads of the content in the cluster run concurrently.
     const found = (this.state === 'stored' && writer.stored.input) || (await this.run(find));
     if (found instanceof Uint8Array) return found;
     try {
@@ -123,14 +126,14 @@ export class OpenFile {
     }
   }
 
-  /** Requests the status and the version. */
+  /** Fetches the file's status and content version from the namenode. */
   refresh(client: DfsClient): Promise<void> {
     return this.run(() => this.writer.refresh(client));
   }
 
   /**
-   * Takes the change feed's report of a truncate. The namenode cannot tell it from an append once the file has grown again,
-   * unless the file was emptied.
+   * Handles a truncate event from the change feed. Once the file has grown again, the namenode cannot distinguish a
+   * truncate from an append, unless the file was truncated to zero.
    */
   truncated(lengthBytes: number, timeMs: number): Promise<void> {
     return this.serial.run(async () => {
@@ -150,7 +153,7 @@ export class OpenFile {
     });
   }
 
-  /** Writes pages of a mapping. No program waits for the result, so refused pages are kept. */
+  /** Writes back pages of a mapping. No program waits for the result, so refused pages are saved on the local disk. */
   writeBack(handle: Handle, offset: number, bytes: Uint8Array): Promise<void> {
     handle.hasMapped = true;
     return this.serial.run(async () => {
@@ -172,7 +175,7 @@ export class OpenFile {
     });
   }
 
-  /** Sets the times without finishing any change. An undefined time stays as it is. */
+  /** Sets the times without publishing pending changes. An undefined time is left unchanged. */
   setTimes(client: DfsClient, modifiedMs: number | undefined, accessedMs: number | undefined): Promise<void> {
     return this.run(async () => {
       const { writer } = this;
@@ -186,7 +189,7 @@ export class OpenFile {
     return this.serial.run(async () => {
       const { writer } = this;
       throwFailure(handle);
-      // The kernel writes the pages of all mappings through one of their handles.
+      // The kernel writes back the pages of all mappings through any one of their handles.
       const mayBeAuthor = handle.canMap && writer.hasMappedChanges;
       if (this.state === 'appending') await writer.flush(true);
       else if (writer.authors.has(handle) && this.precedesRewriter(handle))
@@ -206,7 +209,7 @@ export class OpenFile {
     });
   }
 
-  /** After the last descriptor and the last mapping of a handle. An error reaches only the log. */
+  /** Handles RELEASE, sent when the last descriptor and mapping of a handle are gone. Errors are only logged. */
   release(handle: Handle): Promise<void> {
     const { writer, deps, inode } = this;
     return this.serial.run(async () => {
@@ -247,7 +250,10 @@ export class OpenFile {
     await unpublished.check().catch((error) => writer.abandon(error));
   }
 
-  /** Runs a change. If it fails, so does the handle, and a replacement that has other changes of the handle is incomplete. */
+  /**
+   * Runs a change. If the change fails, the handle is marked as failed, and so is a replacement that contains earlier
+   * changes of the handle.
+   */
   private async change(handle: Handle, isWriteback: boolean, work: () => Promise<void>): Promise<void> {
     const { writer } = this;
     throwFailure(handle);
@@ -258,14 +264,18 @@ export class OpenFile {
       handle.failure ??= { error };
       if (!this.hasUnpublished) await writer.dropCopy();
       else if (writer.authors.has(handle)) {
-        // Other programs may have no descriptor left that could get the error.
+        // Saves the content locally if other programs changed it, because they may have no descriptor left to receive
+        // the error.
         await (writer.hasMappedChanges || writer.hasSeveralAuthors ? writer.abandon(error) : writer.fail(error));
       }
       throw error;
     }
   }
 
-  /** A replacement belongs to one user, and a rewrite to the processes that have its descriptor. Others get EBUSY. */
+  /**
+   * Throws EBUSY if the handle may not change the file now. A replacement is exclusive to one user, and a rewrite to
+   * the processes that have its descriptor.
+   */
   private async admit({ client, excludedBy }: Handle, isWriteback: boolean): Promise<void> {
     const { state } = this.writer;
     if (state.name !== 'replacing') return;
@@ -276,14 +286,14 @@ export class OpenFile {
     if (!this.hasUnpublished) return this.writer.dropCopy();
     // Users who map one file share its pages.
     if (!isWriteback || rewriter !== undefined)
-      throw new ErrnoError('EBUSY', `${owner.user} has changes of the file that are not published`);
+      throw new ErrnoError('EBUSY', `${owner.user} has unpublished changes to the file`);
   }
 
   private run<T>(work: () => Promise<T>): Promise<T> {
     return this.serial.run(() => this.guarded(work));
   }
 
-  /** Refuses work on a stale file. The file becomes stale when the work finds another version. */
+  /** Runs `work` unless the file is stale. Marks the file as stale if `work` finds another content version. */
   private async guarded<T>(work: () => Promise<T>): Promise<T> {
     const { state } = this.writer;
     if (state.name === 'stale') throw new ErrnoError('ESTALE', state.reason);

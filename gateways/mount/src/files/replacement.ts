@@ -17,25 +17,26 @@ export interface FileDeps {
 }
 
 /**
- * The new content of a file, which the cluster sees only when it is published. It is in the spool. If it outgrows the spool
- * while all writes go forward, it overflows to its staged file. The methods must not run at the same time.
+ * The new content of a file, which the cluster sees only when it is published. The content is in the local spool. If it
+ * outgrows the spool and all writes were sequential, it overflows to its staged file. The methods must not run
+ * concurrently.
  */
 export class Replacement {
   /** The time of the last change that is not published. */
   modifiedMs: number | undefined;
-  /** The handle that has emptied the file, until the new content is published. */
+  /** The handle that truncated the file to zero, until the new content is published. */
   rewriter: Handle | undefined;
   /** True while no write began before the end of the content. */
   isAscending = true;
   /** The user who began the replacement. Only this user stages it, because the owner of a staged file can read it. */
   readonly client: DfsClient;
   private readonly inode: Inode;
-  /** Where the file was when the replacement began. */
+  /** The file's parent directory when the replacement began. */
   private readonly directory: Inode;
   private readonly spooled: SpoolFile;
   private readonly deps: FileDeps;
   private overflow: { readonly staged: StagedFile; readonly refusal: ErrnoError } | undefined;
-  /** The quotas had room for a staged file of this length. */
+  /** The staged file length for which the last quota check succeeded. */
   private allowedBytes = -1;
 
   constructor(client: DfsClient, inode: Inode, directory: Inode, spooled: SpoolFile, deps: FileDeps) {
@@ -58,7 +59,7 @@ export class Replacement {
     return (this.overflow?.staged ?? this.spooled).read(offset, sizeBytes);
   }
 
-  /** Throws what publishing would get now because of permissions, safe mode or quotas. */
+  /** Throws the error that publishing would now fail with because of permissions, safe mode or quotas. */
   async check(lengthBytes = this.lengthBytes): Promise<void> {
     if (!this.isSpooled) return;
     await this.inode.checkWrite(this.client, { isStaged: true, lengthBytes });
@@ -77,7 +78,7 @@ export class Replacement {
     await spooled.clear();
   }
 
-  /** Needs `prepare`. */
+  /** Writes bytes at an offset. Call `prepare` first. */
   async write(offset: number, bytes: Uint8Array): Promise<void> {
     const staged = this.overflow?.staged;
     this.modifiedMs = Math.floor(this.deps.clock.nowMs());
@@ -87,7 +88,7 @@ export class Replacement {
     await staged.write(bytes);
   }
 
-  /** Needs `prepare`, as for a write at `lengthBytes`. */
+  /** Truncates the content. Call `prepare` first, as for a write at `lengthBytes`. */
   async shorten(lengthBytes: number): Promise<void> {
     this.modifiedMs = Math.floor(this.deps.clock.nowMs());
     this.isAscending ||= lengthBytes === 0;
@@ -109,7 +110,7 @@ export class Replacement {
     if (this.modifiedMs !== undefined) await this.overflow?.staged.discard();
   }
 
-  /** A file that grows is checked for twice its length, so that few writes cost a call. */
+  /** Checks the quotas. A growing file is checked for twice its length, so that few writes need a namenode call. */
   private async checkQuota(lengthBytes: number): Promise<void> {
     if (lengthBytes <= this.allowedBytes) return;
     await this.check(2 * lengthBytes).catch((error) => {

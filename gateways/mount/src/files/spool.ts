@@ -7,30 +7,35 @@ import { ErrnoError } from '../fuse/index.js';
 
 const KEPT_PREFIX = 'kept-';
 const PIECE_BYTES = 1024 * 1024;
-/** Other programs use the disk too. So its free space is measured again after this share of it was reserved. */
+/** Other programs use the disk too, so free space is measured again after this fraction of it has been reserved. */
 const UNMEASURED_SHARE = 1 / 1000;
 
 export interface SpoolOptions {
   /** A local directory. Several mounts of one user may share it. */
   readonly directory: string;
-  /** For all spooled files together, and those that were kept. With Infinity, the disk is the limit. */
+  /**
+   * The limit for all spooled files, including those saved after failed uploads. With Infinity, the disk is the limit.
+   */
   readonly capacityBytes: number;
-  /** For one spooled file. May be Infinity. */
+  /** The size limit for one spooled file. May be Infinity. */
   readonly maxFileBytes: number;
 }
 
 /** An upload has failed with the error `cause`. The message says what became of the written bytes. */
 export class UnpublishedError extends Error {}
 
-/** The local files in which programs change contents. They have no names, so a killed mount leaves none behind. */
+/**
+ * The local temporary files that hold content while programs modify it. The files are unlinked, so a killed mount
+ * leaves none behind.
+ */
 export class Spool {
   readonly options: SpoolOptions;
-  /** Since the start of the mount. */
+  /** The number of failed uploads since the mount started. */
   failedUploads = 0;
   /** The reserved bytes of each file that has any. */
   private readonly reserved = new Map<SpoolFile, number>();
   private readonly random: Random;
-  /** What may be reserved without measuring again. */
+  /** The bytes that may be reserved before free space is measured again. */
   private budgetBytes = 0;
 
   constructor(options: SpoolOptions, random: Random) {
@@ -42,12 +47,12 @@ export class Spool {
   async prepare(): Promise<void> {
     const { directory } = this.options;
     const refuse = (reason: string): never => {
-      throw new StartRefused(`cannot spool in ${directory}: ${reason}. Name another directory with --spool-dir`);
+      throw new StartRefused(`cannot spool in ${directory}: ${reason}. Specify another directory with --spool-dir`);
     };
     await mkdir(directory, { recursive: true, mode: 0o700 }).catch((error: Error) => refuse(error.message));
     const found = await lstat(directory);
     if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0)
-      refuse('it must be a directory of this user, in which others cannot write');
+      refuse('it must be owned by this user and not writable by others');
   }
 
   /** Reserves space for a file of this length. Returns EFBIG or ENOSPC if there is none. */
@@ -102,12 +107,12 @@ export class Spool {
 
   private async create(prefix: string): Promise<{ path: string; handle: FileHandle }> {
     const path = join(this.options.directory, prefix + Buffer.from(this.random.bytes(8)).toString('hex'));
-    // Systems clean their temporary directories.
+    // Recreates the spool directory if the system has cleaned up its temporary directories.
     await this.prepare();
     return { path, handle: await open(path, 'wx+', 0o600) };
   }
 
-  /** `freeBytes` can still be reserved. */
+  /** Measures the spool's space. `freeBytes` is the amount that can still be reserved. */
   private async measure(): Promise<{ freeBytes: number; diskBytes: number }> {
     const { directory, capacityBytes } = this.options;
     await this.prepare();
@@ -167,7 +172,10 @@ export class SpoolFile {
     this.lengthBytes = lengthBytes;
   }
 
-  /** Moves the bytes to another file, and syncs it. It begins at the end, so it also works on a full disk. */
+  /**
+   * Moves the bytes to another file, and syncs it. Bytes are moved from the end first, so the move also works on a full
+   * disk.
+   */
   async moveTo(target: FileHandle): Promise<void> {
     while (this.lengthBytes > 0) {
       const at = Math.max(0, this.lengthBytes - PIECE_BYTES);

@@ -9,18 +9,24 @@ import { isRefusal } from './stored.js';
 
 /** A staged file gets a number after its name when it follows its target to another nameservice. */
 const STAGED_PATH = new RegExp(`/\\${MOUNT_STAGING_PREFIX}[\\da-f]{24}(-\\d+)*$`);
-/** A mount publishes a staged file when it closes it. So after this time the mount is dead. */
+/**
+ * A mount publishes a staged file when it closes it. A staged file that has been closed for this long was left by a
+ * dead mount.
+ */
 const CLOSED_LIFETIME_MS = 3_600_000;
-/** How often a staged file is written again after one of these refusals. */
+/** The maximum number of times that a staged file is copied after an error in `CURED_BY_COPY`. */
 const MAX_COPIES = 3;
-/** A snapshot has caught the staged file, or the target has got another replication or was converted. */
+/**
+ * The errors that a new copy of the staged file resolves: a snapshot includes the staged file, or the target's
+ * replication has changed, or the target was converted.
+ */
 const CURED_BY_COPY = ['SnapshotException', 'HadoopIllegalArgumentException'];
 
 /** Who stages a file, for which other file, and where. */
 export interface Staging {
   readonly client: DfsClient;
   readonly target: Inode;
-  /** That of the target, so that both have the same encryption zone and quota. */
+  /** The target's directory, so that the staged file has the same encryption zone and quota. */
   readonly directory: Inode;
   readonly random: Random;
 }
@@ -83,7 +89,7 @@ export class StagedFile {
   async publish(ifVersion: string, copies = 0): Promise<string> {
     const { client, target } = this.staging;
     try {
-      // Only names tell which nameservice has the target. But others may have renamed it.
+      // Only a path of names identifies the target's nameservice. If the target was renamed, its inode path is used.
       const path = (await target.confirmedName(client)) ?? target.address;
       return await target.withOwnerWrite(client, () =>
         this.stream.publish({ target: path, mode: 'REPLACE_CONTENT', ifVersion }),
@@ -129,11 +135,11 @@ export async function removeIfAbandoned(
   if (clock.nowMs() - modifiedMs < CLOSED_LIFETIME_MS) return;
   const remove = async () =>
     (await client.isFileClosed(path)) && !(await client.entries.isInMirrorTarget(path)) && client.delete(path, false);
-  // It may have been published meanwhile, or this user may not delete it. Neither is a reason to fail a listing.
+  // The file may have been published meanwhile, or this user may not delete it. Neither must fail the listing.
   await Promise.allSettled([remove()]);
 }
 
-/** Deletes the staged files of a directory that has nothing else, so that their targets are gone. */
+/** Deletes the staged files of a directory if it contains nothing else, which means that their targets are gone. */
 export async function removeLastStaged(client: DfsClient, directory: string): Promise<void> {
   const staged: string[] = [];
   for await (const status of client.list(directory)) {

@@ -10,18 +10,22 @@ export function isRefusal(error: unknown, ...codes: string[]): boolean {
 }
 
 /**
- * The content of an open file in the cluster. It follows appends, and the changes of this mount. Once somebody else has replaced or
- * truncated a content that is being read, the methods throw InvalidPathHandleException. They must not run at the same time.
+ * The content of an open file in the cluster. It follows appends, and the changes of this mount. Once another client
+ * has replaced or truncated a content that is being read, the methods throw InvalidPathHandleException. They must not
+ * run at the same time.
  */
 export class StoredContent {
   lengthBytes: number;
-  /** The last content version that was seen or made here. Apache's namenode has none. */
+  /** The last content version that this mount saw or created. Apache's namenode has no content versions. */
   version: string | undefined;
-  /** How often another version was found. A handle that was opened before one has not seen the whole file. */
+  /**
+   * The number of times that another client's content version was detected. A handle opened before such a change has
+   * not seen the whole file.
+   */
   foreignChanges = 0;
-  /** The blocks. Undefined before the first read, and after a change by this mount. */
+  /** The input stream with the block locations. Undefined before the first read, and after a change by this mount. */
   input: DfsInputStream | undefined;
-  /** Somebody who has opened the file for reading. */
+  /** The client of a user who has opened the file for reading. */
   reader: DfsClient | undefined;
   private readonly inode: Inode;
 
@@ -31,7 +35,7 @@ export class StoredContent {
   }
 
   /**
-   * Requests the status and the version.
+   * Fetches the file's status and content version from the namenode.
    * @param reads checks that the client may read, and requests the blocks
    */
   async refresh(client: DfsClient, reads = false): Promise<void> {
@@ -46,7 +50,7 @@ export class StoredContent {
       const input = await this.locate(reader);
       this.saw(input.version, inode.lengthBytes);
     } catch (error) {
-      // A handle may go on reading what it has, when the permission is taken away.
+      // An open handle may continue to read after the permission has been revoked.
       if (reads || !isRefusal(error, 'AccessControlException')) throw error;
     }
   }
@@ -64,7 +68,7 @@ export class StoredContent {
     this.inode.sawBlocks(input);
     this.reader = reader;
     const old = this.input;
-    // Readers keep their streams as long as the blocks stay.
+    // Readers keep their streams as long as the file's blocks are unchanged.
     const isSame = old?.isClosed && input.isClosed && input.version !== undefined && old.version === input.version;
     this.input = isSame ? old : input;
     return this.input;
@@ -79,7 +83,7 @@ export class StoredContent {
       await file.write(file.lengthBytes, piece);
   }
 
-  /** This mount has changed the content. */
+  /** Records that this mount has changed the content. */
   changed(version: string | undefined, lengthBytes: number): void {
     this.version = version;
     this.lengthBytes = lengthBytes;

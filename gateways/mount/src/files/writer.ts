@@ -24,14 +24,20 @@ export type State =
 export class Writer {
   state: State = { name: 'stored' };
   readonly stored: StoredContent;
-  /** The content in the states `replacing` and `unlinked`. In the others it is empty, and may hold a reservation. */
+  /**
+   * The content in the states `replacing` and `unlinked`. In other states the spool file is empty, and may hold a
+   * reservation.
+   */
   readonly spooled: SpoolFile;
   readonly handles = new Set<Handle>();
   /** The handles whose changes the current appender or replacement has not finished. */
   readonly authors = new Set<Handle>();
   /** True if the unfinished changes are from more than one handle, some of which may be closed already. */
   hasSeveralAuthors = false;
-  /** A modification time that was set after the last change. Finishing the change sets another one, so it is set again then. */
+  /**
+   * A modification time that was set explicitly after the last change. Finishing the change overwrites the time, so it
+   * is reapplied afterwards.
+   */
   touched: { readonly client: DfsClient; readonly modifiedMs: number } | undefined;
   private readonly inode: Inode;
   private readonly deps: FileDeps;
@@ -60,7 +66,7 @@ export class Writer {
     return [...this.authors].some(({ hasMapped }) => hasMapped);
   }
 
-  /** Begins with the stream of a new file. */
+  /** Starts writing a newly created file through its output stream. */
   created(handle: Handle, stream: DfsOutputStream): void {
     this.state = { name: 'appending', appender: new Appender(stream, 0) };
     this.authors.add(handle);
@@ -132,13 +138,16 @@ export class Writer {
       stored.changed(await publishing.catch((error) => this.abandon(error)), lengthBytes);
     }
     this.authors.clear();
-    // A program that has only written forward is likely to append next, which need not upload the file again.
+    // A program that has only written sequentially is likely to append next, which needs no second upload of the file.
     if (state.name === 'appending' || unpublished?.isAscending) await this.enter({ name: 'stored' });
     this.touched = undefined;
     if (touched !== undefined) await this.inode.setTimes(touched.client, touched.modifiedMs, undefined);
   }
 
-  /** Requests the status and the version. A copy without changes gives way to what others have written. */
+  /**
+   * Fetches the file's status and content version. An unmodified spooled copy is dropped if another client has changed
+   * the file.
+   */
   async refresh(client: DfsClient, reads = false): Promise<void> {
     const { state, stored } = this;
     if (state.name === 'unlinked') return;
@@ -167,14 +176,15 @@ export class Writer {
   }
 
   /**
-   * Runs a call that takes the name of the file. If the file is gone then, its handles go on in the spool.
+   * Runs a call that removes the file's name. If the file is then gone, its open handles continue in the spool.
    * @param remove returns true if the file is gone
    */
   async unlink(client: DfsClient, remove: () => Promise<boolean>): Promise<void> {
     const { state, stored, spooled, lengthBytes } = this;
     let hasCopy = state.name === 'replacing' && state.replacement.isSpooled;
     if ((state.name === 'stored' || state.name === 'appending') && (this.canMap || lengthBytes <= CHEAP_COPY_BYTES)) {
-      // A file that cannot be copied is deleted all the same. Its handles then fail like those on other machines.
+      // A file that cannot be copied to the spool is deleted anyway. Its handles then fail like those on other
+      // machines.
       const copying = this.finish().then(() => stored.copyTo(spooled, lengthBytes, stored.reader ?? client));
       hasCopy = (await Promise.allSettled([copying]))[0].status === 'fulfilled';
     }
@@ -191,7 +201,7 @@ export class Writer {
     await this.enter({ name: 'stale', reason: (error as Error).message });
   }
 
-  /** Like `fail`, but keeps the unpublished content on the local disk. Throws an error that says where. */
+  /** Like `fail`, but keeps the unpublished content on the local disk. Throws an error with the local path. */
   async abandon(cause: unknown): Promise<never> {
     const file = this.unpublished?.isSpooled ? this.spooled : undefined;
     const error = await this.deps.spool.keep(file, this.inode.status.fileId, cause);
@@ -224,7 +234,10 @@ export class Writer {
     return [...this.handles].some(({ canMap }) => canMap);
   }
 
-  /** A write at the end streams. One after a hole is spooled if that is cheap, because the hole may be filled later. */
+  /**
+   * Whether a write is streamed as an append. A write at the end is. A write beyond the end is spooled if that is
+   * cheap, because the hole may be filled later.
+   */
   private async streams({ client }: Handle, offset: number, sizeBytes: number): Promise<boolean> {
     const { lengthBytes } = this;
     if (offset <= lengthBytes) return offset === lengthBytes;
@@ -239,7 +252,8 @@ export class Writer {
     this.changedBy(handle);
     this.stored.input = undefined;
     await this.orStale(() => appender.write(offset ?? appender.lengthBytes, bytes));
-    // Shells ignore an error of close(2). So `echo x >> log` must learn here that the cluster takes no bytes.
+    // Shells ignore errors of close(2). The first write is flushed, so that `echo x >> log` fails if the cluster
+    // rejects writes.
     if (state.name === 'stored' && !this.inode.status.isErasureCoded) await this.flush();
   }
 
@@ -248,7 +262,8 @@ export class Writer {
       await this.stored.verify(handle.client);
       if (offset !== undefined) this.checkBase(handle);
     };
-    // A lease that is taken in vain changes the time and the version. But only under the lease is the result certain.
+    // Verifies before taking the lease, because a needless lease changes the modification time and version. Only a
+    // check under the lease is conclusive.
     if (offset !== undefined) await verify();
     const appender = await Appender.open(this.inode, handle.client);
     try {
@@ -288,12 +303,16 @@ export class Writer {
     await this.inode.checkWrite(client, { isStaged: true, lengthBytes });
   }
 
-  /** Throws EBUSY's exceptions while the file has a writer elsewhere, and like `checkBase`. Returns false with Apache's namenode. */
+  /**
+   * Throws an exception that maps to EBUSY if another client is writing the file, and throws as `checkBase` does.
+   * Returns false with Apache's namenode.
+   */
   private async verifyClosed(handle: Handle): Promise<boolean> {
     const { client } = handle;
     const entry = await this.stored.verify(client);
     if (entry?.isOpen) {
-      // Only a call that wants the lease tells a living writer from a dead one, whose file it recovers.
+      // Only a lease request distinguishes a live writer from a dead one. For a dead writer, it triggers lease
+      // recovery.
       await (await client.append(this.inode.address, { newBlock: true })).close();
       await this.stored.refresh(client);
     }
@@ -301,7 +320,10 @@ export class Writer {
     return entry !== undefined;
   }
 
-  /** A change at an offset would overwrite bytes that were written elsewhere after the handle was opened. */
+  /**
+   * Throws if another client has changed the file since the handle was opened: a write at an offset could overwrite
+   * that change.
+   */
   private checkBase({ foreignChanges }: Handle): void {
     if (foreignChanges !== undefined && foreignChanges !== this.stored.foreignChanges) throw changedElsewhere();
   }
@@ -318,7 +340,7 @@ export class Writer {
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Runs a call of the stream. If it fails, accepted bytes are lost. */
+  /** Runs a call on the append stream. If the call fails, acknowledged bytes are lost, so the file becomes stale. */
   private orStale(call: () => Promise<void>): Promise<void> {
     return call().catch((error) => this.fail(error).then(() => Promise.reject(error)));
   }

@@ -7,9 +7,9 @@ import { MAX_DATA_BYTES } from './replies.js';
 
 /** The connection to the kernel. */
 export interface Device {
-  /** The next request, in memory of its own. Undefined after the unmount. One call at a time. */
+  /** The next request, in its own buffer. Undefined after the unmount. Calls must not overlap. */
   next(): Promise<Buffer | undefined>;
-  /** Sends a message that the kernel takes without waiting. */
+  /** Sends a message that the kernel accepts without blocking. */
   send(pieces: readonly Uint8Array[]): void;
   /** Sends a message from another thread. */
   sendInBackground(pieces: readonly Uint8Array[]): Promise<void>;
@@ -17,7 +17,7 @@ export interface Device {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The kernel wants room for the largest write and its headers. */
+/** The kernel requires a read buffer that fits the largest write and its headers. */
 const REQUEST_BYTES = MAX_DATA_BYTES + 4096;
 /** The file system was unmounted, or the connection aborted. */
 const ENDED: readonly unknown[] = ['ENODEV', 'ECONNABORTED'];
@@ -41,7 +41,7 @@ export class FuseDevice implements Device {
   }
 
   /**
-   * Programs that use the directory wait from now on, until the device is served. Throws StartRefused.
+   * Mounts the directory. Programs that access it block until the device is served. Throws StartRefused.
    * @param options those of mount.fuse3(8)
    */
   static async mount(directory: string, options: readonly string[], environment: Environment): Promise<FuseDevice> {
@@ -55,7 +55,7 @@ export class FuseDevice implements Device {
     }
   }
 
-  /** Takes the mount out of the tree at once. The connection ends when the last program has closed its files. */
+  /** Detaches the mount immediately (lazy unmount). The connection ends when the last program has closed its files. */
   unmount(): Promise<void> {
     return fusermount(['-u', '-z', '--', this.directory], this.environment);
   }

@@ -6,7 +6,7 @@ export class ErrnoError extends Error {
   override readonly name = 'ErrnoError';
   readonly errno: Errno;
 
-  /** @param reason is for the log, because the program gets only a number. Everyday errors such as ENOENT have none */
+  /** @param reason is for the log, because the program gets only an errno. Routine errors such as ENOENT have none */
   constructor(errno: Errno, reason = '') {
     super(reason);
     this.errno = errno;

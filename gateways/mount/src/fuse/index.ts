@@ -1,4 +1,4 @@
-// The FUSE protocol of Linux. Nothing here knows HDFS.
+// The FUSE protocol of Linux. This module is independent of HDFS.
 export { FuseDevice } from './device.js';
 export { ErrnoError } from './errors.js';
 export type { FileSystem, RequestOf } from './operations.js';

@@ -11,7 +11,7 @@ import {
 } from './replies.js';
 import { afterText, attributeChanges, forgotten, type Header, name, range, text, uint64 } from './requests.js';
 
-/** One row of the protocol. */
+/** The opcode and codec of one FUSE operation. */
 export interface Operation<Request, Result> {
   readonly opcode: number;
   readonly decode: (body: Buffer) => Request;
@@ -27,9 +27,9 @@ function operation<Request, Result>(
   return { opcode, decode, encode };
 }
 
-/** The kernel writes the dirty pages of a mapping, and not a program its bytes. */
+/** Marks a write as the writeback of a mapping's dirty pages, as opposed to a program's write(2). */
 const FUSE_WRITE_CACHE = 1;
-/** The kernel needs the length for a read or a seek. stat(2) and fstat(2) do not set this flag. */
+/** Set when the kernel needs the length for a read or a seek. stat(2) and fstat(2) do not set this flag. */
 const FUSE_GETATTR_FH = 1;
 
 const nothing = () => ({});
@@ -115,7 +115,7 @@ type Rows = typeof OPERATIONS;
 /** The fields of a request. */
 export type RequestOf<Name extends keyof Rows> = Header & ReturnType<Rows[Name]['decode']>;
 
-/** A file system as the kernel sees it. Calls run at the same time. */
+/** A file system as the kernel sees it. Calls may run concurrently. */
 export type FileSystem = {
   readonly [Name in keyof Rows]: (request: RequestOf<Name>) => Promise<Parameters<Rows[Name]['encode']>[0]>;
 };

@@ -3,7 +3,10 @@ import { readdir, readFile } from 'node:fs/promises';
 import { unlessAbsent } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
 
-/** /proc can wait for a process in execve(2), which in turn waits for the answer to its FLUSH. */
+/**
+ * The timeout for reading /proc. A read can block on a process in execve(2), which in turn waits for the response to
+ * its FLUSH.
+ */
 const DESCRIPTORS_TIMEOUT_MS = 1000;
 
 /**
@@ -19,7 +22,7 @@ export interface LocalFile {
   readonly inodeNumber: number;
   /** From `deviceAt`. Undefined matches any device. */
   readonly device: string | undefined;
-  /** Takes the flags of open(2). */
+  /** Tests the open(2) flags of a descriptor. */
   readonly hasFlags: (flags: number) => boolean;
 }
 
@@ -49,7 +52,7 @@ async function findDescriptor(
     const info = await unlessAbsent(readFile(`${directory}/${name}`, 'latin1'), undefined);
     if (info === undefined) continue;
     const field = (key: string) => new RegExp(`^${key}:\\s*(\\d+)`, 'm').exec(info)?.[1];
-    // Linux shows the number since 5.14.
+    // Linux shows the inode number in fdinfo only since 5.14.
     if (field('ino') === undefined) return undefined;
     if (Number(field('ino')) !== inodeNumber || !hasFlags(Number(`0o${field('flags')}`))) continue;
     const mount = (await mountsOf(threadId)).find(({ id }) => id === field('mnt_id'));

@@ -1,8 +1,8 @@
-// What the kernel gets: the structures of <linux/fuse.h>, on little-endian machines.
+// The replies to the kernel: the structures of <linux/fuse.h>, on little-endian machines.
 import { ErrnoError } from './errors.js';
 import { MAX_NAME_BYTES } from './requests.js';
 
-/** The most data in one request or reply. */
+/** The maximum data size of one request or reply. */
 export const MAX_DATA_BYTES = 1024 * 1024;
 const PAGE_BYTES = 4096;
 const ENTRY_BYTES = 128;
@@ -19,14 +19,14 @@ export interface Attributes {
   readonly lengthBytes: number;
   readonly accessedMs: number;
   readonly modifiedMs: number;
-  /** How long the kernel may use them without asking again. */
+  /** How long the kernel may cache the attributes. */
   readonly validMs: number;
 }
 
-/** An inode under a name. The kernel counts each one that it gets, and gives the count back with FORGET. */
+/** An inode under a name. Each entry increments the kernel's lookup count, which FORGET decrements. */
 export interface Entry {
   readonly nodeId: number;
-  /** How long the kernel may use the name without asking again. */
+  /** How long the kernel may cache the name. */
   readonly validMs: number;
   readonly attributes: Attributes;
 }
@@ -36,7 +36,7 @@ export interface DirectoryEntry {
   readonly inodeNumber: number;
   /** Only the bits of the file type count. */
   readonly mode: number;
-  /** The offset at which the listing goes on after this entry. */
+  /** The offset at which the listing continues after this entry. */
   readonly nextOffset: number;
   /** Saves the kernel a LOOKUP. */
   readonly entry: Entry | undefined;
@@ -44,7 +44,7 @@ export interface DirectoryEntry {
 
 export interface Opened {
   readonly handle: number;
-  /** Reads and writes pass the page cache by, and a shared mapping is refused. */
+  /** Reads and writes bypass the page cache, and shared mappings are refused. */
   readonly isDirect: boolean;
 }
 
@@ -56,7 +56,7 @@ export interface Usage {
   readonly freeInodes: number;
 }
 
-/** A structure of 64-bit fields and then 32-bit fields, which is the layout of all in FUSE. */
+/** Encodes 64-bit fields followed by 32-bit fields, which is the layout of all FUSE structures. */
 export function struct(longs: readonly number[], words: readonly number[] = []): Buffer {
   const bytes = Buffer.allocUnsafe(longs.length * 8 + words.length * 4);
   let at = 0;
@@ -123,7 +123,7 @@ export function statfsOut({ totalBytes, freeBytes, totalInodes, freeInodes }: Us
   return [struct([...blocks, totalInodes, freeInodes], [PAGE_BYTES, MAX_NAME_BYTES, PAGE_BYTES]), Buffer.alloc(28)];
 }
 
-/** The reply to GETXATTR and LISTXATTR. A program that offers no room asks for the size. */
+/** The reply to GETXATTR and LISTXATTR. A buffer size of 0 requests only the size of the value. */
 export function xattrOut(value: Uint8Array, { sizeBytes }: { readonly sizeBytes: number }): Uint8Array[] {
   if (sizeBytes === 0) return [struct([], [value.length, 0])];
   if (value.length > sizeBytes) throw new ErrnoError('ERANGE');
@@ -140,7 +140,7 @@ const CAPABILITIES = {
   /** O_TRUNC comes with OPEN. */
   ATOMIC_O_TRUNC: 1 << 3,
   BIG_WRITES: 1 << 5,
-  /** The umask comes apart from the mode, because it does not count below a default ACL. */
+  /** The kernel sends the umask separately from the mode, because the umask does not apply under a default ACL. */
   DONT_MASK: 1 << 6,
   /** A new modification time drops the cached pages. */
   AUTO_INVAL_DATA: 1 << 12,

@@ -6,13 +6,13 @@ import { ErrnoError } from './errors.js';
 export const HEADER_BYTES = 40;
 export const MAX_NAME_BYTES = 255;
 
-/** What every request says. */
+/** The header fields of every request. */
 export interface Header {
   /** The number under which the kernel knows the inode. */
   readonly nodeId: number;
   /** The local user who makes the system call. */
   readonly uid: number;
-  /** The thread that makes it. */
+  /** The thread that makes the system call. */
   readonly threadId: number;
 }
 
@@ -39,7 +39,7 @@ export function name(bytes: Buffer, at: number): string {
   return text(bytes, at);
 }
 
-/** What SETATTR changes. Undefined: it stays as it is. */
+/** The attributes that SETATTR changes. An undefined attribute is left unchanged. */
 export interface AttributeChanges {
   readonly mode: number | undefined;
   readonly ownerId: number | undefined;

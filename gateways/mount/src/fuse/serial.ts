@@ -1,10 +1,10 @@
-/** Runs asynchronous work one piece after the other, in the order of the calls. */
+/** Runs asynchronous tasks one at a time, in call order. */
 export class Serial {
   private last: Promise<unknown> = Promise.resolve();
 
   run<T>(work: () => Promise<T>): Promise<T> {
     const result = this.last.then(work);
-    // The error belongs to the caller, and the next piece runs anyway.
+    // The caller gets the error. The next task runs regardless.
     this.last = result.catch(() => undefined);
     return result;
   }

@@ -9,16 +9,19 @@ const INIT = 26;
 const REPLY_HEADER_BYTES = 16;
 const NOTIFY_INVAL_INODE = 2;
 const NOTIFY_INVAL_ENTRY = 3;
-/** The name is only looked up again, so a process whose working directory it is does not lose it. */
+/** Only marks the entry for revalidation, so that a process keeps the directory as its working directory. */
 const EXPIRE_ONLY = 1;
 
 const BY_OPCODE = new Map(Object.entries(OPERATIONS).map(([name, { opcode }]) => [opcode, name as keyof FileSystem]));
 
-/** What the kernel remembers of a file system. */
+/** The kernel's cache of names and attributes for a file system. */
 export interface KernelCache {
   /** The next stat(2) or read(2) asks for the attributes. If they show a change, the cached pages are dropped. */
   invalidateAttributes(nodeId: number): void;
-  /** The next use of the name looks it up. Waits for the calls that run in the directory, so none may wait for this. */
+  /**
+   * Makes the kernel look up the name again at its next use. Blocks until running operations in the directory finish,
+   * so no such operation may await this call.
+   */
   invalidateName(parentId: number, name: string): Promise<void>;
 }
 
@@ -28,14 +31,17 @@ export type ErrorMapper = (error: unknown, operation: keyof FileSystem, header: 
 /** The FUSE protocol on one connection to the kernel. */
 export class Session implements KernelCache {
   private readonly device: Device;
-  /** Each waits in a thread of Node's pool. If they took all, the request that they wait for could never be read. */
+  /**
+   * Serializes invalidations. Each blocks a thread of Node's pool; if all threads were blocked, the request that they
+   * wait for could never be read.
+   */
   private readonly invalidations = new Serial();
 
   constructor(device: Device) {
     this.device = device;
   }
 
-  /** Answers requests until the file system is unmounted, and all calls have ended. */
+  /** Serves requests until the file system is unmounted, and all calls have ended. */
   async serve(files: FileSystem, errnoOf: ErrorMapper): Promise<void> {
     const running = new Set<Promise<unknown>>();
     for (let request = await this.device.next(); request !== undefined; request = await this.device.next()) {

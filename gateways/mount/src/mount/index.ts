@@ -27,11 +27,11 @@ export interface MountOptions extends Omit<ContextOptions, 'spool' | 'device'> {
 
 /** A directory of the cluster that is mounted. */
 export interface Mount {
-  /** Resolves when it was unmounted, in any way, and the last program has closed its files. */
+  /** Resolves when the directory has been unmounted, by any means, and the last program has closed its files. */
   readonly ended: Promise<void>;
-  /** Programs that have files open can go on using them. Throws StartRefused. */
+  /** Unmounts lazily: programs can continue to use their open files. Throws StartRefused. */
   unmount(): Promise<void>;
-  /** Takes an event of the change feed. One call at a time. */
+  /** Handles an event of the change feed. Calls must not overlap. */
   changed(event: ChangeEvent): Promise<void>;
 }
 
@@ -50,18 +50,18 @@ export async function startMount(options: MountOptions): Promise<Mount> {
 }
 
 function kernelOptions({ source, isReadOnly, allowsOthers }: MountOptions): string[] {
-  // All users share the kernel's caches. So it must check the modes itself.
+  // All users share the kernel's caches, so the kernel must check permissions itself.
   const sharing = allowsOthers ? ['allow_other', 'default_permissions'] : [];
   return [`fsname=${source.replace(/[\\,]/g, '\\$&')}`, 'subtype=rfs', isReadOnly ? 'ro' : 'rw', ...sharing];
 }
 
-/** A program gets only a number, so the reason goes to the log. A bug fails only the one system call. */
+/** A program gets only an errno, so the reason goes to the log. A bug fails only the one system call. */
 function loggingErrors({ inodes }: Context, log: Logger): ErrorMapper {
   return (error, operation, { nodeId, uid }) => {
     const refusal = errnoOf(error);
     if (refusal?.message === '') return refusal;
     const facts = { operation, path: inodes.pathOf(nodeId), uid };
-    if (refusal === undefined) log.error('a system call ran into a bug', { ...facts, error });
+    if (refusal === undefined) log.error('internal error in a system call', { ...facts, error });
     else log.warn('a system call on the mount failed', { ...facts, errno: refusal.errno, reason: refusal.message });
     return refusal ?? new ErrnoError('EIO');
   };

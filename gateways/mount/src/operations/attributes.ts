@@ -26,7 +26,8 @@ export function attributeOperations(context: Context) {
 
   async function setOwner(inode: Inode, client: DfsClient, { ownerId, groupId }: Changes): Promise<void> {
     if (ownerId === undefined && groupId === undefined) return;
-    // A name that this machine does not know is shown as nobody. Setting what is shown must not replace it.
+    // An owner or group that is unknown on this machine is shown as nobody. A chown to the displayed id must not
+    // replace the real name.
     await context.refresh(inode, client);
     const shown = context.attributesOf(inode);
     const owner = ownerId === undefined || ownerId === shown.uid ? undefined : users.name(ownerId);
@@ -50,9 +51,10 @@ export function attributeOperations(context: Context) {
     async getattr(request) {
       const { inode, client } = context.target(request);
       const file = context.openFileOf(inode);
-      // The kernel asks after each write, and the namenode knows nothing of the spool.
+      // The kernel requests the attributes after each write, and the namenode does not know about spooled changes.
       if (file?.hasUnpublished) return context.attributesOf(inode);
-      // It also asks before each read of a file that is being updated, whose attributes it may not cache.
+      // The kernel also requests them before each read of a file that is open for update, whose attributes it may not
+      // cache.
       const isKnown =
         request.isForRead && file?.isBeingUpdated && !file.isGrowing && inode.changedAt <= file.refreshedAt;
       if (isKnown && file.state !== 'stale') return context.attributesOf(inode);
@@ -60,7 +62,7 @@ export function attributeOperations(context: Context) {
         await context.refresh(inode, client);
       } catch (error) {
         if (errnoOf(error)?.errno !== 'ESTALE' || file === undefined || file.state === 'stale') throw error;
-        // fstat(2) works for a deleted file. A path that led here must be looked up again.
+        // fstat(2) must work for a deleted file. The file's name is invalidated, so that the kernel looks it up again.
         if (inode.place !== undefined) void context.kernel.invalidateName(inode.place.parent.id, inode.place.name);
         inodes.unplace(inode);
         return { ...context.attributesOf(inode), links: 0 };
@@ -70,7 +72,8 @@ export function attributeOperations(context: Context) {
 
     async setattr(request) {
       const { inode, client } = context.writableTarget(request);
-      // HDFS cannot change a link. tar and cp try it for each one, and its owner and times decide nothing.
+      // HDFS cannot change the attributes of a symlink. tar and cp try to for every symlink, and its owner and times
+      // have no effect, so the change is ignored.
       if (inode.status.kind !== 'link') {
         await resize(request);
         for (const step of [setTimes, setMode, setOwner]) await step(inode, client, request);

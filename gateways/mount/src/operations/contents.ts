@@ -22,8 +22,9 @@ export function contentOperations(context: Context) {
   const { inodes, kernel, descriptors } = context;
 
   /**
-   * A shared mapping needs the page cache. Other handles that write are direct, which saves a copy, lets an append land
-   * elsewhere than the kernel thinks, and makes mmap(2) fail. Either way each write(2) arrives at once, and gets its own error.
+   * A shared mapping needs the page cache. Other writable handles use direct I/O, which saves a copy, lets an append go
+   * to another offset than the kernel expects, and makes mmap(2) fail. In both modes each write(2) reaches the mount
+   * immediately, and gets its own error.
    */
   function opened(file: OpenFile, handle: Handle, { flags, threadId }: RequestOf<'open'>): Opened {
     const descriptor = { file, handle, flags: flags & SHOWN_FLAGS, openerId: threadId, writerId: threadId };
@@ -39,7 +40,7 @@ export function contentOperations(context: Context) {
     if (!file.hasUnpublished) return false;
     if (runsInOtherProcess(writerId, closerId)) return true;
     if (file.rewriter !== handle) return false;
-    // /proc does not tell two handles apart that one process has opened in the same way.
+    // /proc cannot distinguish two handles that one process has opened with the same flags.
     const isTwin = (other: Descriptor) =>
       other !== descriptor &&
       other.file === file &&
@@ -58,7 +59,7 @@ export function contentOperations(context: Context) {
       const inode = inodes.get(request.nodeId);
       const before = context.attributesOf(inode);
       const { file, handle } = await open(context, request);
-      // Whoever opens a file sees all that was flushed before, whatever the kernel has cached.
+      // A program that opens a file sees everything that was flushed before, regardless of the kernel's cache.
       const { lengthBytes, modifiedMs, validMs } = context.attributesOf(inode);
       if (lengthBytes !== before.lengthBytes || modifiedMs !== before.modifiedMs || validMs === 0)
         kernel.invalidateAttributes(inode.id);
@@ -69,12 +70,13 @@ export function contentOperations(context: Context) {
       const { inode: parent, client } = context.writableTarget(request);
       const { name, flags } = request;
       const creating = client.create(parent.addressOf(name), { ...newFileOptions(request), syncBlocks: true });
-      // If somebody else was faster, the kernel looks the name up again and opens that file.
+      // If another client created the file first, the kernel looks the name up again and opens that file.
       const stream = await ((flags & O_EXCL) === 0 ? creating.catch(replacing('EEXIST', 'ESTALE')) : creating);
       const handle = handleOf(context, { ...request, flags: flags & ~O_TRUNC });
       if (!handle.writes) await stream.close();
       inodes.changed(parent);
-      const entry = context.enter(parent, name, await statusOfWritten(client, stream));
+      // The response to create has the status, but closing the file has changed its modification time.
+      const entry = context.enter(parent, name, handle.writes ? stream.status : await statusOfWritten(client, stream));
       const file = context.acquire(inodes.get(entry.nodeId));
       file.created(handle, stream);
       return { ...entry, attributes: context.attributesOf(file.inode), ...opened(file, handle, request) };
@@ -106,7 +108,8 @@ export function contentOperations(context: Context) {
       const descriptor = descriptors.get(request.handle);
       const { file, handle } = descriptor;
       if (!handle.writes) return;
-      // Completing a file sets its modification time, and a failure takes its length back.
+      // Invalidates the cached attributes: completing a file sets its modification time, and a failure reverts its
+      // length.
       await file
         .close(handle, await isCopy(descriptor, request.threadId))
         .finally(() => kernel.invalidateAttributes(file.inode.id));
@@ -149,7 +152,7 @@ async function open(context: Context, request: RequestOf<'open'>): Promise<{ fil
   const file = context.acquire(inode);
   try {
     await file.open(handle, truncates);
-    // No write can follow.
+    // A read-only handle cannot write, so the truncation is published immediately.
     if (truncates && (request.flags & O_ACCMODE) === O_RDONLY) await file.close(handle, false);
   } catch (error) {
     await context.release(file, handle);

@@ -13,9 +13,9 @@ export interface ContextOptions extends FileDeps {
   readonly clientOf: (uid: number) => DfsClient;
   readonly users: IdNames;
   readonly groups: IdNames;
-  /** How long the kernel may keep names and attributes, unless the change feed tells it earlier. */
+  /** How long the kernel may cache names and attributes, unless the change feed invalidates them earlier. */
   readonly cacheMs: number;
-  /** Lets all local users in, and not only the one who mounts. */
+  /** Allows access by all local users, not only by the user who mounted. */
   readonly allowsOthers: boolean;
   /** The device number of the mount as `major:minor`, if it is known. */
   readonly device?: string | undefined;
@@ -37,8 +37,9 @@ export const FILE_TYPES = { file: 0o100000, directory: 0o040000, link: 0o120000 
 /** Shown for an owner or group that this machine does not know. */
 const NOBODY = 65534;
 /**
- * Inode numbers in snapshots and of successors begin here. With the id of the file, cp and diff would take a snapshot's copy for
- * the file itself, and SQLite would not notice that its open database is stale.
+ * The first synthetic inode number, for files in snapshots and for inodes that supersede a stale one. With the file id
+ * as the number, cp and diff would mistake a snapshot's copy for the file itself, and SQLite would not notice that its
+ * open database is stale.
  */
 const LOCAL_INODES = 2 ** 52;
 
@@ -73,7 +74,7 @@ export class Context {
     return inode && this.openFiles.get(inode);
   }
 
-  /** The shared state of a file. The caller adds a handle at once, and gives that back with `release`. */
+  /** The shared state of an open file. The caller must add a handle immediately, and later pass it to `release`. */
   acquire(inode: Inode): OpenFile {
     const file = this.openFiles.get(inode) ?? new OpenFile(inode, this.options);
     this.openFiles.set(inode, file);
@@ -89,7 +90,7 @@ export class Context {
     }
   }
 
-  /** Asks the namenode for the status, after the calls that the file has begun. */
+  /** Fetches the status from the namenode, after the pending calls on the open file have finished. */
   async refresh(inode: Inode, client: DfsClient): Promise<void> {
     const { lengthBytes } = inode;
     const { version } = this.inodes;
@@ -116,7 +117,8 @@ export class Context {
     if (known !== undefined && this.openFileOf(known)?.state === 'stale') this.inodes.supersede(known);
     const inode = this.inodes.enter(parent, name, status);
     const { allowsOthers, cacheMs } = this.options;
-    // All users share the kernel's names, and it knows no ACL. So the namenode must check each user's way to an inode.
+    // All users share the kernel's name cache, and the kernel does not know the ACLs. So the namenode must check each
+    // user's path traversal.
     return { nodeId: inode.id, validMs: allowsOthers ? 0 : cacheMs, attributes: this.attributesOf(inode) };
   }
 
@@ -146,7 +148,7 @@ export class Context {
   }
 }
 
-/** What programs have open, by the number that the kernel sends with each request. */
+/** A table of open files or directories, by the handle number that the kernel sends with each request. */
 export class Handles<T> {
   private readonly open = new Map<number, T>();
   private last = 0;

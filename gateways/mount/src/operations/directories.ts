@@ -2,7 +2,7 @@ import { Access, type Inode, Listing } from '../files/index.js';
 import type { DirectoryEntry, FileSystem } from '../fuse/index.js';
 import { type Context, FILE_TYPES, Handles } from './context.js';
 
-/** The operations that list directories. The kernel keeps no listing, so each is new. */
+/** The operations that list directories. The kernel does not cache listings, so each one is fetched anew. */
 export function directoryOperations(context: Context) {
   const { inodes } = context;
   const { clock, cacheMs } = context.options;
@@ -21,7 +21,7 @@ export function directoryOperations(context: Context) {
       const directory = inodes.get(nodeId);
       const { listing, openedMs } = handles.get(handle);
       const entries = await listing.read(offset, sizeBytes);
-      // A program may take long to read a directory. The kernel gets no attributes that are known to be old.
+      // A program may read a directory slowly. Attributes that are known to be stale are not sent to the kernel.
       const isRecent = clock.monotonicMs() - openedMs < cacheMs;
       const isUnchanged = (inode: Inode | undefined) =>
         inode === undefined || (inode.changedAt <= listing.version && context.openFileOf(inode) === undefined);

@@ -3,7 +3,7 @@ import { type Errno, errnoOfFailure } from '@rfs/client/errno';
 import { UnpublishedError } from '../files/index.js';
 import { ErrnoError } from '../fuse/index.js';
 
-/** Programs cause these all the time, and the number says everything. */
+/** Routine errors that programs cause all the time. The errno needs no further explanation. */
 const EVERYDAY: readonly Errno[] = ['ENOENT', 'EEXIST', 'ENODATA', 'ENOTEMPTY', 'ESTALE'];
 
 /** The error for a program. Undefined when `error` is not a refusal, but a bug. */

@@ -1,4 +1,4 @@
-// What each request of the kernel means in HDFS.
+// Maps each FUSE request to HDFS operations.
 import type { FileSystem } from '../fuse/index.js';
 import { attributeOperations } from './attributes.js';
 import { contentOperations } from './contents.js';

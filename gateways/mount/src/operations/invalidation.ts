@@ -12,7 +12,10 @@ export interface ChangeEvent {
   readonly length?: number;
 }
 
-/** Makes the kernel forget what an event has changed. It keeps no absent names, so a new name needs no message. */
+/**
+ * Invalidates the kernel's cache for whatever an event has changed. The kernel caches no negative entries, so a new
+ * name needs no notification.
+ */
 export async function invalidate(context: Context, rootPath: string, event: ChangeEvent): Promise<void> {
   const { inodes, kernel } = context;
   const { type, path, destination, overwrite = false, time = 0, length } = event;
@@ -28,7 +31,7 @@ export async function invalidate(context: Context, rootPath: string, event: Chan
       inodes.changed(changed);
       kernel.invalidateAttributes(changed.id);
     }
-    // Other events must not wait for the calls of this file.
+    // Not awaited, so that pending calls on this file do not delay other events.
     if (type === 'attributes' && length !== undefined) void context.openFileOf(inode)?.truncated(length, time);
     if (isNameGone && inode?.place !== undefined) await kernel.invalidateName(inode.place.parent.id, inode.place.name);
   }

@@ -48,13 +48,17 @@ export function nameOperations(context: Context) {
     return lookup(request);
   }
 
-  /** Runs a call that deletes what has this name. That is another inode than the known one, if somebody has renamed that. */
+  /**
+   * Runs a call that deletes the entry with this name. If another client has renamed the known inode, the entry is a
+   * different inode.
+   */
   async function deleting(parent: Inode, name: string, client: DfsClient, call: () => Promise<void>): Promise<void> {
     const inode = parent.children?.get(name);
     const file = context.openFileOf(inode);
-    // Spooling the file ends its append, which a user who may not delete it must not cause.
+    // Checks access first: spooling the file ends its append, which a user without delete permission must not trigger.
     if (file !== undefined && context.options.allowsOthers) await client.checkAccess(parent.address, Access.WRITE);
-    // Only a file that is gone can do without being published. The name is deleted whatever else this call says.
+    // Publishing may be skipped only if the inode itself is gone. Other errors of this check are ignored, because the
+    // name is already deleted.
     const isGone = ({ inode }: OpenFile) =>
       inode.refresh(client).then(
         () => false,

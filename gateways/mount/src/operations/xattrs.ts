@@ -4,7 +4,10 @@ import type { XAttrProto } from '@rfs/protocol/messages';
 import { ErrnoError, type FileSystem } from '../fuse/index.js';
 import type { Context } from './context.js';
 
-/** The other namespaces mean different things in Linux and in HDFS. `ls -l` asks for them, which so costs no call. */
+/**
+ * The xattr namespaces that are passed to HDFS. The others differ in meaning between Linux and HDFS, so the queries of
+ * `ls -l` for them cost no namenode call.
+ */
 const SHARED_NAMESPACES = /^(user|trusted)\./;
 
 /** An attribute of the mount point that is not stored or listed: the number of failed uploads since the start. */

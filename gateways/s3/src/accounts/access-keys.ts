@@ -3,15 +3,17 @@ import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RfsS3SecretProto } from '@rfs/protocol/messages';
 
-/** How long an answer of the namenodes is believed. So a revoked or expired key works for at most this long. */
+/** How long a response of the namenodes is cached. A revoked or expired key therefore works for at most this long. */
 export const CONFIRMED_MS = 1000;
-/** A key that has begun no request for this long is forgotten. No request takes that long. */
+/** A key that has started no request for this long is evicted. No request takes that long. */
 export const UNUSED_MS = 86_400_000;
-/** Strangers cause lookups, so they are limited. Keys that were valid before do not count. */
+/**
+ * Unauthenticated clients can cause lookups, so the lookups are limited. Lookups of previously valid keys are exempt.
+ */
 export const MAX_LOOKUPS = 256;
 const ACCESS_KEY_ID = /^[A-Z0-9]{20}$/;
 
-/** A key that may be used for `validMs` without asking again. */
+/** A key that may be used for `validMs` without another lookup. */
 export interface ConfirmedKey {
   readonly secret: RfsS3SecretProto;
   readonly validMs: number;
@@ -19,9 +21,9 @@ export interface ConfirmedKey {
 
 export interface AccessKeysDeps {
   readonly clock: Clock;
-  /** Asks the namenodes. Undefined when the key is unknown, revoked or expired. */
+  /** Looks up the secret at the namenodes. Undefined when the key is unknown, revoked or expired. */
   readonly secretOf: (accessKeyId: string) => Promise<RfsS3SecretProto | undefined>;
-  /** A key that was confirmed is now revoked, expired or unused, or has another secret. */
+  /** Called when a confirmed key has been revoked, has expired, is unused, or has a new secret. */
   readonly onForgotten: (accessKeyId: string) => void;
 }
 
@@ -30,10 +32,10 @@ interface Known {
   readonly askedMs: number;
 }
 
-/** The S3 keys that the namenodes have. The main thread looks them up for all workers. */
+/** A cache of the S3 access keys that the namenodes store. The main thread looks keys up for all workers. */
 export class AccessKeys {
   private readonly deps: AccessKeysDeps;
-  /** The one that was confirmed longest ago comes first. */
+  /** The cached keys, least recently confirmed first. */
   private readonly known = new Map<string, Known>();
   private readonly lookups = new Map<string, Promise<Known | undefined>>();
 
@@ -46,7 +48,7 @@ export class AccessKeys {
     return this.known.size;
   }
 
-  /** Undefined when the key is unknown, revoked or expired. Throws FailureError when the namenodes cannot be asked. */
+  /** Undefined when the key is unknown, revoked or expired. Throws FailureError when the namenodes are unavailable. */
   async confirm(accessKeyId: string): Promise<ConfirmedKey | undefined> {
     if (!ACCESS_KEY_ID.test(accessKeyId)) return undefined;
     const validMs = ({ askedMs }: Known): number => askedMs + CONFIRMED_MS - this.deps.clock.monotonicMs();

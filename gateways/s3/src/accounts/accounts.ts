@@ -4,12 +4,12 @@ import type { DfsClient } from '@rfs/client/dfs';
 export interface Account {
   readonly user: string;
   readonly secretKey: string;
-  /** Acts as that user. */
+  /** The client that acts as the key's user. */
   readonly client: DfsClient;
 }
 
-/** Where the gateway finds its callers. */
+/** Resolves access keys to accounts. */
 export interface Accounts {
-  /** Returns undefined for a key that is unknown, revoked or expired. The caller has not proven anything yet. */
+  /** Returns undefined for a key that is unknown, revoked or expired. The caller is not authenticated yet. */
   find(accessKeyId: string): Promise<Account | undefined>;
 }

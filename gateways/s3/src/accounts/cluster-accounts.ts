@@ -20,14 +20,14 @@ export class ClusterAccounts implements Accounts {
     this.deps = deps;
   }
 
-  /** Throws FailureError when the namenodes cannot be asked. */
+  /** Throws FailureError when the namenodes are unavailable. */
   async find(accessKeyId: string): Promise<Account | undefined> {
     const { clock, confirm, clientOf } = this.deps;
     const askedMs = clock.monotonicMs();
     const known = this.known.get(accessKeyId);
     if (known !== undefined && askedMs < known.untilMs) return known.account;
     const confirmed = await confirm(accessKeyId);
-    // `forget` may have come before the answer that it is about.
+    // Compares secrets again, because a `forget` notification can overtake the response that it invalidates.
     if (this.known.get(accessKeyId)?.account.secretKey !== confirmed?.secret.secretKey) this.forget(accessKeyId);
     if (confirmed === undefined) return undefined;
     const { secret, validMs } = confirmed;

@@ -382,7 +382,7 @@ describe('hostile requests', () => {
       s3.advance(61_000);
       return (await staged()) === 0;
     });
-    // The test's clock may also have ended the time in which the client can read its answer.
+    // The test's clock may also have ended the time in which the client can read its response.
     assert.equal(
       await stalled.answer.then(
         ({ outcome }) => outcome,

@@ -92,7 +92,10 @@ after(async () => {
   await cluster.stop();
 });
 
-/** What a request with this field is answered with, and whether the probe is in the answer or in the object that it makes. */
+/**
+ * What a request with this field is answered with, and whether the probe is in the response or in the object that it
+ * makes.
+ */
 async function effectOf(name: string, [method, pattern, asking = {}]: Example, field?: string): Promise<string> {
   const path = pattern.replace('KEY', `key${count++}`);
   const [query, headers] = [{ ...asking.query }, { ...asking.headers }];

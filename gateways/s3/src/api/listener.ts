@@ -23,7 +23,7 @@ export interface S3Options extends StoreEnv {
   readonly accounts: Accounts;
   /** A host `BUCKET.DOMAIN` names a bucket. */
   readonly domains: readonly string[];
-  /** What clients are told. They may sign for any region. */
+  /** The region that is reported to clients. They may sign for any region. */
   readonly region: string;
   readonly running: RunningRequests;
   readonly log: Logger;
@@ -40,7 +40,10 @@ interface Served {
   user?: string;
 }
 
-/** Each transfer has buffers of a few MiB. Further requests get SlowDown, and clients repeat them. */
+/**
+ * The limit on concurrent requests, because each transfer has buffers of a few MiB. Additional requests get SlowDown,
+ * and clients retry them.
+ */
 const MAX_REQUESTS = 1024;
 const MAX_USER_REQUESTS = 768;
 const MAX_ANONYMOUS_REQUESTS = 256;
@@ -87,11 +90,12 @@ class Listener {
     const id = this.idPrefix + (++this.requestCount).toString(16).padStart(8, '0');
     response.setHeader('x-amz-request-id', id);
     try {
-      if (running.count(1) > MAX_REQUESTS) throw new S3Error('SlowDown', 'The gateway serves too many requests.');
+      if (running.count(1) > MAX_REQUESTS)
+        throw new S3Error('SlowDown', 'The gateway has too many concurrent requests.');
       await exchange.send(await this.answer(served));
     } catch (error) {
       const { status, code, message } = toS3Error(error);
-      // The query may have a signature.
+      // Omits the query string, which may contain a signature.
       const Resource = incoming.url?.split('?')[0];
       this.errors.of(code).count++;
       if (code === 'InternalError')
@@ -122,7 +126,7 @@ class Listener {
     served.user = user;
     if (account !== undefined) noteLogin(served.incoming, account);
     if (options.running.countFor(user, 1) > (account === undefined ? MAX_ANONYMOUS_REQUESTS : MAX_USER_REQUESTS))
-      throw new S3Error('SlowDown', `${user || 'The anonymous user'} has too many requests at a time.`);
+      throw new S3Error('SlowDown', `${user || 'The anonymous user'} has too many concurrent requests.`);
     const origin = request.headers.get('origin');
     if (origin !== undefined && isServedName(request.bucket)) {
       const headers = await corsHeaders(request, origin, new Bucket(request.bucket, client, options));
@@ -136,7 +140,10 @@ class Listener {
     return operation({ name, request, payload, exchange, bucket, user, region: options.region });
   }
 
-  /** The proven caller, and the signatures that the body must continue. Neither for a request that needs no signature. */
+  /**
+   * Authenticates a request. Returns the caller and the signature chain for the body, or neither for a request that
+   * needs no signature.
+   */
   private async authenticate(request: S3Request): Promise<[Account?, SignatureChain?]> {
     const nowMs = this.options.clock.nowMs();
     const claim = claimOf(request, nowMs);
@@ -169,7 +176,7 @@ class Listener {
     return account;
   }
 
-  /** As in S3, only who may read an object chooses the headers of the answer: with them a text could become a web page. */
+  /** As in S3, anonymous requests may not override response headers, which could turn a text object into a web page. */
   private mayBePublic({ method, bucket, query }: S3Request): boolean {
     const overrides = [...query.keys()].some((name) => name.startsWith('response-'));
     return ['GET', 'HEAD'].includes(method) && this.options.publicBuckets.includes(bucket) && !overrides;
@@ -177,5 +184,5 @@ class Listener {
 }
 
 function notSigned(): S3Error {
-  return new S3Error('AccessDenied', 'The request is not signed. "rfs s3 key create" makes a key.');
+  return new S3Error('AccessDenied', 'The request is not signed. Create a key with "rfs s3 key create".');
 }

@@ -29,12 +29,12 @@ export class RunningRequests {
     return Atomics.load(this.own, ALL);
   }
 
-  /** Changes the number of all requests, and returns it for the whole gateway. */
+  /** Adds `change` to the count of running requests, and returns the total for the whole gateway. */
   count(change: number): number {
     return this.add(ALL, change);
   }
 
-  /** The same for the requests of one user. Requests without a signature have the empty name. */
+  /** Like `count`, for the requests of one user. Unsigned requests use the empty name. */
   countFor(user: string, change: number): number {
     return this.add(user === '' ? ANONYMOUS : crc32(user) % USER_SLOTS, change);
   }

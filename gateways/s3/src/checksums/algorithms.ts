@@ -15,7 +15,7 @@ export interface Hasher {
 interface AlgorithmRow {
   readonly start: () => Hasher | Promise<Hasher>;
   readonly bytes: number;
-  /** Only a CRC has one. Then the checksum of a whole object follows from those of its parts. */
+  /** Set only for CRCs, for which the checksum of a whole object can be computed from the checksums of its parts. */
   readonly polynomial?: bigint;
 }
 

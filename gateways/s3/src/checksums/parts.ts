@@ -28,7 +28,10 @@ export async function checksumOfParts(
   return { algorithm, value: Buffer.from(crc.toString(16).padStart(bytes * 2, '0'), 'hex').toString('base64') };
 }
 
-/** Polynomials modulo that of a reflected CRC. Unlike `combineCrcs` of @rfs/base, it works for 64 bits too. */
+/**
+ * Polynomial arithmetic modulo the generator polynomial of a reflected CRC. Unlike `combineCrcs` of @rfs/base, it works
+ * for 64 bits too.
+ */
 class CrcField {
   private readonly polynomial: bigint;
   private readonly one: bigint;
@@ -43,7 +46,7 @@ class CrcField {
     this.squares = [this.one >> 8n];
   }
 
-  /** What a CRC contributes to that of a text which has so many more bytes. */
+  /** The contribution of `crc` to the CRC of data that continues for `lengthBytes` more bytes. */
   shift(crc: bigint, lengthBytes: number): bigint {
     let factor = this.factors.get(lengthBytes);
     if (factor === undefined) {

@@ -48,7 +48,7 @@ const STATUS = {
   SignatureDoesNotMatch: 403,
   SlowDown: 503,
   XAmzContentSHA256Mismatch: 400,
-  // S3 has no tree and no quotas. These are the codes of versitygw.
+  // S3 has no directory tree and no quotas, so these codes are taken from versitygw.
   DirectoryObjectContainsData: 400,
   ExistingObjectIsDirectory: 409,
   ObjectParentIsFile: 409,

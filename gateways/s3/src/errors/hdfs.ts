@@ -26,18 +26,18 @@ const CODES: Partial<Record<string, ErrorCode>> = {
   StandbyException: 'ServiceUnavailable',
 } satisfies Partial<Record<ExceptionCode, ErrorCode>>;
 
-/** What the client is told about anything that was thrown. Refusals of the file system keep their message. */
+/** The S3 error for any thrown value. Refusals of the file system keep their message. */
 export function toS3Error(error: unknown): S3Error {
   if (error instanceof S3Error) return error;
-  // Their message is only the path to which the link leads.
+  // The message of these exceptions is only the target path of the symlink.
   if (isRefusal(error, 'UnresolvedLinkException', 'UnresolvedPathException'))
-    return new S3Error('InvalidArgument', 'The key leads through a symbolic link, and the gateway follows none.');
+    return new S3Error('InvalidArgument', 'The key traverses a symbolic link, which the gateway does not follow.');
   if (error instanceof FailureError)
     return new S3Error(CODES[error.failure.code] ?? 'InternalError', error.failure.message);
-  return new S3Error('InternalError', 'The gateway failed. Its log has the cause, under the id of this request.');
+  return new S3Error('InternalError', 'Internal error in the gateway. Search its log for the id of this request.');
 }
 
-/** True when the cluster has not answered a call in time. Then a change may or may not have taken effect. */
+/** True when the cluster has not responded to a call in time. Then a change may or may not have taken effect. */
 export function isUnavailable(error: unknown): boolean {
   return toS3Error(error).code === 'ServiceUnavailable';
 }

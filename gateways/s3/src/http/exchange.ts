@@ -5,7 +5,7 @@ import { XML_DECLARATION } from './render-xml.js';
 
 export type Headers = Record<string, string | number>;
 
-/** An answer. It has at most one of `xml` and `pieces`. */
+/** A response. It has at most one of `xml` and `pieces`. */
 export interface Reply {
   /** 200 by default. */
   readonly status?: number;
@@ -15,15 +15,15 @@ export interface Reply {
   readonly pieces?: AsyncIterable<Uint8Array> | undefined;
 }
 
-/** How long a client may keep the gateway waiting. Each KiB that it moves gives it a second back, up to this. */
+/** The time budget for waiting on a client. Each KiB transferred restores one second, up to this maximum. */
 const IDLE_TIMEOUT_MS = 60_000;
 const MS_PER_BYTE = 1000 / 1024;
-/** How long the rest of a refused body is discarded, so that the client gets to read the answer. */
+/** How long the rest of a refused body is discarded, so that the client gets to read the response. */
 const LINGER_MS = 5000;
-/** Clients give up after 30 to 60 s without a byte. */
+/** The keep-alive interval during long operations. Clients time out after 30 to 60 s without a byte. */
 const KEEP_ALIVE_MS = 10_000;
 
-/** The bytes of one request and its answer, with backpressure and timeouts. */
+/** The bytes of one request and its response, with backpressure and timeouts. */
 export class Exchange {
   receivedBytes = 0;
   sentBytes = 0;
@@ -45,12 +45,15 @@ export class Exchange {
     return 'encrypted' in this.request.socket ? 'https' : 'http';
   }
 
-  /** True when nobody waits for the answer any more. */
+  /** True if the client has disconnected. */
   get isAbandoned(): boolean {
     return this.response.destroyed || this.request.socket.destroyed;
   }
 
-  /** The body as it arrives. A client that has asked is now told to send it. Throws RequestTimeout and IncompleteBody. */
+  /**
+   * The body as it arrives. A client that sent `Expect: 100-continue` now gets status 100. Throws RequestTimeout and
+   * IncompleteBody.
+   */
   async *body(): AsyncGenerator<Buffer, void> {
     const { request } = this;
     if (request.headers.expect !== undefined) this.response.writeContinue();
@@ -71,7 +74,10 @@ export class Exchange {
     }
   }
 
-  /** From now on, long work is answered with 200 and white space, as S3 does. An error is then in the body. */
+  /**
+   * From now on, a long operation responds with status 200 and white space, as S3 does. An error is then reported in
+   * the body.
+   */
   keepAlive(): void {
     this.keepAliveTimer?.cancel();
     this.keepAliveTimer = this.clock.setTimer(KEEP_ALIVE_MS, () => {
@@ -81,7 +87,7 @@ export class Exchange {
     });
   }
 
-  /** Sends an answer. If it throws, it may be called again with the error: a body that has begun is then cut off. */
+  /** Sends a response. If it throws, it may be called again with the error: a body that has begun is then cut off. */
   async send({ status = 200, headers = {}, xml, pieces }: Reply): Promise<void> {
     const { response } = this;
     this.keepAliveTimer?.cancel();
@@ -100,7 +106,7 @@ export class Exchange {
     this.discardBody();
   }
 
-  /** The head waits for the first piece, so that a file that cannot be read gets a proper error. */
+  /** Sends the headers only after the first piece is read, so that an unreadable file gets a proper error response. */
   private async stream(status: number, headers: Headers, pieces: AsyncIterable<Uint8Array>): Promise<void> {
     const { response } = this;
     for await (const piece of pieces) {
@@ -131,7 +137,7 @@ export class Exchange {
 
   private async waitForClient(): Promise<void> {
     if (this.isAbandoned) throw new S3Error('IncompleteBody', 'The connection was closed.');
-    if (this.timeLeftMs <= 0) throw new S3Error('RequestTimeout', 'The body came too slowly, or not at all.');
+    if (this.timeLeftMs <= 0) throw new S3Error('RequestTimeout', 'The request body was not received in time.');
     const startMs = this.clock.monotonicMs();
     let timer: Timer | undefined;
     await new Promise<void>((resolve) => {

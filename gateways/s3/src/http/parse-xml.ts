@@ -44,7 +44,7 @@ export function childrenOf(element: XmlElement, name: string): readonly XmlEleme
 /** The texts of all children with this name. */
 export function textsOf(element: XmlElement, name: string): string[] {
   return childrenOf(element, name).map((child) => {
-    if (typeof child !== 'string') throw malformedXml(`${name} must be a text`);
+    if (typeof child !== 'string') throw malformedXml(`${name} must be text`);
     return child.replace(/&(#?\w+);/g, (_, entity: string) => characterOf(entity));
   });
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { S3Error } from '../errors/index.js';
 
-/** The head of a request. */
+/** The parsed request line and headers of a request. */
 export interface S3Request {
   readonly method: string;
   /** Decoded, and never normalized. */
@@ -79,15 +79,15 @@ export function uriEncode(text: string): string {
   return encodeURIComponent(text).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
 }
 
-/** The same, but slashes stay. */
+/** Like `uriEncode`, but leaves slashes unencoded. */
 export function uriEncodePath(path: string): string {
   return uriEncode(path).replaceAll('%2F', '/');
 }
 
-/** A header or a parameter that is a whole number from 0 on. Throws InvalidArgument. */
+/** Parses a header or parameter as a non-negative integer. Throws InvalidArgument. */
 export function countIn(values: ReadonlyMap<string, string>, name: string): number | undefined {
   const text = values.get(name);
   if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new S3Error('InvalidArgument', `${name} must be a whole number that is not negative.`);
+  throw new S3Error('InvalidArgument', `${name} must be a non-negative integer.`);
 }

@@ -16,7 +16,7 @@ const OBJECT_PERMISSIONS = BUCKET_PERMISSIONS.slice(0, 1);
 export async function putAcl(call: Call): Promise<Reply> {
   const { bucket, request } = call;
   const entry = await entryOf(call, 's3.public');
-  // The elements of the document are refused as it is read.
+  // Only canned ACLs are supported. Parsing the body refuses any grants in it.
   await documentOf(call, 'AccessControlPolicy');
   const acl = cannedAclOf(call);
   if (acl === undefined) throw new S3Error('MissingSecurityHeader', 'The header x-amz-acl is missing.');
@@ -39,7 +39,7 @@ export async function getAcl(call: Call): Promise<Reply> {
   const permissions = request.key === '' ? BUCKET_PERMISSIONS : OBJECT_PERMISSIONS;
   const grants = (Grantee: XmlFields, access: number) =>
     permissions.flatMap(([Permission, bit]) => (access & bit ? [{ Grantee, Permission }] : []));
-  // What all users may do is not repeated for some of them.
+  // Permissions that all users have are not listed again for individual users and groups.
   const beyondOthers = (mode >> 3) & ~mode & 0o7;
   const limited = named.length > 0 ? named : [{ type: AclType.GROUP, name: '', access: 0o7 }];
   const isPublic = isMarkedPublic(entry) && bucket.env.publicBuckets.includes(bucket.name);

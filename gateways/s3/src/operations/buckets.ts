@@ -53,7 +53,10 @@ export async function listBuckets({ request: { query }, bucket: { client, env },
 export async function createBucket(call: Call): Promise<Reply> {
   const { bucket, user, region } = call;
   if (!isBucketName(bucket.name)) {
-    throw new S3Error('InvalidBucketName', 'A bucket name has 3 to 63 lower-case letters, digits, dots and hyphens.');
+    throw new S3Error(
+      'InvalidBucketName',
+      'A bucket name must have 3 to 63 lowercase letters, digits, dots and hyphens.',
+    );
   }
   const configuration = await documentOf(call, 'CreateBucketConfiguration');
   const location = textOf(configuration, 'LocationConstraint') || region;
@@ -89,7 +92,7 @@ export async function getBucketLocation({ bucket, region }: Call): Promise<Reply
   return { xml: xmlDocument('LocationConstraint', region === 'us-east-1' ? '' : region) };
 }
 
-/** Says that versioning was never switched on. Clients ask this before they delete. */
+/** Reports that versioning was never enabled. Clients query this before they delete. */
 export async function getBucketVersioning({ bucket }: Call): Promise<Reply> {
   await bucket.require();
   return { xml: xmlDocument('VersioningConfiguration', {}) };

@@ -12,7 +12,7 @@ export interface Call {
   readonly request: S3Request;
   readonly payload: Payload;
   readonly exchange: Exchange;
-  /** It acts with the caller's rights. For ListBuckets it is the root directory. */
+  /** The bucket, accessed with the caller's permissions. For ListBuckets it is the root directory. */
   readonly bucket: Bucket;
   readonly user: string;
   readonly region: string;
@@ -24,7 +24,7 @@ export const NO_CONTENT: Reply = { status: 204 };
 
 /** The size limit of a document that is not a list of keys or parts. */
 const MAX_XML_BYTES = 64 << 10;
-/** An empty body stands for these documents without an element. */
+/** The documents for which an empty body is treated as an empty root element. */
 const OPTIONAL_DOCUMENTS = ['CreateBucketConfiguration', 'AccessControlPolicy'];
 
 /** The entry of the request's object or bucket, with an attribute. Throws NoSuchKey and NoSuchBucket. */

@@ -43,7 +43,7 @@ export async function copyObject(call: Call): Promise<Reply> {
     if (isToItself && !newHeaders && !newTags && asked === undefined) {
       throw new S3Error('InvalidRequest', 'A copy of an object to itself must replace its metadata.');
     }
-    // A file that is being written grows without a new version, and the copy would drop those bytes.
+    // A file that is being written grows without a new version, so a copy onto itself would drop the new bytes.
     if (isToItself && entry.isOpen) throw changedMeanwhile(key);
     const stored = metadataOf(source.object);
     const metadata = {
@@ -69,7 +69,10 @@ export async function uploadPartCopy(call: Call): Promise<Reply> {
   return { xml: xmlDocument('CopyPartResult', resultFields(call, digest)) };
 }
 
-/** Runs a copy. If it fails while its source is replaced or deleted, it starts again, with the conditions on the source. */
+/**
+ * Runs a copy. If the copy fails because its source was replaced or deleted, it is retried, and the source conditions
+ * are evaluated again.
+ */
 async function withSource(call: Call, copy: (source: Source) => Promise<Digest>): Promise<Digest> {
   for (let attempt = 1; ; attempt++) {
     const source = await openSource(call);

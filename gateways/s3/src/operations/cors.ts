@@ -56,8 +56,9 @@ export async function deleteBucketCors(call: Call): Promise<Reply> {
 }
 
 /**
- * Answers a browser's OPTIONS request, which is never signed. If the anonymous user may not read the rules, it lets
- * the browser go on: the request that follows is signed, and its answer has CORS headers only if the rules allow it.
+ * Responds to a browser's OPTIONS request, which is never signed. If the anonymous user may not read the rules, it lets
+ * the browser proceed: the request that follows is signed, and its response has CORS headers only if the rules allow
+ * it.
  */
 export async function preflight({ headers }: S3Request, bucket: Bucket): Promise<Reply> {
   const [origin, method] = [headers.get('origin'), headers.get('access-control-request-method') ?? ''];
@@ -74,7 +75,7 @@ export async function preflight({ headers }: S3Request, bucket: Bucket): Promise
   return { headers: allowed };
 }
 
-/** The CORS headers for the answer to a request with an Origin. None if the rules cannot be read. */
+/** The CORS headers for the response to a request with an Origin. None if the rules cannot be read. */
 export async function corsHeaders({ method }: S3Request, origin: string, bucket: Bucket): Promise<Headers> {
   try {
     const entry = await bucket.entry('', ['s3.cors']);

@@ -17,7 +17,7 @@ export function ruleOf(operation: OperationName, name: string): Fields[string] |
 
 /**
  * Throws NotImplemented for a header or a parameter that the operation would ignore.
- * @param parameters the names of those that neither choose the operation nor stand for a header
+ * @param parameters the names of the query parameters that neither select the operation nor stand for a header
  */
 export function checkFields(
   operation: OperationName,
@@ -52,7 +52,7 @@ export function checkElements(operation: OperationName, path: string, element: X
   }
 }
 
-/** An empty value asks for nothing. Some SDKs send one for a field that is not set. */
+/** An empty value requests nothing. Some SDKs send one for a field that is not set. */
 function check(operation: OperationName, name: string, value: string): void {
   const rule = ruleOf(operation, name);
   if (rule === HONOURED || value === '') return;

@@ -18,7 +18,7 @@ import { tagsInHeader } from './tagging.js';
 
 const USER_METADATA = 'x-amz-meta-';
 const MAX_USER_METADATA_BYTES = 2048;
-/** Of all stored headers as JSON. S3 allows as much for all headers of a Put. */
+/** The size limit for all stored headers as JSON. S3 has the same limit for all headers of a Put. */
 const MAX_HEADERS_BYTES = 8192;
 const MAX_PAGE_ITEMS = 1000;
 
@@ -30,7 +30,10 @@ export function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-/** In whole seconds, so that listings agree with the Last-Modified header. Users can set any time, also one without a date. */
+/**
+ * In whole seconds, so that listings agree with the Last-Modified header. Users can set any time, even one outside the
+ * range of a Date.
+ */
 export function lastModified({ modifiedMs }: { readonly modifiedMs: number }): Date {
   return new Date(Math.floor(Math.min(Math.max(modifiedMs, 0), Date.UTC(9999, 0)) / 1000) * 1000);
 }
@@ -74,7 +77,7 @@ export function pageSize(values: ReadonlyMap<string, string>, name: string): num
   return Math.min(countIn(values, name) ?? MAX_PAGE_ITEMS, MAX_PAGE_ITEMS);
 }
 
-/** How keys are written in a listing. With `encoding-type=url` they may have characters that XML lacks. */
+/** How keys are written in a listing. With `encoding-type=url` they may have characters that XML does not allow. */
 export function keyEncoder({ query }: S3Request): (key: string) => string {
   const type = query.get('encoding-type');
   if (type === undefined) return (key) => key;
@@ -85,7 +88,7 @@ export function keyEncoder({ query }: S3Request): (key: string) => string {
 export function conditionsOf({ headers }: S3Request): Conditions {
   const [ifMatch, ifNoneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
   if (ifNoneMatch !== undefined && (ifNoneMatch !== '*' || ifMatch !== undefined)) {
-    throw notImplemented('A write with another If-None-Match than *, or with If-Match too,');
+    throw notImplemented('A write with an If-None-Match other than *, or with both If-None-Match and If-Match,');
   }
   return { mustBeNew: ifNoneMatch !== undefined, ifMatch };
 }
@@ -95,7 +98,7 @@ export function metadataIn(call: Call): Metadata {
   return { headers: storedHeaders(call.request), tags: tagsInHeader(call.request), acl: cannedAclOf(call) };
 }
 
-/** The ACL in `x-amz-acl`. Throws AccessDenied for `public-read` in a bucket that is not opened. */
+/** The ACL in `x-amz-acl`. Throws AccessDenied for `public-read` in a bucket that is not configured as public. */
 export function cannedAclOf({ request, bucket }: Call): CannedAcl | undefined {
   const acl = CANNED_ACL_NAMES.find((name) => name === request.headers.get('x-amz-acl')?.toLowerCase());
   if (acl === 'public-read') checkOpened(bucket);

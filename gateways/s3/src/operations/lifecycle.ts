@@ -71,7 +71,7 @@ function filterOf(rule: XmlElement): XmlElement {
   if (textOf(rule, 'Prefix') !== undefined) throw malformedXml('a rule has a Prefix or a Filter, not both');
   if (namesIn(filter).length > 1) throw malformedXml('several conditions of a Filter must be inside And');
   const conditions = childOf(filter, 'And') ?? filter;
-  // Other empty elements ask for nothing. Without this one, the rule would remove more.
+  // Other empty elements have no effect, but ignoring an empty Tag would make the rule delete more objects.
   if (childrenOf(conditions, 'Tag').length > 0) throw malformedXml('a Tag is empty');
   return conditions;
 }
@@ -89,7 +89,7 @@ function numberOf(element: XmlElement, name: string): number | undefined {
   const text = textOf(element, name);
   if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new S3Error('InvalidArgument', `${name} must be an integer that is not negative.`);
+  throw new S3Error('InvalidArgument', `${name} must be a non-negative integer.`);
 }
 
 function childOf(element: XmlElement, name: string): XmlElement | undefined {
@@ -106,7 +106,8 @@ function fieldsOf(rule: LifecycleRule): XmlFields {
   const { prefix: Prefix, largerThanBytes: ObjectSizeGreaterThan, smallerThanBytes: ObjectSizeLessThan } = rule;
   const conditions = { Prefix: Prefix || undefined, ObjectSizeGreaterThan, ObjectSizeLessThan };
   const count = Object.values(conditions).filter((each) => each !== undefined).length;
-  // The command line can set any time. Rounded up, it expires nothing earlier if a client puts the rules back.
+  // The command line can set any duration. Rounding up to days ensures that nothing expires earlier if a client puts
+  // the rules back.
   const days = (field: string, ageMs?: number) =>
     ageMs === undefined ? undefined : { [field]: Math.max(1, Math.ceil(ageMs / DAY_MS)) };
   return {

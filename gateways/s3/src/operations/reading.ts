@@ -94,8 +94,9 @@ export async function getObjectAttributes({ request, bucket }: Call): Promise<Re
 }
 
 /**
- * Evaluates the conditions of a read (RFC 9110, 13.2.2). Throws PreconditionFailed, or returns false for "not modified".
- * @param prefix of the headers' names
+ * Evaluates the conditions of a read (RFC 9110, 13.2.2). Throws PreconditionFailed, or returns false for "not
+ * modified".
+ * @param prefix the prefix of the condition headers' names
  */
 export function isModified({ headers }: S3Request, prefix: string, { etag, entry }: S3Object): boolean {
   const modifiedMs = lastModified(entry).getTime();

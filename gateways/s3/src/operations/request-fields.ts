@@ -1,20 +1,20 @@
 import { ALGORITHMS } from '../checksums/index.js';
 import { CANNED_ACL_NAMES } from '../store/index.js';
 
-/** The operation reads the field, and does what it asks for. */
+/** Marks a request field that the operation reads and implements. */
 export const HONOURED = 'honoured';
 
-/** The field is refused with NotImplemented, unless its value asks for what the gateway does. */
+/** A request field that is refused with NotImplemented, unless it has one of the accepted values. */
 export interface Restriction {
-  /** Compared without regard to case. */
+  /** The accepted values, compared case-insensitively. */
   readonly accepted: readonly string[];
   /** The cause, or what to do instead. */
   readonly advice: string;
 }
 
 /**
- * By the name of a field: `name` is a header, `?name` a parameter, and `Root/Child` an element of the body with all below it.
- * A header that ends with a hyphen stands for all that start so.
+ * The rules for request fields, by name: `name` is a header, `?name` a parameter, and `Root/Child` a body element with
+ * its descendants. A header name that ends with a hyphen matches all headers with that prefix.
  */
 export type Fields = Readonly<Record<string, typeof HONOURED | Restriction>>;
 
@@ -42,14 +42,14 @@ const RULE = 'LifecycleConfiguration/Rule/';
 const RULE_CONDITIONS = ['Prefix', 'ObjectSizeGreaterThan', 'ObjectSizeLessThan'];
 const KEY_PARTS = ['algorithm', 'key', 'key-md5'];
 
-/** What any request may have: its signature, the framing of its body, and what an SDK says about itself. */
+/** The fields that any request may have: its signature, the framing of its body, and SDK metadata. */
 export const ENVELOPE: Fields = {
   ...honoured(...below('x-amz-', 'algorithm', 'credential', 'date', 'expires', 'signature', 'signedheaders')),
   ...honoured('?AWSAccessKeyId', '?Expires', '?Signature', '?content-md5', '?content-type'),
   ...honoured('x-amz-content-sha256', 'x-amz-decoded-content-length', 'x-amz-trailer', 'content-length'),
   ...honoured('x-amz-user-agent', '?x-id', 'x-amz-expected-bucket-owner'),
   ...only('x-amz-api-version', ['2006-03-01']),
-  // The client offers to take an MD5 after the body. An answer without x-amz-transfer-encoding has none.
+  // The client offers to take an MD5 after the body. A response without x-amz-transfer-encoding has none.
   ...only('x-amz-te', ['append-md5']),
   // The client agrees to pay, and nothing is charged.
   ...only('x-amz-request-payer', ['requester']),
@@ -65,7 +65,7 @@ const VERSION = honoured('?versionId');
 const CUSTOMER_KEY = refused(USE_ZONES, ...below('x-amz-server-side-encryption-customer-', ...KEY_PARTS));
 const GRANTS = refused(USE_ACLS, ...below('x-amz-grant-', 'full-control', 'read', 'read-acp', 'write', 'write-acp'));
 const OBJECT_ACL = { ...GRANTS, ...only('x-amz-acl', CANNED_ACL_NAMES) };
-// Nobody lists a bucket without a key.
+// Buckets cannot be listed anonymously.
 const BUCKET_ACL = { ...GRANTS, ...only('x-amz-acl', ['private', 'authenticated-read', 'bucket-owner-full-control']) };
 const POLICY = { ...BODY, ...refused(USE_ACLS, ...below('AccessControlPolicy/', 'AccessControlList', 'Owner')) };
 const WRITE_CONDITIONS = honoured('if-match', 'if-none-match');
@@ -121,8 +121,8 @@ const DELETION = {
 };
 
 /**
- * What becomes of each field that S3's model defines for the operations of the gateway. A test compares this table with
- * the model in AWS's SDK. A field that is not in the row of its operation is refused too.
+ * How the gateway handles each field that S3's model defines for its operations. A test compares this table with the
+ * model in AWS's SDK. A field that is not in the row of its operation is refused too.
  */
 export const REQUEST_FIELDS = {
   ListBuckets: honoured('?max-buckets', '?continuation-token', '?prefix', '?bucket-region'),
@@ -132,7 +132,7 @@ export const REQUEST_FIELDS = {
     ...honoured(...below('CreateBucketConfiguration/', 'LocationConstraint', 'Tags/Tag/Key', 'Tags/Tag/Value')),
     ...refused('There are no directory buckets.', ...below('CreateBucketConfiguration/', 'Location', 'Bucket')),
     ...only('x-amz-bucket-object-lock-enabled', ['false'], NO_LOCK),
-    ...only('x-amz-object-ownership', ['ObjectWriter'], 'An object belongs to the user who has put it.'),
+    ...only('x-amz-object-ownership', ['ObjectWriter'], 'An object is owned by the user who uploaded it.'),
     ...only('x-amz-bucket-namespace', ['global']),
   },
   HeadBucket: {},
@@ -194,7 +194,7 @@ export const REQUEST_FIELDS = {
     ...COPY_SOURCE,
     ...WRITE_CONDITIONS,
     ...honoured('x-amz-metadata-directive', 'x-amz-tagging-directive', 'x-amz-checksum-algorithm'),
-    // No object has annotations, so both give the same copy.
+    // No object has annotations, so both directives give the same copy.
     ...only('x-amz-object-annotation-directive', ['COPY', 'EXCLUDE']),
   },
   DeleteObject: {

@@ -78,7 +78,10 @@ const OBJECT_ROUTES: Readonly<Record<string, Route>> = {
   'DELETE uploadId': ['AbortMultipartUpload', abortMultipartUpload],
 };
 
-/** Parameters that do not choose the operation. Any other one does, so `DELETE ?policy` never deletes the bucket. */
+/**
+ * Query parameters that do not select the operation. Any other parameter does, so `DELETE ?policy` never deletes the
+ * bucket.
+ */
 const ARGUMENTS = new Set([ENVELOPE, ...Object.values(REQUEST_FIELDS)].flatMap(Object.keys));
 /** These parameters of a presigned URL stand for headers. */
 const HEADER_PARAMETER = /^x-amz-/i;
@@ -106,7 +109,7 @@ export function routeOf(request: S3Request): Route {
     parameters.filter((name) => !subresources.includes(name)),
   );
   checkVersionId(query.get('versionId'));
-  // Clients ask whether a name exists before they use it, and take any other answer than 404 for a failure.
+  // Clients check whether a name exists before they use it, and treat any status other than 404 as a failure.
   if (LOOKUPS.includes(method)) {
     if (bucket !== '' && !isServedName(bucket))
       throw new S3Error('NoSuchBucket', `No bucket can be named "${bucket}".`);

@@ -6,7 +6,7 @@ import * as store from '../store/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 import { checksumHeaders, conditionsOf, etagHeaders, isSameSecond, metadataIn, timeOf } from './fields.js';
 
-/** Of one PutObject, UploadPart or copy, as in S3. */
+/** The size limit of one PutObject, UploadPart or copy, as in S3. */
 export const MAX_PUT_BYTES = 5 * 2 ** 30;
 const MAX_DELETED_KEYS = 1000;
 const MAX_DELETE_XML_BYTES = 2 << 20;
@@ -73,7 +73,7 @@ export async function deleteObjects(call: Call): Promise<Reply> {
   return { xml: xmlDocument('DeleteResult', { Deleted, Error: [...errors.values()] }) };
 }
 
-/** What an object must be like to be deleted. Undefined when the request has no condition. */
+/** The condition that an object must meet to be deleted. Undefined when the request has no condition. */
 function deleteCondition(etags?: string, size?: string, time?: string): store.DeleteCondition | undefined {
   if ((etags ?? size ?? time) === undefined) return undefined;
   if (size !== undefined && !/^\d+$/.test(size)) throw new S3Error('InvalidArgument', `"${size}" is not a size.`);

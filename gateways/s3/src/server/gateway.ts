@@ -15,15 +15,15 @@ import { Health } from './health.js';
 import type { MainCalls, WorkerCalls, WorkerData } from './s3-worker.js';
 import { bucketsOf, openClients, type ThreadEnv } from './settings.js';
 
-/** What the gateway needs from outside. */
+/** The dependencies of the gateway. */
 export interface S3GatewayEnv extends ThreadEnv {
-  /** Gets a function that tells whether a thread hangs. A normal exit would wait for it. */
+  /** Registers a function that reports whether a thread is hung. A normal process exit would wait for such a thread. */
   readonly mayHang: (isHeld: () => boolean) => void;
 }
 
 const WORKER = new URL('./s3-worker.js', import.meta.url);
 const MAX_DEFAULT_WORKERS = 16;
-/** A worker's heap and buffers. */
+/** The memory estimate for one worker's heap and buffers. */
 const WORKER_BYTES = 256 << 20;
 const WORKER_CLOSE_TIMEOUT_MS = 6000;
 const CLOSE_TIMEOUT_MS = 7000;
@@ -77,7 +77,7 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
       for (const { channel } of pool.workers) channel.notify('forgetKey', accessKeyId);
     },
   });
-  metrics.measure('rfs_s3_keys_in_use', 'Access keys that were used at this gateway lately', () => keys.size);
+  metrics.measure('rfs_s3_keys_in_use', 'Access keys recently used at this gateway', () => keys.size);
   const count =
     config.get(options.s3Workers) ?? Math.min(usableCores(), workersThatFit(WORKER_BYTES), MAX_DEFAULT_WORKERS);
   const data: WorkerData = { user: env.user, buckets, running: RunningRequests.memory(count) };

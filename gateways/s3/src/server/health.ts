@@ -4,11 +4,11 @@ import type { DfsClient } from '@rfs/client/dfs';
 
 const TIMEOUT_MS = 2000;
 
-/** A gateway is healthy when the namenodes answer its lookups of keys. */
+/** A gateway is healthy when the namenodes respond to its key lookups. */
 export class Health {
   private readonly client: DfsClient;
   private readonly clock: Clock;
-  /** Anybody may ask for the health, so all share one lookup. */
+  /** Health checks need no authentication, so concurrent checks share one lookup. */
   private lookup: Promise<Error | undefined> | undefined;
 
   constructor(client: DfsClient, clock: Clock) {
@@ -21,13 +21,13 @@ export class Health {
     return (await this.check())?.message;
   }
 
-  /** Throws StartRefused if the namenodes refuse the gateway. It is no error that they do not run yet. */
+  /** Throws StartRefused if the namenodes refuse the gateway. Namenodes that are not running yet are not an error. */
   async refuseWithoutRights(): Promise<void> {
     const error = await this.check();
     if (!(error instanceof FailureError) || error.failure.code !== 'AccessControlException') return;
     throw new StartRefused(
-      `the namenodes do not tell ${this.client.user} the S3 keys: ${error.message}. Run the gateway as a superuser; ` +
-        'in a secure cluster with rfs.tls.directory or rfs.s3.kerberos.principal',
+      `the namenodes deny ${this.client.user} access to the S3 keys: ${error.message}. Run the gateway as a ` +
+        'superuser; in a secure cluster with rfs.tls.directory or rfs.s3.kerberos.principal',
     );
   }
 
@@ -35,7 +35,7 @@ export class Health {
     const lookup = this.lookup ?? this.lookUp();
     this.lookup = lookup;
     return new Promise((resolve) => {
-      const timer = this.clock.setTimer(TIMEOUT_MS, () => resolve(new Error('no namenode answers')));
+      const timer = this.clock.setTimer(TIMEOUT_MS, () => resolve(new Error('no namenode responds')));
       void lookup.then(resolve).finally(() => timer.cancel());
     });
   }

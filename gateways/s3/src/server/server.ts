@@ -10,8 +10,8 @@ const KEEP_ALIVE_MS = 75_000;
 const DRAIN_MS = 5000;
 
 /**
- * A worker's part of the S3 port; with a certificate over TLS. The listener limits the time for a body. `close` gives
- * running requests some seconds.
+ * A worker's HTTP server for the S3 port, with TLS if there is a certificate. The listener times out request bodies.
+ * `close` gives running requests a few seconds to finish.
  */
 export function openS3Server(
   certificate: CertificateWatcher | undefined,
@@ -20,7 +20,7 @@ export function openS3Server(
 ): HandedServer {
   let isClosing = false;
   const serve = oneAtATime((request, response) => {
-    // A client that keeps its connection busy must go to another gateway too.
+    // During shutdown, closes busy keep-alive connections too, so that their clients move to another gateway.
     if (isClosing) response.setHeader('Connection', 'close');
     listener(request, response);
   });

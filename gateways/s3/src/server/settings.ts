@@ -11,7 +11,7 @@ import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
 import { Credentials, certificateOf } from '@rfs/protocol/rpc';
 import { isBucketName } from '../api/index.js';
 
-/** What each thread of the gateway needs from outside. */
+/** The dependencies of each gateway thread. */
 export interface ThreadEnv {
   readonly clock: Clock;
   readonly random: Random;
@@ -25,7 +25,7 @@ export function openClients(config: Config, env: ThreadEnv, lifecycle: Lifecycle
   const { clock, random, log } = env;
   const authority = hdfsAuthority(config.get(clientOptions.defaultFs));
   if (authority === undefined) {
-    throw new StartRefused(`${clientOptions.defaultFs.key} must be the hdfs:// address of the cluster. Give --conf`);
+    throw new StartRefused(`${clientOptions.defaultFs.key} must be the hdfs:// address of the cluster. Specify --conf`);
   }
   const credentials = credentialsOf(config);
   credentials.certificate?.start(clock, log);
@@ -51,7 +51,7 @@ export function bucketsOf(config: Config): ReadonlyMap<string, string> {
   for (const [name, path] of buckets) {
     const key = options.s3Bucket.key.replace('<name>', name);
     if (!isBucketName(name)) {
-      throw new StartRefused(`${key}: the name of a bucket has 3 to 63 lower-case letters, digits, dots and hyphens`);
+      throw new StartRefused(`${key}: a bucket name must have 3 to 63 lowercase letters, digits, dots and hyphens`);
     }
     if (!/^(\/(?!\.\.?(\/|$))[^/]+)+$/.test(path)) {
       throw new StartRefused(`${key} is ${path}, but a path such as /data/logs is expected`);

@@ -9,8 +9,8 @@ const MAX_TRAILER_LINES = 8;
 const TRAILER_SIGNATURE = 'x-amz-trailer-signature';
 
 /**
- * Takes the framing off an `aws-chunked` body: `SIZE[;chunk-signature=HEX] CRLF DATA CRLF`, a last chunk of size 0, and
- * trailers. Data is returned before its signature is checked, so it must not be published before `finish`.
+ * Removes the framing from an `aws-chunked` body: `SIZE[;chunk-signature=HEX] CRLF DATA CRLF`, a last chunk of size 0,
+ * and trailers. Data is returned before its signature is checked, so it must not be published before `finish`.
  */
 export class ChunkedDecoder {
   private readonly chain: SignatureChain | undefined;
@@ -27,7 +27,7 @@ export class ChunkedDecoder {
     this.chain = chain;
   }
 
-  /** The data in the next bytes of the body. */
+  /** Decodes the next bytes of the body, and yields the data in them. */
   *push(bytes: Buffer): Generator<Buffer, void> {
     for (let at = 0; at < bytes.length; ) {
       if (this.state === 'data') {
@@ -48,7 +48,7 @@ export class ChunkedDecoder {
     }
   }
 
-  /** The body has ended. Returns its trailers by their names in lower case. */
+  /** Called at the end of the body. Returns the trailers by lower-case name. */
   finish(): ReadonlyMap<string, string> {
     const { trailers, chain } = this;
     if (this.state !== 'trailers' || this.line !== '') throw malformed('ends before its last chunk');
@@ -83,7 +83,7 @@ export class ChunkedDecoder {
     this.state = next;
   }
 
-  /** SDKs differ in their empty lines here. */
+  /** Parses a trailer line. Empty lines are ignored, because SDKs differ in where they send them. */
   private addTrailer(line: string): void {
     if (++this.trailerLines > MAX_TRAILER_LINES) throw new S3Error('MalformedTrailerError', 'The trailer is too long.');
     const [name, value] = cut(line, ':');

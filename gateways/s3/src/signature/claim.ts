@@ -7,7 +7,7 @@ export const UNSIGNED_PAYLOAD = 'UNSIGNED-PAYLOAD';
 const MAX_SKEW_MS = 15 * 60_000;
 const MAX_EXPIRES_S = 7 * 24 * 3600;
 
-/** What a request says about its signature. None of it is proven yet. */
+/** The signature fields of a request, not yet verified. */
 export interface Claim {
   readonly accessKeyId: string;
   /** `DATE/REGION/s3/aws4_request` */
@@ -16,7 +16,7 @@ export interface Claim {
   readonly time: string;
   readonly signedHeaders: readonly string[];
   readonly signature: string;
-  /** The SHA-256 of the body in hex, or the name of a way to send it. */
+  /** The SHA-256 of the body in hex, or a payload mode such as UNSIGNED-PAYLOAD. */
   readonly payloadHash: string;
 }
 
@@ -53,7 +53,7 @@ function fromHeader({ headers }: S3Request, authorization: string, nowMs: number
   if (Math.abs(nowMs - timeMs) > MAX_SKEW_MS) {
     throw new S3Error(
       'RequestTimeTooSkewed',
-      `The request has the time ${time}, and the gateway ${compactTime(nowMs)}.`,
+      `The request time is ${time}, but the gateway's time is ${compactTime(nowMs)}.`,
     );
   }
   const payloadHash = headers.get('x-amz-content-sha256');
@@ -89,7 +89,7 @@ function signedFields(
   if (!/^\d{8}\/[^/]*\/s3\/aws4_request$/.test(scope)) {
     throw malformed('must have a credential of the form KEY/YYYYMMDD/REGION/s3/aws4_request');
   }
-  if (scope.slice(0, 8) !== time.slice(0, 8)) throw malformed('has a credential of another day than the request');
+  if (scope.slice(0, 8) !== time.slice(0, 8)) throw malformed("has a credential whose date differs from the request's");
   return { accessKeyId, scope, time, signedHeaders: names.split(';'), signature };
 }
 

@@ -39,7 +39,7 @@ export function declaredChecksum({ headers }: S3Request): DeclaredChecksum | und
 /** The body of a request. It can be read once. */
 export class Payload {
   private readonly request: S3Request;
-  /** The SHA-256 of the body in hex, or the name of a way to send it. */
+  /** The SHA-256 of the body in hex, or a payload mode such as UNSIGNED-PAYLOAD. */
   private readonly payloadHash: string;
   private readonly body: () => AsyncIterable<Buffer>;
   private readonly decoder: ChunkedDecoder | undefined;
@@ -66,7 +66,7 @@ export class Payload {
     return countIn(this.request.headers, this.decoder ? 'x-amz-decoded-content-length' : 'content-length');
   }
 
-  /** Of the whole body, after it was read. */
+  /** The digest of the whole body. Available after the body was read. */
   get digest(): Digest {
     assert(this.verified !== undefined, 'the body was not read');
     return this.verified;

@@ -79,7 +79,10 @@ function canonicalRequest({ method, path, query, headers }: S3Request, claim: Cl
   );
 }
 
-/** Otherwise the holder of a URL for one upload could add `x-amz-copy-source`, and read any object. */
+/**
+ * Throws if `host` or an `x-amz-*` header other than `x-amz-content-sha256` is unsigned. Otherwise anyone with a
+ * presigned upload URL could add `x-amz-copy-source`, and read any object.
+ */
 function checkAllSigned({ headers }: S3Request, { signedHeaders }: Claim): void {
   for (const name of headers.keys()) {
     const mustBeSigned = name === 'host' || (name.startsWith('x-amz-') && name !== 'x-amz-content-sha256');

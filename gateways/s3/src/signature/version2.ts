@@ -3,7 +3,9 @@ import { S3Error } from '../errors/index.js';
 import { asHeaderValue, type S3Request, uriEncodePath } from '../http/index.js';
 import { headersInQuery, signatureMismatch } from './signer.js';
 
-/** What a presigned URL of Signature Version 2 says. boto3 and s3fs make these by default. None of it is proven yet. */
+/**
+ * The fields of a presigned URL of Signature Version 2, not yet verified. boto3 and s3fs create such URLs by default.
+ */
 export interface Version2Claim {
   readonly accessKeyId: string;
   /** In seconds since 1970. */
@@ -28,7 +30,10 @@ export function version2ClaimOf({ query }: S3Request, nowMs: number): Version2Cl
   return { accessKeyId, expires, signature };
 }
 
-/** Throws unless the holder of the secret has signed the request. Parameters that stand for headers are added to these. */
+/**
+ * Throws unless the holder of the secret has signed the request. Parameters that stand for headers are added to the
+ * request's headers.
+ */
 export function verifyVersion2(request: S3Request, { expires, signature }: Version2Claim, secretKey: string): void {
   const { method, bucket, key, query, headers } = request;
   for (const name of CONTENT_HEADERS) {

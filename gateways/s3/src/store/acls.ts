@@ -22,7 +22,10 @@ export type CannedAcl = keyof typeof CANNED_ACLS;
 
 export const CANNED_ACL_NAMES = Object.keys(CANNED_ACLS) as CannedAcl[];
 
-/** The mode with which a file or directory is created, so that nobody reads it before it has its ACL. Undefined for the usual one. */
+/**
+ * The mode with which a file or directory is created, so that nobody reads it before it has its ACL. Undefined for the
+ * default mode.
+ */
 export function initialMode(acl: CannedAcl | undefined, key: string): number | undefined {
   if (acl === undefined) return undefined;
   return key === '' || isDirectoryKey(key) ? 0o700 : 0o600;
@@ -36,14 +39,14 @@ export async function applyAcl(bucket: Bucket, key: string, acl: CannedAcl): Pro
   const toEnter = (ownerMode >> 6) & EXECUTE;
   const { others, bucketOwner } = CANNED_ACLS[acl];
   if (acl === 'public-read') await checkMayBePublic(bucket, key);
-  // The group's bits are the mask of inherited entries, so these grant no more than the mode.
+  // The group bits are the ACL mask, so inherited entries grant no more than the mode.
   if (bucketOwner === 0) return client.setPermission(path, ownerMode | (others && (others | toEnter) * 0o11));
   const { owner: name } = await bucket.require();
   const entry: AclEntry = { scope: AclScope.ACCESS, type: AclType.USER, name, access: bucketOwner | toEnter };
   await client.attributes.setAcl(path, [...wholeAcl(ownerMode, []), entry]);
 }
 
-/** Throws AccessDenied unless the operator has opened the bucket, as S3 does with Block Public Access. */
+/** Throws AccessDenied unless the operator has configured the bucket as public, like S3's Block Public Access. */
 export function checkOpened({ name, env }: Bucket): void {
   if (env.publicBuckets.includes(name)) return;
   throw new S3Error('AccessDenied', `No object of ${name} can be public: the bucket is not in rfs.s3.public-buckets.`);
@@ -55,8 +58,8 @@ export function isMarkedPublic(entry: RfsEntryProto): boolean {
 }
 
 /**
- * An opened bucket as a request without a signature sees it. Its client is the anonymous user. It refuses each entry but those of objects
- * that are marked, readable for others, and not encrypted. Nobody learns from it which other keys exist.
+ * A public bucket as unsigned requests see it, through the anonymous user's client. Only objects that are marked
+ * `public-read`, world-readable and unencrypted are served. The existence of other keys is not revealed.
  */
 export class PublicBucket extends Bucket {
   override async entry(key: string, attributes: AttributeName[] = []): Promise<RfsEntryProto> {

@@ -8,12 +8,14 @@ export type Pairs = readonly (readonly [string, string])[];
 
 /** The parts of a finished object. */
 export interface StoredParts {
-  /** How many parts in a row have which length in bytes. */
+  /** The part lengths in bytes, run-length encoded. */
   readonly runs: readonly (readonly [count: number, lengthBytes: number])[];
   readonly checksums?: readonly string[] | undefined;
 }
 
-/** What follows from the plain text of an object, or may do so. */
+/**
+ * The metadata that is or may be derived from an object's plaintext, and is therefore encrypted in an encryption zone.
+ */
 export interface Details {
   /** Content-Type and its relatives, and `x-amz-meta-*`. */
   readonly headers: Pairs;
@@ -22,11 +24,14 @@ export interface Details {
 }
 
 export interface StoredDescription {
-  /** The content version for which it holds. A change over another protocol leaves the attribute, but ends that. */
+  /**
+   * The content version that the description applies to. A write over another protocol keeps the attribute, but changes
+   * the version.
+   */
   readonly version: string;
   readonly etag: string;
   readonly uploadId?: string | undefined;
-  /** A text if they are encrypted. */
+  /** A string if the details are encrypted. */
   readonly details: Details | string;
 }
 
@@ -53,7 +58,9 @@ interface Attributes {
   /** The content version that was marked `public-read`. */
   's3.public': string;
   's3.tags': Pairs;
-  /** On a directory that is no object when it is empty: the gateway has made it, or deleted its last object. */
+  /**
+   * Marks a directory that is not an object when empty: the gateway created it as a parent, or deleted its last object.
+   */
   's3.implicit': true;
   /** On the directory of a multipart upload. */
   's3.upload': UploadRecord;

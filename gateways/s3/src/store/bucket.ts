@@ -16,7 +16,7 @@ export interface StoreEnv {
   readonly uploadLifetimeMs: number;
 }
 
-/** How often a step is tried while other clients keep changing the same path. */
+/** The maximum attempts of a step while other clients keep changing the same path. */
 export const MAX_ATTEMPTS = 10;
 const PAGE_ENTRIES = 1000;
 const READ = 0o4;
@@ -97,7 +97,7 @@ export function keyPartOf(entry: RfsEntryProto): string {
   return isDirectory(entry) ? `${entry.name}/` : entry.name;
 }
 
-/** The least text that is greater than this one. */
+/** The smallest string that sorts after `key`. */
 export function successorOf(key: string): string {
   return `${key}\0`;
 }

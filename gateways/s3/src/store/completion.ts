@@ -27,7 +27,7 @@ import {
   type Upload,
 } from './uploads.js';
 
-/** What a client says about the object that it completes. */
+/** The client's arguments to CompleteMultipartUpload. */
 export interface Completion {
   readonly key: string;
   readonly uploadId: string;
@@ -46,15 +46,18 @@ interface Joined {
   readonly description: Description;
 }
 
-/** Of all parts but the last. */
+/** The minimum size of every part but the last. */
 const MIN_PART_BYTES = 5 << 20;
-/** What a completion gets when its repetition is a step ahead: it has joined, published or cleaned up. */
+/**
+ * The errors that a completion gets when a concurrent retry has already joined the parts, published the object or
+ * cleaned up.
+ */
 const OVERTAKEN = ['InvalidPart', 'NoSuchKey', 'ConditionalRequestConflict', 'PreconditionFailed'];
 const STEPS = 3;
 
 /**
  * Joins the parts and publishes the object. It can be repeated at any gateway after a failure at any step, and after
- * success too, because clients send it again when an answer is lost.
+ * success too, because clients send it again when a response is lost.
  */
 export async function completeUpload(bucket: Bucket, completion: Completion): Promise<Digest> {
   for (let attempt = 1; ; attempt++) {
@@ -104,12 +107,12 @@ async function publishedDigest(bucket: Bucket, { key, uploadId, parts }: Complet
   }
 }
 
-/** The name of a joined file is this, its whole length and a token. */
+/** The name prefix of a joined file. The full name adds the total length and a token. */
 function joinedPrefix({ parts }: Completion): string {
   return `joined-${md5Hex(parts.map(({ number, etag }) => `${number} ${etag}`).join())}-`;
 }
 
-/** The file that an earlier attempt has joined from the same parts. They are gone then. */
+/** The file that an earlier attempt joined from the same parts. In that case the parts no longer exist. */
 async function findJoined(bucket: Bucket, upload: Upload, completion: Completion): Promise<Joined | undefined> {
   const prefix = joinedPrefix(completion);
   for await (const entry of bucket.children(upload.directoryKey, prefix, ['s3.object'])) {
@@ -151,7 +154,8 @@ async function join(bucket: Bucket, upload: Upload, completion: Completion): Pro
       await staged.close();
     });
     const { key, fileKey } = staged;
-    // A repeated completion finds the description there. It holds for no version yet.
+    // Stores the description on the joined file, where a retried completion finds it. Its content version is still
+    // empty.
     for (const xattr of describing(bucket, fileKey, description)(''))
       await client.attributes.setXAttr(bucket.pathOf(key), xattr);
     return { key, fileKey, description };
@@ -181,7 +185,7 @@ function chooseParts(stored: ReadonlyMap<number, Part>, completion: Completion):
   });
 }
 
-/** An upload without an algorithm gets that of its parts, if they all have the same. */
+/** An upload without an algorithm uses the algorithm of its parts, if all parts have the same one. */
 async function checksumOf(upload: Upload, parts: readonly Part[]): Promise<Checksum | undefined> {
   const algorithm = upload.algorithm ?? parts[0]?.checksum?.algorithm;
   if (algorithm === undefined || parts.some(({ checksum }) => checksum?.algorithm !== algorithm)) return undefined;
@@ -209,7 +213,7 @@ function checkWhole(expected: Completion, lengthBytes: number, checksum: Checksu
   const { algorithm, value } = expected.checksum;
   if (algorithm !== checksum.algorithm)
     throw new S3Error('InvalidRequest', `The parts were not uploaded with ${algorithm}.`);
-  // The number of parts may be left out.
+  // The client may omit the part count suffix of the checksum.
   if (value !== checksum.value && value !== checksum.value.split('-')[0]) {
     throw new S3Error('BadDigest', `The object does not have the given ${algorithm}.`);
   }

@@ -14,9 +14,9 @@ export interface Metadata {
   readonly acl?: CannedAcl | undefined;
 }
 
-/** What the gateway knows about a content that it has written. */
+/** The digest and metadata that the gateway records for content that it has written. */
 export interface Description extends Digest, Pick<Details, 'parts'> {
-  /** Of the multipart upload that has made the object. */
+  /** The id of the multipart upload that created the object. */
   readonly uploadId?: string | undefined;
 }
 
@@ -25,18 +25,21 @@ export interface StoredDigest extends Digest {
   readonly isEncrypted: boolean;
 }
 
-/** The extended attributes of a file, from the content version that it has when it is complete. */
+/** Builds the extended attributes of a file, given the content version of the completed file. */
 export type Describing = (version: string) => XAttrProto[];
 
-/** Of the details as JSON. Encrypted and in base64, they are below the default of dfs.namenode.fs-limits.max-xattr-size. */
+/**
+ * The size limit for the details as JSON. Encrypted and in base64, they stay below the default of
+ * dfs.namenode.fs-limits.max-xattr-size.
+ */
 const MAX_DETAILS_BYTES = 12_000;
 const CIPHER = 'aes-256-gcm';
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
 /**
- * The digest of a staged file. Listings show the ETag without a key, so that of an encrypted file is no MD5 of the plain
- * text, as in S3 with SSE-KMS.
+ * The digest of a staged file. Listings show the ETag without the encryption key, so the ETag of an encrypted file is
+ * not the MD5 of the plain text, as in S3 with SSE-KMS.
  * @param suffix `-1` gives such an ETag the form of a multipart object's, which clients do not take for an MD5
  */
 export function storedDigest(
@@ -49,7 +52,7 @@ export function storedDigest(
 }
 
 /**
- * The extended attributes that describe a file. All but the tags count only for its content version.
+ * The extended attributes that describe a file. All except the tags apply only to its content version.
  * @param fileKey in an encryption zone. The headers are encrypted too, because clients such as rclone put an MD5 there
  */
 export function describing(
@@ -67,14 +70,14 @@ export function describing(
   ];
 }
 
-/** The details of a description. Encrypted ones count as missing unless this key has encrypted them. */
+/** The details of a description. Encrypted details are treated as missing unless `fileKey` decrypts them. */
 export function detailsOf({ details }: StoredDescription, fileKey: FileKey | undefined): Details {
   if (typeof details !== 'string') return details;
   const plain = fileKey && decrypted(details, fileKey);
   return isDetails(plain) ? plain : { headers: [] };
 }
 
-/** Leaves out the checksums of the parts if they have no room, and then their lengths too. */
+/** Fits the details into the size limit by dropping the part checksums, and then the part lengths if necessary. */
 function withinLimit(details: Details): Details {
   const { parts } = details;
   if (parts === undefined || Buffer.byteLength(JSON.stringify(details)) <= MAX_DETAILS_BYTES) return details;
@@ -88,7 +91,9 @@ function encrypted(details: Details, fileKey: FileKey, random: Random): string {
   return Buffer.concat([nonce, cipher.getAuthTag(), ...text]).toString('base64');
 }
 
-/** Undefined for what this key has not encrypted: users can set the attribute to anything. */
+/**
+ * Decrypts the details. Undefined if they were not encrypted with this key: users can set the attribute to anything.
+ */
 function decrypted(base64: string, fileKey: FileKey): unknown {
   const bytes = Buffer.from(base64, 'base64');
   try {
@@ -103,7 +108,7 @@ function decrypted(base64: string, fileKey: FileKey): unknown {
   }
 }
 
-/** The file's own key is used for its bytes alone. */
+/** Derives a separate key for the details, because the file's own key is used only for the file's data. */
 function keyOfDetails({ key, iv }: FileKey): Buffer {
   return Buffer.from(hkdfSync('sha256', key, iv, 'rfs s3 details', 32));
 }

@@ -5,7 +5,7 @@ import { attributeOf, setAttribute } from './attributes.js';
 import { type Bucket, isDirectory } from './bucket.js';
 import { ancestorsOf } from './keys.js';
 
-/** The refusals of a deletion after which a directory stays. */
+/** The errors of a directory deletion that are tolerated: the directory is kept. */
 const KEPT = [
   'InvalidPathHandleException',
   'PathIsNotEmptyDirectoryException',
@@ -30,7 +30,7 @@ export async function makeParents(bucket: Bucket, key: string): Promise<void> {
   for (const ancestor of ancestorsOf(key)) if (ancestor.length > existing.length) await makeImplicit(bucket, ancestor);
 }
 
-/** Makes one directory and marks it as the gateway's. Does nothing if its parent is gone. */
+/** Creates one directory and marks it as implicit. Does nothing if its parent is gone. */
 export async function makeImplicit(bucket: Bucket, directoryKey: string): Promise<void> {
   const { client } = bucket;
   const path = bucket.pathOf(directoryKey);
@@ -45,14 +45,18 @@ export function pruneAbove(bucket: Bucket, key: string): Promise<void> {
 }
 
 /**
- * Removes the directories that a deletion has left empty, whoever has made them: a prefix ends with its last object in S3.
- * @param directoryKeys from the bucket's own down
+ * Removes the directories that a deletion has left empty, whoever created them: in S3, a prefix disappears with its
+ * last object.
+ * @param directoryKeys top-down, starting at the bucket's directory
  */
 export function pruneEmptied(bucket: Bucket, directoryKeys: readonly string[]): Promise<void> {
   return prune(bucket, directoryKeys, () => true);
 }
 
-/** A directory that must stay is marked as implicit. Otherwise it would now be an object that nobody has put. */
+/**
+ * Deletes empty directories bottom-up. A directory that must stay is marked as implicit, or it would appear as an
+ * object that nobody has put.
+ */
 async function prune(
   bucket: Bucket,
   directoryKeys: readonly string[],

@@ -23,13 +23,16 @@ export interface Listing {
   nextMarker: string | undefined;
 }
 
-/** Greater than any name: the character is not for interchange in Unicode. */
+/** Sorts after any name. U+10FFFF is a Unicode noncharacter. */
 const END = '\u{10ffff}'.repeat(4);
-/** A page from the namenode has at least so many entries, since some may be hidden or below one common prefix. */
+/** The minimum page size requested from the namenode, since some entries may be hidden or share a common prefix. */
 const MIN_PAGE_ENTRIES = 32;
-/** For how many files that are being written a listing asks the datanodes at a time. */
+/** The number of files under construction whose lengths a listing requests from datanodes concurrently. */
 const PARALLEL_OPENS = 16;
-/** How long one page waits for all these answers. A file whose datanodes are silent must not hold up its bucket. */
+/**
+ * How long one page waits for the lengths from datanodes. A file whose datanodes are unresponsive must not block the
+ * listing of its bucket.
+ */
 const OPENS_TIMEOUT_MS = 3000;
 
 /** The start of a key up to its first delimiter after the prefix, if it has one. */
@@ -56,7 +59,7 @@ export async function listObjects(bucket: Bucket, query: ListQuery): Promise<Lis
   return { ...walk.listing, objects: await withVisibleLengths(bucket, walk.listing.objects) };
 }
 
-/** A file whose datanodes do not answer in time keeps the length that the namenode knows. */
+/** A file whose datanodes do not respond in time keeps the length that the namenode knows. */
 async function withVisibleLengths(bucket: Bucket, listed: readonly S3Object[]): Promise<S3Object[]> {
   const objects = [...listed];
   const open = [...listed.entries()].filter(([, { entry }]) => entry.isOpen);

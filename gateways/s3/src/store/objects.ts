@@ -22,9 +22,9 @@ const ALL: AttributeName[] = [...LISTED, 's3.tags', 's3.public'];
 const EMPTY_ETAG = md5Hex('');
 
 /**
- * The object that an entry is. A directory is the object `name/` if it was put as one, or if it is empty and not implicit.
- * A file without a description of its present content has no headers, and gets an ETag from its content version. That ETag
- * has the form of a multipart object's, so that clients do not take it for an MD5.
+ * Converts a directory entry to an S3 object. A directory is the object `name/` if it was put as one, or if it is empty
+ * and not implicit. A file without a description of its present content has no headers, and gets an ETag from its
+ * content version. That ETag has the form of a multipart object's, so that clients do not take it for an MD5.
  * @param stream of the file. It knows the length of one that is being written, and the key of an encrypted one
  */
 export function objectOf(key: string, entry: RfsEntryProto, stream?: DfsInputStream): S3Object | undefined {
@@ -68,8 +68,8 @@ export async function requireObject(bucket: Bucket, key: string, name: Attribute
 }
 
 /**
- * An object with its metadata. With `toRead`, a file comes with a stream of just this content. Throws NoSuchKey and
- * NoSuchBucket.
+ * An object with its metadata. With `toRead`, a file comes with a stream of exactly this content version. Throws
+ * NoSuchKey and NoSuchBucket.
  */
 export async function openObject(bucket: Bucket, key: string, toRead: boolean): Promise<[S3Object, DfsInputStream?]> {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -78,7 +78,7 @@ export async function openObject(bucket: Bucket, key: string, toRead: boolean): 
     const needsStream = entry.isOpen || (toRead && entry.lengthBytes > 0) || (object.isEncrypted && isFile(entry));
     if (!needsStream) return [object];
     try {
-      // The mount replaces the content of a file, which keeps its inode id and may keep its length.
+      // Pins the version, because the mount can replace a file's content without changing its inode id or length.
       const version = entry.isOpen ? undefined : entry.version;
       const stream = await bucket.client.open(bucket.pathOf(key), { fileId: entry.fileId, version });
       return [objectOf(key, entry, stream) as S3Object, stream];
@@ -90,8 +90,9 @@ export async function openObject(bucket: Bucket, key: string, toRead: boolean): 
 }
 
 /**
- * A listed object with the length and the ETag that a Head would give. Only the datanodes know the length of a file that
- * is being written. It stays as it is if the user may not read it, if it is gone, or if no datanode tells.
+ * A listed object with the length and the ETag that a Head would give. Only the datanodes know the length of a file
+ * that is being written. The object is returned unchanged if the user may not read it, if it is gone, or if no datanode
+ * responds.
  */
 export async function withVisibleLength(bucket: Bucket, object: S3Object): Promise<S3Object> {
   const { key, entry } = object;

@@ -9,7 +9,7 @@ export interface ObjectPart {
   readonly checksum: string | undefined;
 }
 
-/** The short form in which parts are stored. Most have the length of the one before them. */
+/** Converts parts to their stored form. Lengths are run-length encoded, because most parts have the same length. */
 export function packParts(parts: readonly Pick<ObjectPart, 'lengthBytes' | 'checksum'>[]): StoredParts {
   const runs: [number, number][] = [];
   for (const { lengthBytes } of parts) {
@@ -21,7 +21,7 @@ export function packParts(parts: readonly Pick<ObjectPart, 'lengthBytes' | 'chec
   return { runs, checksums: checksums.length === parts.length ? checksums : undefined };
 }
 
-/** The parts of an object. Undefined unless it was uploaded in parts, and these have its length together. */
+/** The parts of an object. Undefined unless it was uploaded in parts whose lengths add up to the object's length. */
 export function unpackParts(object: {
   readonly parts?: StoredParts | undefined;
   readonly lengthBytes: number;

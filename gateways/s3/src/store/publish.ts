@@ -14,7 +14,7 @@ import { besideKey, removedMeanwhile, StagedFile } from './staging.js';
 export interface Conditions {
   readonly mustBeNew: boolean;
   readonly ifMatch: string | undefined;
-  /** The content version from which the new content was made, in a copy of an object to itself. It must still be there. */
+  /** For a copy of an object onto itself: the source's content version, which must still be current. */
   readonly basedOn?: string | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface Content {
 /** A hidden file that has the whole content of an object. */
 type Staged = Pick<StagedFile, 'key' | 'publish'>;
 
-/** Stores an object. It appears at once and whole, or not at all. */
+/** Stores an object atomically. */
 export async function putObject(
   bucket: Bucket,
   key: string,
@@ -36,7 +36,7 @@ export async function putObject(
   metadata: Metadata,
   conditions: Conditions,
 ): Promise<StoredDigest> {
-  // This only spares the upload. The namenode decides at the end.
+  // This early check only avoids a useless upload. The namenode makes the final check at the rename.
   await checkConditions(bucket, key, conditions);
   if (isDirectoryKey(key)) return putDirectory(bucket, key, content, metadata, conditions);
   const { acl } = metadata;
@@ -70,7 +70,10 @@ export async function checkConditions(
   return object.entry.version;
 }
 
-/** Describes a staged file and renames it to its key. The conditions are decided in the namenode, together with the rename. */
+/**
+ * Sets the attributes of a staged file and renames it to its key. The namenode checks the conditions atomically with
+ * the rename.
+ */
 export async function publish(
   bucket: Bucket,
   staged: Staged,
@@ -140,7 +143,10 @@ async function putDirectory(
   throw tooManyAttempts(key);
 }
 
-/** The ACL comes first, because only the directory's owner can set it. The entry must have `s3.tags` and `s3.public`. */
+/**
+ * Stores the ACL and attributes of a directory object. The ACL is set first, because only the directory's owner can set
+ * it. The entry must have been fetched with `s3.tags` and `s3.public`.
+ */
 async function describeDirectory(
   bucket: Bucket,
   key: string,

@@ -8,15 +8,17 @@ import { removeStaged } from './staging.js';
 const MAX_LEFTOVERS = 100_000;
 const WRITE = 0o2;
 
-/** Something that goes with its bucket. A directory has a version, so that it is deleted only if it is still empty. */
+/**
+ * An entry that is deleted with its bucket. A directory has a version, so that it is deleted only if it is still empty.
+ */
 interface Leftover {
   readonly key: string;
   readonly version: string | undefined;
 }
 
 /**
- * Deletes a bucket that has no files, and no directories that were put as objects. Unfinished uploads go with it, as in
- * S3. So do empty directories that have settings of their own.
+ * Deletes a bucket that has no files, and no directories that were put as objects. Unfinished uploads are deleted too,
+ * as in S3. So are empty directories that have settings of their own.
  */
 export async function removeBucket(bucket: Bucket): Promise<void> {
   const own = { key: '', version: (await bucket.require()).version };

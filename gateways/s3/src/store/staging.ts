@@ -8,7 +8,10 @@ import { type Bucket, entriesIn, isFile, MAX_ATTEMPTS, type StoreEnv, tooManyAtt
 import { nearestDirectory } from './directories.js';
 import { ancestorsOf, STAGING_PREFIX } from './keys.js';
 
-/** A gateway publishes a staged file when it closes it, or right afterwards. So after this time the gateway is dead. */
+/**
+ * A gateway publishes a staged file when it closes it, or right afterwards. A staged file that has been closed for this
+ * long was left by a dead gateway.
+ */
 const CLOSED_LIFETIME_MS = 3_600_000;
 /** Deletions that run at the same time share a commit of the journal. */
 const PARALLEL_DELETES = 100;
@@ -27,8 +30,8 @@ export function timeOfToken(token: string): number {
 }
 
 /**
- * Makes something in the deepest existing directory above a key. There it has the group, default ACL, quota, encryption
- * zone and policies that the object will have, and it needs no other permission than the object.
+ * Creates a staged file or an upload in the deepest existing directory above a key. There it gets the group, default
+ * ACL, quota, encryption zone and policies that the object will have, and it needs no other permission than the object.
  * @param make throws FileNotFoundException if the directory does not exist
  */
 export async function besideKey<T>(
@@ -50,7 +53,7 @@ export async function besideKey<T>(
 
 interface StagingOptions {
   readonly lengthBytes?: number | undefined;
-  /** By default that of any new file. */
+  /** The file's mode. Defaults to the mode of any new file. */
   readonly mode?: number | undefined;
   readonly name?: string;
 }
@@ -79,7 +82,7 @@ export class StagedFile {
     return new StagedFile(bucket, key, await bucket.client.create(bucket.pathOf(key), options));
   }
 
-  /** Its key, in an encryption zone. */
+  /** The file's encryption key, in an encryption zone. */
   get fileKey(): FileKey | undefined {
     return this.stream.fileKey;
   }
@@ -110,7 +113,8 @@ export class StagedFile {
       this.stream.abort();
       // The writer of a deleted file fails in many ways: datanodes even close its connections.
       const wasRemoved = deletion.status === 'fulfilled' && !deletion.value;
-      // A publication whose response was lost has moved the file too. Its client must not be told that nothing was stored.
+      // A rename whose response was lost has also moved the file. In that case the client must not be told that nothing
+      // was stored.
       throw wasRemoved && !(error instanceof S3Error) && !isUnavailable(error) ? removedMeanwhile() : error;
     }
   }
@@ -137,9 +141,9 @@ export async function removeIfAbandoned(bucket: Bucket, directoryKey: string, en
 }
 
 /**
- * Removes a staged file, or an upload with its parts. The name is no proof: a user can rename a tree that they may not
- * delete, or move it into an upload, and wait for its owner to clean up. So nothing is deleted recursively, and only a
- * directory with the attribute of an upload is emptied. Whoever can set that could delete its files too.
+ * Removes a staged file, or an upload with its parts. The name cannot be trusted: a user can rename a tree that they
+ * may not delete, or move it into an upload, and wait for its owner to clean up. So nothing is deleted recursively, and
+ * only a directory with the attribute of an upload is emptied. Whoever can set that could delete its files too.
  */
 export async function removeStaged(bucket: Bucket, key: string): Promise<void> {
   const { client } = bucket;
@@ -152,11 +156,11 @@ export async function removeStaged(bucket: Bucket, key: string): Promise<void> {
     }
     await Promise.all(batch.map(remove));
   };
-  // Parts may still arrive.
+  // Retries, because parts may still be arriving.
   for (let attempt = 0; attempt < MAX_ATTEMPTS && !(await remove(bucket.pathOf(key))); attempt++) {
     const upload = await bucket.entry(key, ['s3.upload']);
     if (upload === undefined || attributeOf(upload, 's3.upload') === undefined) return;
-    // By its id, because another directory could take its name.
+    // Addresses the directory by inode id, because another directory could take its name.
     await succeeds(removeFiles(inodePath(upload.fileId)), 'FileNotFoundException');
   }
 }

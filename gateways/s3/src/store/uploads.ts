@@ -15,7 +15,10 @@ import { metadataOf, openObject } from './objects.js';
 import { type Content, directoryWithData, putObject } from './publish.js';
 import { besideKey, newToken, removeIfAbandoned, removeStaged, StagedFile, TOKEN, timeOfToken } from './staging.js';
 
-/** A multipart upload is a hidden directory above its key. Its id says which one, so any gateway finds it. */
+/**
+ * A multipart upload, stored as a hidden directory in an ancestor of its key. The upload id identifies that directory,
+ * so any gateway can find it.
+ */
 export interface Upload extends UploadRecord {
   /** `TOKEN-DEPTH`: the rest of the directory's name, and how many directories of the key are above it. */
   readonly id: string;
@@ -38,7 +41,7 @@ const PART_NAME = /^(\d{5})-([\da-f]{32})$/;
  */
 const METADATA_NAME = 'metadata';
 const EMPTY: Content = { pieces: [], lengthBytes: 0, digest: () => ({ etag: md5Hex('') }) };
-/** A search for uploads keeps all that it finds in memory, to sort them. */
+/** The maximum number of uploads in a search, which holds all results in memory to sort them. */
 const MAX_FOUND_UPLOADS = 100_000;
 
 export function noSuchUpload(id: string): S3Error {
@@ -60,7 +63,7 @@ export async function createUpload(bucket: Bucket, record: UploadRecord, metadat
   await setAttribute(client, bucket.pathOf(key), 's3.upload', { ...record, acl });
   await putObject(bucket, key + METADATA_NAME, EMPTY, described, { mustBeNew: false, ifMatch: undefined });
   try {
-    // The oldest come first.
+    // Upload names start with their creation time, so the oldest are listed first.
     for await (const entry of bucket.children(above, STAGING_PREFIX))
       if (!(await removeIfAbandoned(bucket, above, entry))) break;
   } catch (error) {
@@ -86,7 +89,7 @@ export async function findUpload(bucket: Bucket, key: string, id: string): Promi
   return undefined;
 }
 
-/** What the object of an upload gets. Throws NoSuchKey if the upload is being removed. */
+/** The metadata for the object that an upload will create. Throws NoSuchKey if the upload is being removed. */
 export async function metadataOfUpload(bucket: Bucket, upload: Upload): Promise<Metadata> {
   const [object] = await openObject(bucket, upload.directoryKey + METADATA_NAME, false);
   return { ...metadataOf(object), acl: CANNED_ACL_NAMES.find((name) => name === upload.acl) };
@@ -124,7 +127,7 @@ export async function putPart(bucket: Bucket, upload: Upload, number: number, co
   }
 }
 
-/** The parts of an upload, sorted by number. Of two with the same number, the one that began later counts. */
+/** The parts of an upload, sorted by number. Of two with the same number, the one that began later wins. */
 export async function partsOf(bucket: Bucket, upload: Upload): Promise<Map<number, Part>> {
   const parts = new Map<number, Part>();
   let fileKey: FileKey | undefined;
@@ -157,7 +160,7 @@ export async function findUploads(bucket: Bucket, prefix: string, isWanted: () =
           const upload = uploadOf(directoryKey, entry.name.slice(STAGING_PREFIX.length), entry);
           if (upload?.key.startsWith(prefix)) found.push(upload);
           if (found.length > MAX_FOUND_UPLOADS)
-            throw new S3Error('InvalidRequest', 'There are too many uploads. Give a longer prefix.');
+            throw new S3Error('InvalidRequest', 'There are too many uploads. Specify a longer prefix.');
         }
       }
     } catch (error) {
@@ -168,7 +171,7 @@ export async function findUploads(bucket: Bucket, prefix: string, isWanted: () =
   if (top === undefined) return [];
   for (const above of ancestorsOf(`${top}_`)) await search(above, STAGING_PREFIX);
   await search(top, prefix.slice(top.length));
-  // The last two searches may meet the same uploads.
+  // Removes duplicates, because the last two searches may find the same uploads.
   const unique = [...new Map(found.map((upload) => [upload.id, upload])).values()];
   return unique.sort((a, b) => compareUtf8(a.key, b.key) || compareUtf8(a.id, b.id));
 }

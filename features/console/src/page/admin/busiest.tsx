@@ -7,7 +7,7 @@ const READ_EVERY_MS = 5000;
 const MINUTES = [1, 5, 25];
 const SHOWN = 8;
 
-/** Who and what the namenodes have worked for in the last minutes. */
+/** The users, jobs, operations and directories with the most namenode calls in the last minutes. */
 export function Busiest() {
   const [minutes, setMinutes] = useState(5);
   const ticks = useTicks(READ_EVERY_MS);
@@ -27,13 +27,13 @@ export function Busiest() {
       {failure !== undefined && <p class="failure">{failure}</p>}
       {value?.unreachable.map((address) => (
         <p key={address} class="muted">
-          The namenode at {address} does not answer, so its calls are not counted.
+          The namenode at {address} does not respond, so its calls are not counted.
         </p>
       ))}
       {value?.throttles.map(({ user, callsPerSecond }) => (
         <p key={user}>
-          {user} is throttled to {countText(callsPerSecond)} calls per second. <code>rfs throttle {user} off</code> ends
-          that.
+          {user} is throttled to {countText(callsPerSecond)} calls per second. <code>rfs throttle {user} off</code>{' '}
+          removes the limit.
         </p>
       ))}
       <div class="busiest">

@@ -7,7 +7,7 @@ const LISTS = [
   { what: 'proxy-users', text: 'Proxy users' },
 ];
 
-/** Lists that operators edit as files, and namenodes read again when they are told to. */
+/** Lists that operators edit as files, and that namenodes reload on request. */
 export function Lists() {
   const read = (what: string, text: string) =>
     attempt(async () => {
@@ -18,7 +18,7 @@ export function Lists() {
     <section class="admin-line" aria-labelledby="lists-title">
       <div>
         <h2 id="lists-title">Lists</h2>
-        <p class="muted">After you have changed one of these lists, make the namenodes read it again.</p>
+        <p class="muted">After you change one of these lists, reload it on the namenodes.</p>
       </div>
       {LISTS.map(({ what, text }) => (
         <Button key={what} refusal={superuserOnly()} onClick={() => read(what, text)}>

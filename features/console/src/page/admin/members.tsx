@@ -6,7 +6,7 @@ interface MembersProps {
   readonly leader: string | null;
 }
 
-/** Who leads and who belongs to the group, and how both are changed. */
+/** The leader and members of the Raft group, with controls to change both. */
 export function Members({ members, leader }: MembersProps) {
   const buttons = (member: Namenode) => (
     <>
@@ -48,21 +48,21 @@ function askHandOver(to: string): void {
       body={{ to }}
       done={() => notify(`${to} is the leader now.`)}
     >
-      <p>Clients get no errors. Their calls wait for a moment.</p>
+      <p>Clients see no errors. Their requests are delayed briefly.</p>
     </ChangeDialog>,
   );
 }
 
 function askRemove({ name, url }: Namenode, leader: Namenode | undefined): void {
   const done = () => {
-    // The others do not answer pages of a namenode that is no longer one of them.
+    // The other namenodes refuse requests from the pages of a namenode that has been removed from the group.
     if (url === location.origin && leader?.url)
       location.assign(`${leader.url}/admin?${new URLSearchParams({ 'user.name': user.value })}`);
     else notify(`${name} is no longer a member.`);
   };
   showDialog(
     <ChangeDialog title={`Remove ${name}?`} action="Remove" path="/members" body={{ remove: name }} done={done}>
-      <p>The other members keep all data. Empty its directory before you start it again.</p>
+      <p>The other members keep all data. Empty the removed member's name directory before you start it again.</p>
     </ChangeDialog>,
   );
 }

@@ -6,7 +6,7 @@ import { Members } from './members.jsx';
 import { SafeMode } from './safe-mode.jsx';
 import { Settings } from './settings.jsx';
 
-/** What operators do and look up. */
+/** The administration page. */
 export function AdminPage() {
   const now = overview.value;
   return (

@@ -2,19 +2,23 @@ import type { Overview } from '../api/index.js';
 import { superuserOnly } from '../api/index.js';
 import { Button, ChangeDialog, notify, showDialog } from '../parts/index.js';
 
-/** Safe mode: everybody may read, nobody may change anything. */
+/** Safe mode, in which the namespace is read-only. */
 export function SafeMode({ state }: { readonly state: Overview['safeMode'] }) {
   const on = state !== null;
   const ask = () =>
     showDialog(
       <ChangeDialog
-        title={on ? 'Leave safe mode?' : 'Turn safe mode on?'}
-        action={on ? 'Leave it' : 'Turn it on'}
+        title={on ? 'Leave safe mode?' : 'Enter safe mode?'}
+        action={on ? 'Leave it' : 'Enter safe mode'}
         path="/safemode"
         body={{ on: !on }}
-        done={() => notify(on ? 'Files can be changed again.' : 'Safe mode is on.')}
+        done={() => notify(on ? 'The file system is writable again.' : 'Safe mode is on.')}
       >
-        <p>{on ? 'Files can be changed again at once.' : 'Nobody can write or delete until it is turned off.'}</p>
+        <p>
+          {on
+            ? 'The file system becomes writable immediately.'
+            : 'The file system is read-only until safe mode is turned off.'}
+        </p>
       </ChangeDialog>,
     );
   return (
@@ -22,11 +26,11 @@ export function SafeMode({ state }: { readonly state: Overview['safeMode'] }) {
       <div>
         <h2 id="safe-mode-title">Safe mode</h2>
         <p class={on ? 'level-warning' : 'muted'}>
-          {state?.text ?? 'It is off. While it is on everybody can read, and nobody can change anything.'}
+          {state?.text ?? 'Safe mode is off. In safe mode, the file system is read-only.'}
         </p>
       </div>
       <Button refusal={superuserOnly()} onClick={ask}>
-        {on ? 'Leave safe mode' : 'Turn it on'}
+        {on ? 'Leave safe mode' : 'Enter safe mode'}
       </Button>
     </section>
   );

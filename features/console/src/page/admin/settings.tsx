@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { getJson, type Setting } from '../api/index.js';
 import { counted, useAnswer } from '../parts/index.js';
 
-/** The settings that the asked namenode runs with, and where each comes from. */
+/** The effective settings of the current namenode, and the source of each. */
 export function Settings() {
   const [filter, setFilter] = useState('');
   const [all, setAll] = useState(false);
@@ -21,8 +21,8 @@ export function Settings() {
       <div class="toolbar settings-bar">
         <input
           type="search"
-          placeholder="Filter by name, value or meaning"
-          aria-label="Filter by name, value or meaning"
+          placeholder="Filter by name, value or description"
+          aria-label="Filter by name, value or description"
           value={filter}
           onInput={(event) => setFilter(event.currentTarget.value)}
         />

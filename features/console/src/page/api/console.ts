@@ -34,9 +34,9 @@ export async function change<T>(path: string, body: unknown, signal?: AbortSigna
   return (await answer.json()) as T;
 }
 
-/** What would go wrong if a change were made, in sentences. */
+/** The warnings of a dry run of a change. */
 export async function warningsOf(path: string, body: object): Promise<readonly string[]> {
-  return (await change<{ warnings?: readonly string[] }>(path, { ...body, ask: true })).warnings ?? [];
+  return (await change<{ warnings?: readonly string[] }>(path, { ...body, dryRun: true })).warnings ?? [];
 }
 
 /**

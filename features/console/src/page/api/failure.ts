@@ -1,4 +1,4 @@
-/** A refusal of the file system, with HDFS's name for it. */
+/** An error response from the namenode or a datanode, with the name of the HDFS exception. */
 export class Refusal extends Error {
   readonly exception: string;
   readonly status: number;
@@ -13,7 +13,7 @@ export class Refusal extends Error {
   }
 }
 
-/** Throws what an answer says went wrong. */
+/** Throws a Refusal if the response reports an error. */
 export async function refuseBad(answer: Response): Promise<void> {
   if (answer.ok) return;
   const text = await answer.text();
@@ -30,7 +30,7 @@ function remoteException(text: string): { exception: string; message: string } |
   }
 }
 
-/** What went wrong, for people. */
+/** The message to display for an error. */
 export function textOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

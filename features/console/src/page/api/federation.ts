@@ -2,7 +2,7 @@
 
 export interface Owner {
   readonly nameservice: string;
-  /** Its part of a directory's entries. */
+  /** The nameservice's share of the directory's entries. */
   readonly percent: number;
 }
 
@@ -54,7 +54,7 @@ export interface FederationAdvice {
 }
 
 export interface Federation {
-  /** Why the root group does not answer. */
+  /** Why the root group does not respond. */
   readonly problem: string | null;
   /** False unless the reader is a superuser. */
   readonly hasPaths: boolean;

@@ -3,12 +3,12 @@ import { signal } from '@preact/signals';
 const KEY = 'rfs.user';
 
 /**
- * Who the reader acts as, which every request says (`user.name`, as WebHDFS has it without security). Empty: the
- * namenode's own guest, who may look only.
+ * The user name that is sent with every request (`user.name`, as in WebHDFS without security). If empty, the namenode's
+ * read-only guest user applies.
  */
 export const user = signal(readUser());
 
-/** Acts as somebody else from now on, also after the page was closed. */
+/** Switches to another user. The choice persists after the page is closed. */
 export function actAs(name: string): void {
   user.value = name;
   localStorage.setItem(KEY, name);

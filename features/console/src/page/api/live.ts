@@ -3,23 +3,23 @@ import { goOn, knowNamenodes, origin } from './namenodes.js';
 import { credentialsFor, needsLogin } from './session.js';
 import type { Overview, Sample } from './shapes.js';
 
-/** How the cluster is, always the newest; undefined before the first answer. */
+/** The latest cluster overview; undefined before the first response. */
 export const overview = signal<Overview | undefined>(undefined);
 /** True with more than one nameservice. */
 export const isFederated = computed(() => typeof overview.value?.nameservice === 'string');
-/** True while no updates arrive, so that `overview` may no longer be true. */
+/** True while no updates arrive, so that `overview` may be stale. */
 export const outdated = signal(false);
 /** The newest measurement. */
 export const sample = signal<Sample | undefined>(undefined);
-/** Grows when a datanode came, went or changed its state. */
+/** Incremented when a datanode is added, is removed or changes state. */
 export const datanodeChanges = signal(0);
 
-/** Samples come every two seconds. A namenode that says nothing for so long hangs. */
+/** Samples arrive every two seconds. A namenode that is silent for this long is considered unresponsive. */
 const SILENCE_MS = 6000;
 const PAUSE_MS = 1000;
 const LONGEST_PAUSE_MS = 15_000;
 
-/** Listens to the namenode that is asked, whichever that is, as long as the page lives. */
+/** Subscribes to the updates of the current namenode, across failovers, for the lifetime of the page. */
 export function listen(): void {
   void readFirst();
   let pauseMs = PAUSE_MS;
@@ -38,7 +38,7 @@ export function listen(): void {
       outdated.value = true;
       events?.close();
       clearTimeout(timer);
-      // When it has gone for good this effect runs anew, with another one.
+      // If the namenode does not recover, this effect runs again with another namenode.
       void goOn(from).then(() => {
         if (events === undefined || origin.peek() !== from) return;
         timer = setTimeout(open, pauseMs);
@@ -71,10 +71,10 @@ export function listen(): void {
   });
 }
 
-/** The page's head has asked for this already, so that the answer is there when this code is. */
+/** The HTML head preloads this URL, so that the response is available when this code runs. */
 const FIRST = '/api/v1/overview';
 
-/** Shows the first answer while the events are still on their way, which also tell of its failure. */
+/** Fetches the first overview without waiting for the event stream. Failures are reported by the event stream. */
 async function readFirst(): Promise<void> {
   const answer = await fetch(FIRST).catch(() => undefined);
   if (answer?.ok !== true) return;

@@ -7,7 +7,7 @@ interface Me {
   readonly superuser: boolean;
 }
 
-/** The user as the namenode sees them; undefined until it has answered. Until then the page forbids nothing. */
+/** The user as the namenode sees them; undefined until it has responded. Until then the page forbids nothing. */
 export const me = signal<Me | undefined>(undefined);
 
 /** Keeps {@link me} up to date when the reader acts as another user. */
@@ -19,13 +19,13 @@ export function watchMe(): void {
       (found) => {
         if (user.peek() === asked) me.value = found;
       },
-      // The other requests of the page report it.
+      // Other requests of the page report the failure.
       () => undefined,
     );
   });
 }
 
-/** Why the user may not do what only superusers may; undefined for a superuser. */
+/** The reason to display on a disabled superuser-only control; undefined for a superuser. */
 export function superuserOnly(): string | undefined {
   const now = me.value;
   return now === undefined || now.superuser ? undefined : `Only a superuser may do this. You are ${now.user}.`;

@@ -1,38 +1,38 @@
 import { signal } from '@preact/signals';
 import { askForLogin, credentialsFor } from './session.js';
 
-/** What the reader is told about the connection; undefined: all is well. */
+/** The connection state that the page displays; undefined while the connection works. */
 export interface Connection {
-  /** The host and port of the namenode that stopped answering. */
+  /** The host and port of the namenode that stopped responding. */
   readonly lost: string;
-  /** The one that answers instead; undefined while one is looked for. */
+  /** The namenode that is used instead; undefined while the page searches for one. */
   readonly now: string | undefined;
-  /** All namenodes were asked, and none has answered. */
+  /** True if all namenodes were tried, and none has responded. */
   readonly none: boolean;
 }
 
-/** The origin of the namenode that is asked, such as `http://10.0.0.1:9870`. */
+/** The origin of the current namenode, such as `http://10.0.0.1:9870`. */
 export const origin = signal(location.origin);
 export const connection = signal<Connection | undefined>(undefined);
 
 let known: readonly string[] = [location.origin];
 let looking: Promise<void> | undefined;
 
-/** How long a namenode may take to show that it lives. */
+/** The timeout of a namenode liveness probe. */
 const ALIVE_MS = 1500;
 const PAUSE_MS = 500;
 const LOOK_AGAIN_MS = 3000;
 const MAX_TRIES = 5;
 
-/** Tells of the namenodes that there are, from the overview. */
+/** Records the origins of all namenodes, as listed in the overview, for failover. */
 export function knowNamenodes(origins: readonly string[]): void {
   known = [...new Set([location.origin, ...origins])];
 }
 
 /**
- * Asks the namenode. When it does not answer, the page says so and goes on with another one, which is asked again
- * only for what changes nothing.
- * @throws TypeError when nobody answered a request that may have changed something
+ * Sends a request to the current namenode. If it does not respond, the page displays a notice and fails over to another
+ * namenode. Only GET requests are retried.
+ * @throws Error if a request that may have changed something got no response
  */
 export async function ask(path: string, init: RequestInit = {}): Promise<Response> {
   for (let tries = 1; ; tries++) {
@@ -45,12 +45,12 @@ export async function ask(path: string, init: RequestInit = {}): Promise<Respons
       if (init.signal?.aborted || tries === MAX_TRIES) throw error;
       await goOn(asked);
       if ((init.method ?? 'GET') !== 'GET')
-        throw new Error('The namenode went away. Look whether the change was made.');
+        throw new Error('The connection to the namenode was lost. Check whether the change was applied.');
     }
   }
 }
 
-/** Looks for a namenode that answers, until there is one. */
+/** Searches for a responsive namenode until one is found. */
 export function goOn(lost: string): Promise<void> {
   if (origin.value !== lost) return Promise.resolve();
   looking ??= findNamenode(lost).finally(() => {
@@ -60,7 +60,7 @@ export function goOn(lost: string): Promise<void> {
 }
 
 async function findNamenode(lost: string): Promise<void> {
-  // A request may fail alone, as when a proxy closes an idle connection.
+  // A single request can fail while the namenode is live, for example when a proxy closes an idle connection.
   if (await lives(lost)) return;
   connection.value = { lost: hostOf(lost), now: undefined, none: false };
   for (;;) {
@@ -78,7 +78,7 @@ async function findNamenode(lost: string): Promise<void> {
   }
 }
 
-/** The reader need not be told any longer once the lost one is back; the page stays where it is. */
+/** Removes the notice when the lost namenode responds again. The page keeps using the current namenode. */
 async function waitFor(lost: string): Promise<void> {
   while (connection.value?.lost === hostOf(lost)) {
     if (await lives(lost)) connection.value = undefined;

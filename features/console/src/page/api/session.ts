@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { refuseBad } from './failure.js';
 
-/** The ways into a secure cluster that this page can offer. */
+/** The login methods that the console can offer for a secure cluster. */
 export interface LoginMethods {
   readonly kerberos: boolean;
   /** Why the last login at the provider has failed. */
@@ -11,13 +11,16 @@ export interface LoginMethods {
 
 /** Who has logged in, and how; undefined in an insecure cluster. */
 export const session = signal<{ readonly user: string; readonly authMethod: string } | undefined>(undefined);
-/** True when the namenode has asked for a login. */
+/** True if the namenode has required a login. */
 export const needsLogin = signal(false);
 
-/** Pages of other sites cannot send the second one. */
+/** Cross-site pages cannot send the second header, which prevents CSRF. */
 export const CHANGE_HEADERS = { 'Content-Type': 'application/json', 'X-XSRF-HEADER': '1' };
 
-/** Asks the namenode that has served this page who the reader is. Other requests tell when it does not answer. */
+/**
+ * Fetches the user's identity from the namenode that served this page. An unresponsive namenode is reported by other
+ * requests.
+ */
 export async function readSession(): Promise<void> {
   const answer = await fetch('/api/v1/me').catch(() => undefined);
   if (answer?.status === 401) needsLogin.value = true;
@@ -26,13 +29,16 @@ export async function readSession(): Promise<void> {
   if (me.authMethod !== 'SIMPLE') session.value = me;
 }
 
-/** Shows the login page of the namenode that has refused a request. Only that page can get a cookie of it. */
+/**
+ * Shows the login page of the namenode that has refused a request. Only a page from that namenode can obtain its
+ * session cookie.
+ */
 export function askForLogin(origin: string): void {
   if (origin === location.origin) needsLogin.value = true;
   else location.assign(origin + location.pathname);
 }
 
-/** Whether a request to a namenode takes the cookie of the login with it. */
+/** The fetch credentials mode for a namenode: whether requests include the session cookie. */
 export function credentialsFor(origin: string): RequestCredentials {
   return session.peek() === undefined || origin === location.origin ? 'same-origin' : 'include';
 }

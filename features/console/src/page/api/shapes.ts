@@ -2,7 +2,7 @@
 
 export type Level = 'ok' | 'healing' | 'warning' | 'danger';
 
-/** What a button of the overview does: a page to look at, or a request to send. */
+/** The action of a button on the overview page: a page to open, or a request to send. */
 export interface NextStep {
   readonly text: string;
   readonly page: string | null;
@@ -21,7 +21,7 @@ export interface Sentence {
   /** `{since}` stands for the time of `sinceMs`. */
   readonly text: string;
   readonly sinceMs: number | null;
-  /** Null for what is only a consequence of another sentence, or needs nothing. */
+  /** Null if the condition is a consequence of another reported condition, or needs no action. */
   readonly advice: Advice | null;
 }
 
@@ -34,7 +34,7 @@ export interface Namenode {
   readonly self: boolean;
   readonly rpc: string;
   readonly url: string | null;
-  /** Changes that it has not applied yet. */
+  /** The number of log entries that the member has not applied yet. */
   readonly lag: number | null;
   readonly fetchedPercent: number | null;
 }
@@ -47,7 +47,7 @@ export interface Overview {
   readonly startedMs: number;
   readonly answeredBy: string;
   readonly leader: string | null;
-  /** That of `namenodes`; null unless there are several. */
+  /** The nameservice that `namenodes` belong to; null without federation. */
   readonly nameservice: string | null;
   /** False when blocks may be missing that are not counted yet. */
   readonly blocksKnown: boolean;
@@ -114,7 +114,7 @@ export interface Overview {
   readonly safeMode: { readonly manual: boolean; readonly text: string } | null;
 }
 
-/** What is measured again and again; rates are per second. */
+/** The periodically sampled metrics; rates are per second. */
 export interface Measured {
   readonly operations: number;
   readonly bytesRead: number;
@@ -130,10 +130,10 @@ export interface Measured {
 
 export type Series = keyof Measured;
 
-/** One moment. */
+/** The metrics at one point in time. */
 export type Sample = { readonly atMs: number } & { readonly [Name in Series]: number | null };
 
-/** Many moments, oldest first. */
+/** Time series of the metrics, oldest value first. */
 export interface History {
   readonly stepMs: number;
   readonly startMs: number;
@@ -151,7 +151,7 @@ export interface Volume {
 }
 
 export interface Datanode {
-  /** How actions name it: address and port. */
+  /** The address and port, which identify the datanode in API actions. */
   readonly name: string;
   readonly id: string;
   readonly hostName: string;
@@ -200,7 +200,7 @@ export interface Balance {
 
 interface Sums {
   readonly lengthBytes: number | null;
-  /** All replicas counted. */
+  /** Includes all replicas. */
   readonly spaceBytes: number | null;
   readonly files: number | null;
   readonly directories: number | null;
@@ -215,7 +215,7 @@ export interface SpaceChild extends Sums {
   readonly rest?: Rest;
 }
 
-/** What is not listed one by one. */
+/** Totals of the entries that are not listed individually. */
 export interface Rest extends Sums {
   readonly count: number;
 }
@@ -269,10 +269,10 @@ export interface TimelineEvent {
   readonly user: string | null;
 }
 
-/** What a daemon says about itself. */
+/** The details that a daemon reports about itself. */
 export interface NodeDetails {
   readonly atMs: number;
-  /** Why it could not be asked. */
+  /** Why the node could not be queried. */
   readonly failure: string | null;
   readonly release: string | null;
   readonly startedMs: number | null;

@@ -19,7 +19,7 @@ export interface FileStatus {
   /** Of an erasure-coded file, or the one that new files get in a directory. */
   readonly ecPolicyObj?: EcPolicy;
   readonly aclBit?: true;
-  /** It is in an encryption zone. */
+  /** Set if the entry is in an encryption zone. */
   readonly encBit?: true;
   readonly snapshotEnabled?: true;
 }
@@ -34,7 +34,7 @@ interface EcPolicy {
 type Values = Readonly<Record<string, string | number | boolean | undefined>>;
 type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
 
-/** The address of an operation on a path, without the namenode. */
+/** The URL of a WebHDFS operation on a path, without the namenode's origin. */
 export function hdfsUrl(op: string, path: string, values: Values = {}): string {
   const query = new URLSearchParams({ op });
   if (user.value !== '') query.set('user.name', user.value);
@@ -42,13 +42,13 @@ export function hdfsUrl(op: string, path: string, values: Values = {}): string {
   return `/webhdfs/v1${encodePath(path)}?${query}`;
 }
 
-/** A path as it stands in an address. */
+/** Percent-encodes a path for use in a URL. */
 export function encodePath(path: string): string {
   return path.split('/').map(encodeURIComponent).join('/');
 }
 
 /**
- * Asks WebHDFS for an operation.
+ * Calls a WebHDFS operation.
  * @throws Refusal
  */
 export async function hdfs<T>(
@@ -87,14 +87,14 @@ async function readBatch(path: string, startAfter: string | undefined, signal: A
 }
 
 /**
- * The entries of a directory, a thousand at a time, as the namenode has them: by name. The next thousand are on their way
- * while the reader of these looks at the last ones.
+ * Lists a directory in name order, in batches of 1,000 entries. The next batch is prefetched while the caller processes
+ * the current one.
  */
 export async function* listDirectory(path: string, signal: AbortSignal): AsyncGenerator<readonly FileStatus[]> {
   let batch = await readBatch(path, undefined, signal);
   while (!batch.complete) {
     const next = readBatch(path, batch.page.at(-1)?.pathSuffix, signal);
-    // A reader who stops early never asks how it ended.
+    // A reader that stops early never awaits the result.
     next.catch(() => undefined);
     yield batch.page;
     batch = await next;
@@ -113,15 +113,15 @@ export async function exists(path: string): Promise<boolean> {
   }
 }
 
-/** Where the bytes of a file are read or written: the address of a datanode. */
+/** The datanode URL at which a file is read or written. */
 async function datanodeFor(method: Method, op: string, path: string, values: Values): Promise<string> {
   const { Location } = await hdfs<{ Location: string }>(method, op, path, { ...values, noredirect: true });
   return Location;
 }
 
 /**
- * Bytes of a file from `offset`; all of them without a length. The browser follows the namenode to a datanode by itself,
- * which costs half of what two questions of this page would.
+ * Reads bytes of a file from `offset`; to the end if there is no length. The browser follows the namenode's redirect
+ * itself, which costs half as much as two requests from this page.
  */
 export async function readBytes(
   path: string,
@@ -135,7 +135,7 @@ export async function readBytes(
 
 /**
  * All bytes from `offset` on, none at the end of the file. A namenode refuses an offset at the end, and does not know
- * how much has been written to an open file. A datanode does, so only the datanode is told the offset.
+ * how much has been written to an open file. A datanode does, so only the datanode gets the offset.
  */
 export async function readGrowing(path: string, offset: number, signal: AbortSignal): Promise<Response> {
   const location = new URL(await datanodeFor('GET', 'OPEN', path, {}));
@@ -146,8 +146,8 @@ export async function readGrowing(path: string, offset: number, signal: AbortSig
 }
 
 /**
- * Writes a file, and says how far it is.
- * @param body without a type, since datanodes allow only plain requests from other pages
+ * Writes a file, and reports the progress.
+ * @param body has no content type, because datanodes allow only simple cross-origin requests
  * @throws Refusal
  */
 export async function writeFile(
@@ -160,7 +160,7 @@ export async function writeFile(
   const request = new XMLHttpRequest();
   const done = new Promise<Response>((resolve, reject) => {
     request.onload = () => resolve(new Response(request.responseText || null, { status: request.status }));
-    request.onerror = () => reject(new Error('The datanode stopped answering.'));
+    request.onerror = () => reject(new Error('The datanode stopped responding.'));
     request.onabort = () => reject(new DOMException('Stopped', 'AbortError'));
   });
   request.upload.onprogress = (event) => options.sent(event.loaded);

@@ -1,6 +1,6 @@
 import { clusterState, LevelPicture, route, sentenceText } from '../parts/index.js';
 
-/** The state of the cluster in one line: the worst that is known, and its cause. The overview says it at length. */
+/** The cluster's health in one line: the most severe condition and its cause. The overview page has the details. */
 export function HealthBar() {
   const state = clusterState.value;
   if (route.value === '/') return null;

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { type LoginMethods, logIn, loginMethods, textOf } from '../api/index.js';
 
-/** What a secure cluster shows to somebody whom it does not know. */
+/** The page that a secure cluster shows to an unauthenticated user. */
 export function LoginPage() {
   const [methods, setMethods] = useState<LoginMethods>();
   const [token, setToken] = useState('');
@@ -19,7 +19,7 @@ export function LoginPage() {
     <main id="main" class="login">
       <form onSubmit={submit}>
         <h1>Log in to rfs</h1>
-        <p>The cluster at {location.host} is closed.</p>
+        <p>The cluster at {location.host} requires authentication.</p>
         {failure !== undefined && (
           <p class="failure" role="alert">
             {failure}
@@ -32,8 +32,8 @@ export function LoginPage() {
         )}
         {methods?.kerberos && (
           <p>
-            Your browser has sent no Kerberos ticket. Run <code>kinit</code>, let the browser use Kerberos for{' '}
-            {location.hostname}, and load this page again.
+            Your browser did not send a Kerberos ticket. Run <code>kinit</code>, let the browser use Kerberos for{' '}
+            {location.hostname}, and reload this page.
           </p>
         )}
         <label>
@@ -49,8 +49,8 @@ export function LoginPage() {
           Log in with the token
         </button>
         <p>
-          An administrator makes one with <code>rfs token create USER</code>, and <code>rfs token show --url</code>{' '}
-          prints it.
+          An administrator creates a token with <code>rfs token create USER</code>, and{' '}
+          <code>rfs token show --url</code> prints it.
         </p>
       </form>
     </main>

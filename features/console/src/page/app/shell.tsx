@@ -34,12 +34,12 @@ const PAGES = [
   { path: '/admin', text: 'Administration', Icon: Settings },
 ];
 
-/** What stands around every page. */
+/** The layout that surrounds every page. */
 export function Shell({ children }: { readonly children: ComponentChildren }) {
   return (
     <>
       <a class="skip" href="#main">
-        To the content
+        Skip to content
       </a>
       <nav class="side" aria-label="Pages">
         <a class="brand" href="/">
@@ -52,7 +52,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
           </a>
         ))}
         <div class="side-end">
-          <span class="asked" title="The namenode that this page asks">
+          <span class="asked" title="The namenode that serves this page">
             {new URL(origin.value).host}
           </span>
           <UserButton />
@@ -76,7 +76,7 @@ function ConnectionBar() {
   const before = useRef(state);
   useEffect(() => {
     if (state === undefined && before.current !== undefined)
-      notify(`The namenode ${before.current.lost} answers again.`);
+      notify(`The namenode ${before.current.lost} is responding again.`);
     before.current = state;
   }, [state]);
   if (state === undefined) return <div role="alert" />;
@@ -84,15 +84,15 @@ function ConnectionBar() {
   if (none) {
     return (
       <div role="alert" class="connection lost">
-        No namenode answers. This page asks them again and again.
+        No namenode responds. Retrying…
       </div>
     );
   }
   return (
     <div role="alert" class={now === undefined ? 'connection lost' : 'connection'}>
       {now === undefined
-        ? `The namenode ${lost} does not answer. Looking for another one…`
-        : `The namenode ${lost} does not answer. This page goes on with ${now}.`}
+        ? `The namenode ${lost} does not respond. Trying another namenode…`
+        : `The namenode ${lost} does not respond. This page now uses ${now}.`}
     </div>
   );
 }

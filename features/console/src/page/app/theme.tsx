@@ -12,7 +12,7 @@ theme.subscribe((chosen) => {
   document.documentElement.dataset.theme = chosen;
 });
 
-/** Goes through the system's theme, dark and light. */
+/** A button that cycles through the system, dark and light themes. */
 export function ThemeSwitch() {
   const Picture = PICTURES[theme.value];
   const next = THEMES[theme.value];

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { actAs, logOut, origin, session, user } from '../api/index.js';
 import { Dialog, showDialog } from '../parts/index.js';
 
-/** Shows who the reader acts as, and changes it. */
+/** Shows the current user, and allows switching to another. */
 export function UserButton() {
   const me = session.value;
   const name = me?.user ?? (user.value || 'guest');
@@ -23,7 +23,7 @@ function LogoutDialog({ user, authMethod }: NonNullable<typeof session.value>) {
     <Dialog title={`Logged in as ${user}`} action="Log out" run={() => logOut(origin.value)}>
       <p>
         {isAutomatic
-          ? 'Your browser logs in again by itself, as long as it has its ticket or certificate.'
+          ? 'Your browser logs in again automatically while it has a ticket or certificate.'
           : 'This ends the login in this browser. Your tokens and your session at the provider stay valid.'}
       </p>
     </Dialog>
@@ -33,8 +33,8 @@ function LogoutDialog({ user, authMethod }: NonNullable<typeof session.value>) {
 function UserDialog() {
   const [name, setName] = useState(user.value);
   return (
-    <Dialog title="Act as another user" action="Go on" run={async () => actAs(name.trim())}>
-      <p>As with every client of HDFS without Kerberos, the file system believes the name. A guest may only look.</p>
+    <Dialog title="Act as another user" action="Continue" run={async () => actAs(name.trim())}>
+      <p>As in HDFS without Kerberos, the user name is not authenticated. A guest has read-only access.</p>
       <label>
         User
         <input value={name} autocomplete="username" onInput={(event) => setName(event.currentTarget.value)} />

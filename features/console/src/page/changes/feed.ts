@@ -5,7 +5,7 @@ import { openEvents, origin, user } from '../api/index.js';
 export interface Change {
   readonly index: number;
   readonly type: string;
-  /** Null if something came from a place that the user may not see. */
+  /** Null if the entry came from a path that the user may not see. */
   readonly path: string | null;
   readonly time: number;
   readonly [field: string]: unknown;
@@ -14,7 +14,7 @@ export interface Change {
 export interface Feed {
   /** The newest first. */
   readonly changes: readonly Change[];
-  /** With those that are no longer kept. */
+  /** The number of changes received, including those dropped from `changes`. */
   readonly count: number;
   readonly state: 'connecting' | 'live' | 'refused';
 }
@@ -22,7 +22,7 @@ export interface Feed {
 const KEPT = 200;
 const SHOW_EVERY_MS = 250;
 
-/** The changes below a path from now on. At another namenode, it goes on after the last one. */
+/** The changes below a path from now on. After a failover, the feed resumes after the last received change. */
 export function useFeed(path: string): Feed {
   const [feed, setFeed] = useState<Feed>({ changes: [], count: 0, state: 'connecting' });
   const last = useRef<string | undefined>(undefined);

@@ -8,10 +8,10 @@ const READ_EVERY_MS = 3000;
 const STATES = {
   connecting: 'Connecting…',
   live: 'Live',
-  refused: 'The namenode has refused the feed. Load the page again',
+  refused: 'The namenode rejected the change feed request. Reload the page',
 };
 
-/** What is being written below a path, and what changes there. */
+/** The page of open files and live namespace changes below a path. */
 export function ChangesPage() {
   const path = parameters.value.get('path') || '/';
   const submit = (event: Event) => {
@@ -105,6 +105,6 @@ function rowOf({ index: _, position: _position, time, type, path, ...fields }: C
     if (name === 'length' || name === 'blockSize') return `${name} ${sizeText(value as number)}`;
     return `${name} ${typeof value === 'object' ? JSON.stringify(value) : value}`;
   });
-  const place = path === null ? 'a place that you may not see' : type === 'delete' ? path : <FileLink path={path} />;
+  const place = path === null ? 'a path that you cannot access' : type === 'delete' ? path : <FileLink path={path} />;
   return [new Date(time).toTimeString().slice(0, 8), type, place, details.join(', ')];
 }

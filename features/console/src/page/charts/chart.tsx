@@ -8,24 +8,24 @@ export interface ChartKind {
   /** The text of each line, by the name of its series. */
   readonly lines: Readonly<Record<string, string>>;
   readonly write: (value: number) => string;
-  /** What may lie between two lines of the grid; any round number when it is left out. */
+  /** The allowed intervals between grid lines; by default any round number. */
   readonly steps?: readonly number[];
 }
 
 const HEIGHT_PX = 170;
 /** Round numbers of bytes are powers of two. */
 export const BYTE_STEPS = Array.from({ length: 63 }, (_value, power) => 2 ** power);
-/** 1, 2, 5, 10, ...: there is no half a file. */
+/** Integer grid intervals (1, 2, 5, 10, ...), for counts. */
 export const WHOLE_STEPS = Array.from({ length: 15 }, (_value, power) =>
   [1, 2, 5].map((digit) => digit * 10 ** power),
 ).flat();
 const AXIS_PX = 72;
-/** A young cluster's first values are not stretched any further. */
+/** The minimum span of the time axis, so that the first samples of a new cluster are not stretched across it. */
 const MIN_S = 300;
-/** The pointer stands at the same time in all charts. */
+/** The key that synchronizes the cursor across all charts. */
 const TOGETHER = 'overview';
 
-/** Lines over time; the values at the pointer, or else the newest, stand above them as text. */
+/** A time series chart. The values at the cursor, or else the latest values, are shown above it. */
 export function Chart({ kind, data }: { readonly kind: ChartKind; readonly data: Measurements }) {
   const { title, lines, write } = kind;
   const [pointed, setPointed] = useState<number>();
@@ -45,7 +45,7 @@ export function Chart({ kind, data }: { readonly kind: ChartKind; readonly data:
     draw();
     const sizes = new ResizeObserver(() => chart.current?.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
     sizes.observe(element);
-    // The colours are painted, so another theme means another painting.
+    // Colours are drawn into the canvas, so a theme change requires a redraw.
     const themes = new MutationObserver(draw);
     themes.observe(document.documentElement, { attributeFilter: ['data-theme'] });
     const system = matchMedia('(prefers-color-scheme: dark)');
@@ -126,7 +126,7 @@ function optionsFor(
   };
 }
 
-/** The values without a neighbour, which no line shows. */
+/** The indexes of isolated values, which need a dot because no line segment shows them. */
 function alone(chart: uPlot, line: number): number[] {
   const values = chart.data[line] ?? [];
   const lacks = (at: number) => values[at] === null || values[at] === undefined;
@@ -141,7 +141,7 @@ function timeTexts(_chart: uPlot, seconds: readonly number[]): string[] {
   });
 }
 
-/** A canvas knows no `light-dark()`: the browser says which colour it means here. */
+/** Resolves a CSS colour for an element, because a canvas does not support `light-dark()`. */
 function paintable(element: HTMLElement, value: string): string {
   const probe = document.createElement('span');
   probe.style.color = value;

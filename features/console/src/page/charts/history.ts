@@ -7,7 +7,7 @@ export type Range = 'hour' | 'day' | 'month';
 const POINTS = 360;
 const READ_EVERY_MS = 60_000;
 
-/** What was measured, which grows while the page is open; undefined before the first answer. */
+/** The metrics history, extended with new samples while the page is open; undefined before the first response. */
 export function useHistory(range: Range): Measurements | undefined {
   const [found, setFound] = useState<Measurements & { readonly range: Range }>();
   useEffect(() => {
@@ -16,7 +16,7 @@ export function useHistory(range: Range): Measurements | undefined {
       const history = await getJson<History>(`/history?range=${range}&points=${POINTS}`);
       if (current) setFound({ ...measurements(history), range });
     };
-    // The charts stay as they are; that the namenode does not answer is said above the page.
+    // The charts keep their data. The banner above the page reports the unresponsive namenode.
     const attempt = () => void read().catch(() => undefined);
     attempt();
     const timer = setInterval(attempt, READ_EVERY_MS);

@@ -8,7 +8,7 @@ export interface Measurements {
 
 const HOUR_S = 3600;
 
-/** What the API says, with the time of each value, from the first one that there is. */
+/** Converts the API's history to timestamped series, starting at the first available value. */
 export function measurements({ startMs, stepMs, series }: History): Measurements {
   const columns = Object.values(series);
   const times = (columns[0] ?? []).map((_value, index) => (startMs + index * stepMs) / 1000);
@@ -17,7 +17,7 @@ export function measurements({ startMs, stepMs, series }: History): Measurements
   return { times: first === -1 ? [] : times.slice(first), series: Object.fromEntries(since) };
 }
 
-/** Adds a moment and drops what is older than an hour. */
+/** Appends a sample, and drops samples older than an hour. */
 export function append(before: Measurements, newest: Sample): Measurements {
   const time = newest.atMs / 1000;
   if (time <= (before.times.at(-1) ?? 0)) return before;

@@ -4,7 +4,7 @@ import { later, useAnswer, useTicks } from '../parts/index.js';
 import { type Range, useHistory } from './history.js';
 import { type Measurements, measurements } from './measurements.js';
 
-/** The code that draws comes while the measurements are asked for. */
+/** The chart code is loaded while the measurements are fetched. */
 const Charts = later(async () => (await import('./grid.jsx')).Charts);
 
 const NODE_READ_EVERY_MS = 10_000;

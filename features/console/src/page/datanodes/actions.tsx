@@ -9,17 +9,19 @@ const TEXTS: Record<Action, { readonly button: string; readonly title: string; r
   decommission: {
     button: 'Decommission',
     title: 'Decommission',
-    what: 'All blocks are copied elsewhere first. Then it may be switched off for good.',
+    what: 'All blocks are re-replicated first. The datanode can then be shut down permanently.',
   },
   maintenance: {
     button: 'Maintenance',
     title: 'Maintenance of',
-    what: 'Its blocks stay there. Only blocks without another replica are copied first. Then you may switch it off for a while.',
+    what:
+      'The replicas stay on the datanode. Only blocks without another replica are copied first. The datanode can ' +
+      'then be shut down temporarily.',
   },
   recommission: {
     button: 'Back into service',
     title: 'Back into service:',
-    what: 'It is used like any other again.',
+    what: 'The datanode serves reads and writes again.',
   },
 };
 
@@ -28,7 +30,7 @@ interface ActionsProps {
   readonly done: () => void;
 }
 
-/** What can be done with the chosen datanodes. */
+/** The actions for the selected datanodes. */
 export function ChosenActions({ nodes, done }: ActionsProps) {
   if (nodes.length === 0)
     return <span class="muted">Select datanodes to decommission them, or to put them back in service.</span>;
@@ -52,7 +54,7 @@ export function ChosenActions({ nodes, done }: ActionsProps) {
 
 const HOUR_MS = 3_600_000;
 
-/** Host and port: one host may have several. */
+/** A datanode's host name and port, because one host may run several datanodes. */
 function placeOf({ hostName, name }: Datanode): string {
   return hostName + name.slice(name.lastIndexOf(':'));
 }
@@ -69,7 +71,7 @@ function ActionDialog({ action, nodes, done }: ActionsProps & { readonly action:
       <p>{what}</p>
       {action === 'maintenance' && (
         <label>
-          Hours, or nothing for as long as it takes
+          Duration in hours (empty for no limit)
           <input type="number" min={1} value={hours} onInput={(event) => setHours(event.currentTarget.value)} />
         </label>
       )}

@@ -4,7 +4,7 @@ import { durationText, SmallForm, sizeText, useAnswer, useTicks } from '../parts
 
 const READ_EVERY_MS = 5000;
 
-/** How evenly the datanodes are filled, and the run that evens them out. */
+/** The spread of disk usage across datanodes, and the balancer's controls. */
 export function BalanceSection() {
   const [asked, setAsked] = useState(0);
   const [threshold, setThreshold] = useState('10');

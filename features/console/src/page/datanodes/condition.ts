@@ -3,7 +3,7 @@ import { counted, durationText, momentText } from '../parts/index.js';
 
 export type Health = 'fine' | 'slow' | 'dead' | 'leaving' | 'away';
 
-/** What stands out about a datanode: the worst first. */
+/** A datanode's health: its most severe condition. */
 export function healthOf({ state, admin, slow, full, failedVolumes }: Datanode): Health {
   const out = admin === 'decommissioned' || admin === 'in-maintenance';
   if (state === 'dead') return out ? 'away' : 'dead';
@@ -12,7 +12,7 @@ export function healthOf({ state, admin, slow, full, failedVolumes }: Datanode):
   return state === 'stale' || slow !== null || full || failedVolumes > 0 ? 'slow' : 'fine';
 }
 
-/** How a datanode is, in a few words. */
+/** A short description of a datanode's state. */
 export function conditionText(node: Datanode, nowMs: number): string {
   const { state, admin, slow, failedVolumes, leavingServiceStatus: leaving, maintenanceUntilMs: until } = node;
   const words: string[] = [];
@@ -22,8 +22,8 @@ export function conditionText(node: Datanode, nowMs: number): string {
   const isLeaving = admin === 'decommissioning' || admin === 'entering-maintenance';
   if (isLeaving && leaving !== null) {
     const left = leaving.leftMs === null ? '' : `, ${durationText(leaving.leftMs)} left`;
-    if (leaving.blocksLeft === 0) words.push('leaves once its blocks are checked');
-    else words.push(`${counted(leaving.blocksLeft, 'block')} to copy before it may go${left}`);
+    if (leaving.blocksLeft === 0) words.push('waiting for its blocks to be checked');
+    else words.push(`${counted(leaving.blocksLeft, 'block')} left to re-replicate${left}`);
   } else if (isLeaving) words.push(admin.replace('-', ' '));
   if (state === 'dead') words.push(`dead, last contact ${durationText(nowMs - node.lastContactAtMs)} ago`);
   else if (slow !== null) words.push(slow.replace(/\.$/, ''));

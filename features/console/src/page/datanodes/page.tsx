@@ -8,10 +8,10 @@ import { RackMap } from './rack-map.jsx';
 import { NodeTable } from './table.jsx';
 
 const READ_EVERY_MS = 5000;
-/** Fewer can be taken in without a map. */
+/** The minimum number of datanodes for which the rack map is shown. */
 const MAP_FROM = 8;
 
-/** All datanodes: how full, how busy, how well, and what can be done with them. */
+/** The datanodes page: usage, load, health and admin actions. */
 export function DatanodesPage() {
   const [asked, setAsked] = useState(0);
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
@@ -64,9 +64,11 @@ function FirstOne() {
   return (
     <section class="first-one" aria-labelledby="first-title">
       <h2 id="first-title">Start the first datanode</h2>
-      <p>Files need datanodes: they keep the blocks. On each machine that is to be one, run</p>
+      <p>Datanodes store the blocks of files. On each storage machine, run</p>
       <Command text="HADOOP_CONF_DIR=/etc/rfs rfs datanode" />
-      <p>with this cluster's core-site.xml and hdfs-site.xml in that directory. It shows up here within seconds.</p>
+      <p>
+        with this cluster's core-site.xml and hdfs-site.xml in that directory. The datanode appears here within seconds.
+      </p>
     </section>
   );
 }

@@ -4,11 +4,11 @@ import { conditionText, healthOf } from './condition.js';
 interface RackMapProps {
   readonly nodes: readonly Datanode[];
   readonly nowMs: number;
-  /** Shows only what has a text in its name. */
+  /** Filters the datanodes by a substring of their name. */
   readonly find: (text: string) => void;
 }
 
-/** Every datanode as a small column that is as full as it is, by rack: the odd ones can be seen at a glance. */
+/** Draws each datanode as a small usage bar, grouped by rack, so that outliers stand out. */
 export function RackMap({ nodes, nowMs, find }: RackMapProps) {
   const racks = new Map<string, Datanode[]>();
   for (const node of nodes) racks.set(node.rack, [...(racks.get(node.rack) ?? []), node]);

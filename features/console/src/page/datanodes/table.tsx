@@ -31,7 +31,7 @@ interface TableProps {
   readonly choose: (names: ReadonlySet<string>) => void;
 }
 
-/** The datanodes, those that are not well first. */
+/** The table of datanodes, unhealthy ones first. */
 export function NodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
   const [order, setOrder] = useState({ column: 1, down: false });
   const by = COLUMNS[order.column]?.by as Column['by'];

@@ -3,7 +3,7 @@ import { parentOf, Section, SmallForm, useAnswer } from '../parts/index.js';
 import type { SectionProps } from './props.js';
 import { readXAttrs, writeXAttr } from './xattrs.js';
 
-/** It has the settings of `rfs storage` as JSON (docs/guides/data/storage.md). */
+/** The extended attribute that holds the settings of `rfs storage` as JSON (docs/guides/data/storage.md). */
 const XATTR = 'user.rfs.storage';
 
 /** A field that is left out is inherited. */
@@ -61,7 +61,7 @@ export function Compression({ path, status, refusals, changed }: SectionProps) {
       <SmallForm action="Save" disabled={own === undefined || isSame} refusal={refusals.write} run={save}>
         {choice('Codec', 'compression', { lz4: 'lz4', none: 'none' })}
         {choice('Deduplication', 'dedup', { on: true, off: false })}
-        <p class="muted">Datanodes rewrite the replicas in the background. Clients notice nothing.</p>
+        <p class="muted">Datanodes rewrite the replicas in the background. This is transparent to clients.</p>
       </SmallForm>
     </Section>
   );

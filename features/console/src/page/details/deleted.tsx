@@ -97,7 +97,7 @@ function Undelete({ directory, entry, changed }: UndeleteProps) {
   };
   return (
     <Dialog title={`Undelete ${nameOf(entry.path)}?`} action="Undelete" run={run}>
-      <p>Nothing is overwritten. If the name is taken now, give another one.</p>
+      <p>Nothing is overwritten. If the name is in use, enter another one.</p>
       <input aria-label="Name" value={name} onInput={(event) => setName(event.currentTarget.value)} />
     </Dialog>
   );

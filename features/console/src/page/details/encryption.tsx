@@ -28,15 +28,15 @@ export function Encryption({ path, status, refusals, changed }: SectionProps) {
   return (
     <Section title="Encryption" summary={zone === null ? 'none' : zone && `key ${zone.keyName}`}>
       {failure !== undefined && <p class="failure">{failure}</p>}
-      {zone === null && <p>It is not in an encryption zone.</p>}
+      {zone === null && <p>Not in an encryption zone.</p>}
       {zone && (
         <p>
-          It is in the encryption zone <FileLink path={zone.path} />.
+          In the encryption zone <FileLink path={zone.path} />.
         </p>
       )}
       {status.type === 'DIRECTORY' && zone?.path !== path && (
         <SmallForm
-          action="Make it a zone"
+          action="Create encryption zone"
           disabled={keyName === ''}
           refusal={refusals.administer ?? (status.childrenNum > 0 ? NOT_EMPTY : undefined)}
           run={create}

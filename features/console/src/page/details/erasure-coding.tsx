@@ -61,5 +61,5 @@ export function ErasureCoding({ path, status, refusals, changed }: SectionProps)
 
 function costText({ numDataUnits: data, numParityUnits: parity }: PolicyInfo['policy']): string {
   const factor = Number(((data + parity) / data).toFixed(2));
-  return `It takes ${factor} times the size, needs ${data + parity} datanodes, and survives the loss of ${parity}.`;
+  return `Uses ${factor} times the file size, needs ${data + parity} datanodes, and tolerates the loss of ${parity}.`;
 }

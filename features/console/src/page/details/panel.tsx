@@ -35,13 +35,13 @@ interface Summary {
 
 export interface PanelProps {
   readonly path: string;
-  /** Read anew when this grows. */
+  /** A change counter. The details are fetched again when it increases. */
   readonly changes: number;
   readonly changed: () => void;
   readonly close: () => void;
 }
 
-/** Everything that is known of a file or directory, and can be changed about it. */
+/** The panel that shows and edits the attributes of a file or directory. */
 export function DetailsPanel({ path, changes, changed, close }: PanelProps) {
   const found = useAnswer(() => statusOf(path), [path, changes]);
   const refusals = useRefusals(path, changes);
@@ -63,7 +63,8 @@ export function DetailsPanel({ path, changes, changed, close }: PanelProps) {
 
 function Sections(props: SectionProps) {
   const { path, status } = props;
-  // It is refused if there is a directory below that the user may not read. The other sections do not need it.
+  // The content summary is denied if there is a directory below that the user may not read. The other sections do not
+  // need it.
   const { value, failure } = useAnswer(
     () => hdfs<{ ContentSummary: Summary }>('GET', 'GETCONTENTSUMMARY', path),
     [path, status],

@@ -1,11 +1,11 @@
 import type { FileStatus } from '../api/index.js';
 import type { Refusals } from '../parts/index.js';
 
-/** What every section is told. */
+/** The properties that every section receives. */
 export interface SectionProps {
   readonly path: string;
   readonly status: FileStatus;
   readonly refusals: Refusals;
-  /** Tells that something was changed. */
+  /** Called after the section has changed the file or directory. */
   readonly changed: () => void;
 }

@@ -13,13 +13,13 @@ interface QuotaProps extends SectionProps {
   };
 }
 
-/** What HDFS says where there is no limit, and takes for "take it away". */
+/** The HDFS value for "no quota". Setting it clears the quota. */
 const NONE = -1;
 
-/** The root directory always has a quota of names. Its highest value, 2^63 - 1, means that there is no limit. */
+/** The root directory always has a name quota. Its highest value, 2^63 - 1, means that there is no limit. */
 const HIGHEST_QUOTA = 2 ** 63;
 
-/** How many names and bytes a directory may have, and has. */
+/** A directory's name and space quotas, and their usage. */
 export function Quotas({ path, summary, refusals, changed }: QuotaProps) {
   const { spaceQuota, spaceConsumed, fileCount, directoryCount } = summary;
   const quota = summary.quota >= HIGHEST_QUOTA ? NONE : summary.quota;
@@ -28,7 +28,7 @@ export function Quotas({ path, summary, refusals, changed }: QuotaProps) {
   const oldSpace = spaceQuota === NONE ? '' : sizeText(spaceQuota);
   const [space, setSpace] = useState(oldSpace);
   const save = async () => {
-    // Only what was written anew is sent: the text is rounded, and the root's quota cannot be taken away.
+    // Send only edited values: the displayed text is rounded, and the root's quota cannot be cleared.
     const storagespacequota = space === oldSpace ? undefined : space.trim() === '' ? NONE : parseSize(space);
     const namespacequota = names === oldNames ? undefined : names.trim() === '' ? NONE : Number(names);
     await hdfs('PUT', 'SETQUOTA', path, { namespacequota, storagespacequota });
@@ -51,7 +51,7 @@ export function Quotas({ path, summary, refusals, changed }: QuotaProps) {
         run={save}
       >
         <label>
-          Most files and directories
+          Name quota (files and directories)
           <input
             type="number"
             min={1}
@@ -61,7 +61,7 @@ export function Quotas({ path, summary, refusals, changed }: QuotaProps) {
           />
         </label>
         <label>
-          Most space on disks, all replicas counted
+          Space quota (including all replicas)
           <input
             placeholder="no limit, or 10 TiB"
             value={space}

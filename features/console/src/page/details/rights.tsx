@@ -74,8 +74,8 @@ export function Rights({ path, status, refusals, changed }: SectionProps) {
         {isDirectory && (
           // biome-ignore lint/a11y/noLabelWithoutControl: the box stands in it
           <label class="check">
-            {box(STICKY, 'Only owners delete')}
-            Only owners may delete what is in it
+            {box(STICKY, 'Sticky bit')}
+            Sticky bit: only owners can delete entries
           </label>
         )}
       </SmallForm>

@@ -70,14 +70,14 @@ export function Snapshots({ path, status, refusals, changed }: SectionProps) {
       <SmallForm action="Take a snapshot" refusal={refusals.own} run={take}>
         <input
           aria-label="Name of the snapshot"
-          placeholder="Name, or none"
+          placeholder="Name (optional)"
           value={name}
           onInput={(event) => setName(event.currentTarget.value)}
         />
       </SmallForm>
       {all.length === 0 && (
         <Button refusal={refusals.administer} onClick={() => attempt(forbid)}>
-          Allow no more snapshots
+          Disallow snapshots
         </Button>
       )}
     </Section>
@@ -97,7 +97,7 @@ function DeleteSnapshot({ path, name, changed }: DeleteProps) {
   };
   return (
     <Dialog title={`Delete the snapshot ${name}?`} action="Delete permanently" danger run={run}>
-      <p>What only this snapshot still has of {path} is lost: files that were deleted or changed since.</p>
+      <p>The data that only this snapshot retains of {path} is lost: files that were deleted or changed since.</p>
     </Dialog>
   );
 }

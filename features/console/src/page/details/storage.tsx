@@ -8,7 +8,7 @@ interface Policy {
   readonly storageTypes: readonly string[];
 }
 
-/** How many replicas there are to be, and on which kinds of storage. */
+/** The replication factor and the storage policy. */
 export function Storage({ path, status, refusals, changed }: SectionProps) {
   const isReplicated = status.type === 'FILE' && status.ecPolicyObj === undefined;
   const found = useAnswer(async () => {

@@ -16,7 +16,7 @@ export function UserAccess({ path }: SectionProps) {
     setAnswer({ ...(await getJson<Explained>(`/access?${new URLSearchParams({ user, path })}`)), path, user });
   };
   return (
-    <Section title="Who may do what" summary="">
+    <Section title="Effective permissions" summary="">
       <SmallForm action="Check access" disabled={user === ''} run={check}>
         <label>
           Check for

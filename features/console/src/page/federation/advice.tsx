@@ -2,9 +2,9 @@ import { change, type Federation, type FederationAdvice, superuserOnly } from '.
 import { Button, counted, Dialog, showDialog } from '../parts/index.js';
 
 const ACTS: Readonly<Record<string, string>> = {
-  never: 'The controller only advises.',
-  members: 'The controller gives out spares by itself, and only advises about directories.',
-  always: 'The controller follows its advice by itself.',
+  never: 'The controller only gives advice.',
+  members: 'The controller assigns spares automatically, and only gives advice about directories.',
+  always: 'The controller applies its advice automatically.',
 };
 
 interface AdviceProps {
@@ -12,7 +12,7 @@ interface AdviceProps {
   readonly changed: () => void;
 }
 
-/** What the controller would do. */
+/** The controller's recommendations. */
 export function AdviceSection({ controller: { acts, advice, spares }, changed }: AdviceProps) {
   const ask = ({ id, action, reason }: FederationAdvice) =>
     showDialog(
@@ -40,10 +40,10 @@ export function AdviceSection({ controller: { acts, advice, spares }, changed }:
         </ul>
       )}
       <p class="muted">
-        {advice.length === 0 && 'There is none now. '}
+        {advice.length === 0 && 'There is no advice at present. '}
         {ACTS[acts]}{' '}
         {spares.length === 0
-          ? 'No spare waits.'
+          ? 'No spare is available.'
           : `${counted(spares.length, 'spare waits', 'spares wait')}: ${spares.join(', ')}.`}
       </p>
     </section>

@@ -7,7 +7,7 @@ interface MountPointsProps {
   readonly askMove: (path: string) => void;
 }
 
-/** Who has the entries of each mount point. Everything else belongs to the owner of the entry above it. */
+/** The nameservices that own each mount point. Any other path belongs to the owner of its parent. */
 export function MountPoints({ federation, askMove }: MountPointsProps) {
   return (
     <section aria-labelledby="mount-points-title">

@@ -3,9 +3,9 @@ import { change, type Federation } from '../api/index.js';
 import { Dialog } from '../parts/index.js';
 
 const EFFECTS = {
-  move: 'Mount points below it stay where they are.',
-  spread: 'Its entries are divided by the hash of their names. Then it cannot have quotas or snapshots.',
-  merge: 'It and all mount points below it go to the owner of its parent.',
+  move: 'Mount points below the directory do not move.',
+  spread: 'The entries are distributed by the hash of their names. A spread directory cannot have quotas or snapshots.',
+  merge: 'The directory and all mount points below it move to the nameservice that owns its parent.',
 };
 
 interface MoveDialogProps {
@@ -14,7 +14,7 @@ interface MoveDialogProps {
   readonly done: () => void;
 }
 
-/** Asks which directory shall go where. */
+/** Prompts for the directory to move and its destination. */
 export function MoveDialog({ federation: { nameservices, mountPoints }, path: given, done }: MoveDialogProps) {
   const [path, setPath] = useState(given);
   const owner = mountPoints.find((each) => each.path === (given || '/'))?.owners[0]?.nameservice;
@@ -28,7 +28,7 @@ export function MoveDialog({ federation: { nameservices, mountPoints }, path: gi
         <input value={path} placeholder="/warehouse" onInput={(event) => setPath(event.currentTarget.value)} />
       </label>
       <label>
-        Where to
+        Destination
         <select value={choice} onChange={(event) => setChoice(event.currentTarget.value)}>
           {nameservices.map(({ name }) => (
             <option key={name} value={`move ${name}`}>
@@ -39,7 +39,7 @@ export function MoveDialog({ federation: { nameservices, mountPoints }, path: gi
           <option value="merge">Merge into its parent</option>
         </select>
       </label>
-      <p class="muted">{EFFECTS[kind]} Clients go on using it, and no block is copied.</p>
+      <p class="muted">{EFFECTS[kind]} The directory stays available, and no block is copied.</p>
     </Dialog>
   );
 }

@@ -6,7 +6,7 @@ interface MovesProps {
   readonly changed: () => void;
 }
 
-/** The moves that run or wait, and then those that have ended, the newest first. */
+/** The moves that run or wait, and then those that have ended, newest first. */
 export function Moves({ moves, changed }: MovesProps) {
   const askCancel = ({ id, path }: Move) =>
     showDialog(
@@ -15,7 +15,7 @@ export function Moves({ moves, changed }: MovesProps) {
         action="Stop the move"
         run={() => change('/federation/cancel', { id }).then(changed)}
       >
-        <p>What has changed its owner so far stays where it is. Nothing is lost.</p>
+        <p>Entries that have already moved stay at the destination. No data is lost.</p>
       </Dialog>,
     );
   const ended = moves.filter(({ endedMs }) => endedMs !== null).reverse();
@@ -65,11 +65,11 @@ function stateText({ state, entries, frozenMs, acceptedMs, endedMs }: Move): str
   const amount = counted(entries, 'entry', 'entries');
   switch (state) {
     case 'waiting':
-      return 'Waits for its turn';
+      return 'Queued';
     case 'running':
       return `${amount} copied`;
     case 'done':
-      return `${amount} in ${durationText(Math.max(1000, (endedMs ?? 0) - acceptedMs))}. Calls waited for at most ${frozenMs}\u00a0ms.`;
+      return `${amount} in ${durationText(Math.max(1000, (endedMs ?? 0) - acceptedMs))}. Requests were blocked for at most ${frozenMs}\u00a0ms.`;
     case 'cancelled':
       return 'Cancelled';
     case 'failed':

@@ -7,8 +7,8 @@ const MOST = 0.9;
 const ROLES: Readonly<Record<NameserviceMember['role'], string>> = {
   leader: 'leads',
   follower: 'standby',
-  journal: 'keeps the journal',
-  reader: 'answers reads',
+  journal: 'journal node',
+  reader: 'serves reads',
   learner: 'catches up',
   unknown: '',
 };
@@ -74,7 +74,7 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
   );
 }
 
-/** Without the directories that only lead to another subtree. */
+/** Omits the directories that are only ancestors of another listed subtree. */
 function telling(subtrees: Nameservice['subtrees']): Nameservice['subtrees'] {
   return subtrees.filter(
     (outer) =>

@@ -9,7 +9,7 @@ import { NameserviceCard } from './nameservice.jsx';
 
 const READ_EVERY_MS = 2000;
 
-/** Which nameservice has which subtree, how loaded they are, and what moves. */
+/** The federation page: subtree ownership, the load of each nameservice, and subtree moves. */
 export function FederationPage() {
   const [changes, setChanges] = useState(0);
   const changed = () => setChanges((before) => before + 1);
@@ -28,7 +28,7 @@ export function FederationPage() {
       {now !== undefined && (
         <>
           {now.problem !== null && (
-            <p class="failure">{now.problem}. What you see is from this namenode's copy of the mount table.</p>
+            <p class="failure">{now.problem}. This page shows this namenode's copy of the mount table.</p>
           )}
           {now.controller !== null && <AdviceSection controller={now.controller} changed={changed} />}
           <section aria-labelledby="nameservices-title">

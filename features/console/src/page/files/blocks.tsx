@@ -15,7 +15,7 @@ interface LocatedBlock {
   readonly locations: readonly Location[];
 }
 
-/** A file of more blocks is drawn as far as this. */
+/** The maximum number of blocks drawn for a file. */
 const SHOWN_BLOCKS = 300;
 
 /** Which datanodes have which block of a file, by rack. */
@@ -74,7 +74,9 @@ export function Blocks({ path, status }: { readonly path: string; readonly statu
   );
 }
 
-/** How many locations a block needs to be read, and how many it should have. A short group has no empty units. */
+/**
+ * How many locations a block needs to be read, and how many it should have. A short group has no empty internal blocks.
+ */
 function needsOf({ block }: LocatedBlock, { replication, ecPolicyObj: policy }: FileStatus) {
   if (policy === undefined) return { minimum: 1, wanted: replication };
   const minimum = Math.min(policy.numDataUnits, Math.ceil(block.numBytes / policy.cellSize));
@@ -90,13 +92,13 @@ function verdictOn(blocks: readonly LocatedBlock[], status: FileStatus): string 
   const lost = blocks.filter((block) => isLost(block, status)).length;
   const lacking = blocks.filter((block) => block.locations.length < needsOf(block, status).wanted).length;
   if (status.ecPolicyObj !== undefined) {
-    if (lost > 0) return `${counted(lost, 'block group')} with too few units to be read.`;
-    if (lacking > 0) return `${counted(lacking, 'block group')} without all units.`;
+    if (lost > 0) return `${counted(lost, 'block group')} with too few internal blocks to be read.`;
+    if (lacking > 0) return `${counted(lacking, 'block group')} with missing internal blocks.`;
     return `The policy is ${status.ecPolicyObj.name}.`;
   }
   if (lost > 0) return `${counted(lost, 'block')} without a good replica.`;
   if (lacking > 0) return `${counted(lacking, 'block')} with fewer than ${status.replication} replicas.`;
-  return overview.value?.blocksKnown ? 'All replicas are there.' : 'It is not known whether all replicas are there.';
+  return overview.value?.blocksKnown ? 'Fully replicated.' : 'The replication state is unknown.';
 }
 
 interface BlockRowProps {

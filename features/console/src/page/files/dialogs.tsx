@@ -41,7 +41,7 @@ export function askRename(path: string, then = filesChanged): void {
   );
 }
 
-/** Asks into which directory entries are to go. */
+/** Prompts for the directory into which entries are moved. */
 export function askMove(paths: readonly string[], from: string, then = filesChanged): void {
   showDialog(
     <NameDialog
@@ -58,7 +58,7 @@ export function askMove(paths: readonly string[], from: string, then = filesChan
   );
 }
 
-/** Asks where the copy of a file or directory is to lie. */
+/** Prompts for the destination of a copy of a file or directory. */
 export function askCopy(path: string, status: FileStatus): void {
   showDialog(
     <NameDialog
@@ -71,7 +71,7 @@ export function askCopy(path: string, status: FileStatus): void {
   );
 }
 
-/** Asks into which directory copies of entries are to go. */
+/** Prompts for the directory into which entries are copied. */
 export function askCopyAll(from: string, entries: readonly FileStatus[]): void {
   showDialog(
     <NameDialog
@@ -110,7 +110,7 @@ function NameDialog({ title, label, action, initial, run }: NameDialogProps) {
   );
 }
 
-/** Says what would go, then moves it into the trash or deletes it for ever. */
+/** Shows what would be deleted, then moves it to the trash or deletes it permanently. */
 export function askDelete(directory: string, entries: readonly FileStatus[], then = filesChanged): void {
   const paths = entries.map((entry) => join(directory, entry.pathSuffix));
   showDialog(<DeleteDialog paths={paths} entries={entries} then={then} />);
@@ -123,12 +123,12 @@ interface Summary {
   readonly spaceConsumed: number;
 }
 
-/** More would take long to count one by one. */
+/** The maximum number of entries whose sizes are fetched, because each needs a request. */
 const MAX_COUNTED = 200;
 
 interface DeleteProps {
   readonly paths: readonly string[];
-  /** What the listing says of them. */
+  /** The statuses of the entries, from the directory listing. */
   readonly entries: readonly FileStatus[];
   readonly then: () => void;
 }
@@ -158,7 +158,7 @@ function DeleteDialog({ paths, entries, then }: DeleteProps) {
       for (const [at, from] of moved) await putBack(at, from);
       filesChanged();
     };
-    notify(`Moved ${whatOf(paths)} to the trash.`, { text: 'Put back', run: undo });
+    notify(`Moved ${whatOf(paths)} to the trash.`, { text: 'Restore', run: undo });
   };
   return (
     <Dialog
@@ -167,10 +167,10 @@ function DeleteDialog({ paths, entries, then }: DeleteProps) {
       danger
       run={run}
     >
-      <p>{lost === undefined ? 'Counting what it contains…' : lost}</p>
+      <p>{lost === undefined ? 'Counting the contents…' : lost}</p>
       <label class="check">
         <input type="checkbox" checked={forever} onChange={(event) => setForever(event.currentTarget.checked)} />
-        Delete permanently, not into the trash
+        Delete permanently (skip the trash)
       </label>
     </Dialog>
   );
@@ -181,7 +181,7 @@ function listedText(entries: readonly FileStatus[]): string {
   const directories = entries.length - files.length;
   const size = sizeText(files.reduce((sum, { length }) => sum + length, 0));
   const within =
-    directories === 0 ? '' : `, and ${counted(directories, 'directory', 'directories')} with all that is in them`;
+    directories === 0 ? '' : `, and ${counted(directories, 'directory', 'directories')} with their contents`;
   return `${counted(files.length, 'file')}, ${size}${within}.`;
 }
 

@@ -26,9 +26,9 @@ import { originOf, putBack, trashDirectory } from './trash.js';
 interface DirectoryProps {
   readonly path: string;
   readonly listing: Listing;
-  /** Tells which entry the reader has chosen, when it is a single one. */
+  /** Called with the selected path if exactly one entry is selected. */
   readonly pointTo: (path: string | undefined) => void;
-  /** Shows what is known of an entry, or of the directory itself. */
+  /** Opens the details panel for an entry, or for the directory itself. */
   readonly showDetails: (path: string) => void;
 }
 
@@ -47,7 +47,7 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
   const only = chosen.length === 1 ? join(path, (chosen[0] as FileStatus).pathSuffix) : undefined;
   useEffect(() => pointTo(only), [only, pointTo]);
   const filterBox = useRef<HTMLInputElement>(null);
-  // The filter was meant for the directory that the reader has left.
+  // Clear the filter when the user navigates to another directory.
   useEffect(() => setFilter(''), [path]);
 
   const act = (key: string): boolean => {
@@ -70,8 +70,8 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
         <input
           ref={filterBox}
           type="search"
-          placeholder="Filter, or a path to go to"
-          aria-label="Filter, or a path to go to"
+          placeholder="Filter, or enter a path"
+          aria-label="Filter, or enter a path"
           value={filter}
           onInput={(event) => setFilter(event.currentTarget.value)}
           onKeyDown={(event) => {
@@ -104,7 +104,7 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
       )}
       {complete && failure === undefined && entries.length === 0 && (
         <p class="empty">
-          Nothing is here yet.{refusals.create === undefined && ' Drop files or directories to upload them.'}
+          This directory is empty.{refusals.create === undefined && ' Drop files or directories to upload them.'}
         </p>
       )}
       {entries.length > 0 && (
@@ -167,7 +167,7 @@ interface ChosenProps extends ActionProps, Pick<DirectoryProps, 'showDetails'> {
 function ChosenActions({ path, chosen, refusal, showDetails }: ChosenProps) {
   const only = chosen.length === 1 ? chosen[0] : undefined;
   const first = join(path, (chosen[0] as FileStatus).pathSuffix);
-  // Only made when it is needed: there may be many.
+  // Computed lazily, because the selection may be large.
   const paths = () => chosen.map((entry) => join(path, entry.pathSuffix));
   const more: MenuItem[] = [{ text: 'Move…', refusal, run: () => askMove(paths(), path) }];
   if (only !== undefined) {
@@ -179,13 +179,13 @@ function ChosenActions({ path, chosen, refusal, showDetails }: ChosenProps) {
     attempt(async () => {
       for (const each of paths()) await putBack(each);
       filesChanged();
-      notify('It is back where it was.');
+      notify('Restored to the original location.');
     });
   return (
     <>
       {originOf(first) !== undefined && (
         <Button refusal={refusal} onClick={back}>
-          Put back
+          Restore
         </Button>
       )}
       <button

@@ -19,7 +19,7 @@ const VIEWS = ['Content', 'Blocks'] as const;
 export function FileView({ path, status }: FileProps) {
   const [view, setView] = useState<(typeof VIEWS)[number]>('Content');
   const directory = parentOf(path);
-  // What is moved or deleted is no longer at this address.
+  // After a move or delete, the file's URL is invalid, so navigate to its parent.
   const leave = () => navigate(`/files${encodePath(directory)}`, true);
   const unreadable = useRefusals(path, status).read;
   const refusal = useRefusals(directory, status).remove([status]);
@@ -40,7 +40,7 @@ export function FileView({ path, status }: FileProps) {
         </div>
         {origin !== undefined && (
           <Button refusal={refusal} onClick={() => attempt(back)}>
-            Put back
+            Restore
           </Button>
         )}
         <Button refusal={unreadable} onClick={() => downloadFile(path)}>

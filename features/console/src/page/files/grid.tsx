@@ -9,7 +9,7 @@ import type { SizedEntry } from './sizes.js';
 
 const ROW_PX = 32;
 const ICON_PX = 16;
-/** Made once: a row of a long directory costs half as much to draw. */
+/** Created once, which halves the rendering cost of a row. */
 const ICONS = {
   DIRECTORY: <Folder size={ICON_PX} class="directory" aria-label="Directory" />,
   SYMLINK: <Link size={ICON_PX} aria-label="Link" />,
@@ -31,11 +31,11 @@ interface GridProps {
   readonly order: Order;
   readonly selection: Selection;
   readonly reorder: (order: Order) => void;
-  /** Keys that mean an action on what is chosen; true when one was taken. */
+  /** Handles a keyboard shortcut for the selection. Returns true if the key was handled. */
   readonly act: (key: string) => boolean;
 }
 
-/** The entries of a directory as a table of any length, of which only what can be seen is drawn. */
+/** The entries of a directory as a virtualized table: only the visible rows are rendered. */
 export function Grid({ path, rows, order, selection, reorder, act }: GridProps) {
   const { scroller, first, end, show } = useVisibleRows(rows.length, ROW_PX, ROW_PX);
   const { active } = selection;

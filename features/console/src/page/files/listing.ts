@@ -5,16 +5,16 @@ import { type Order, ordered } from './order.js';
 
 const changes = signal(0);
 
-/** Tells open directories that something in the file system has changed. */
+/** Makes the displayed directory listings reload after a change to the file system. */
 export function filesChanged(): void {
   changes.value++;
 }
 
-/** Many files may arrive in a second, and each change reads the open directory anew. */
+/** The minimum interval between listing reloads during transfers, which may complete many files per second. */
 const ARRIVALS_EVERY_MS = 1000;
 let notificationPending = false;
 
-/** Tells open directories, once for many files, that a transfer has brought one. */
+/** Schedules a throttled reload of the displayed listings after a transfer has created a file. */
 export function fileArrived(): void {
   if (notificationPending) return;
   notificationPending = true;
@@ -24,7 +24,7 @@ export function fileArrived(): void {
   }, ARRIVALS_EVERY_MS);
 }
 
-/** The number that grows with each change made by this page, for what has to be read again. */
+/** A counter of the changes made from this page, used to trigger reloads. */
 export function changesSoFar(): number {
   return changes.value;
 }
@@ -36,7 +36,7 @@ export interface Listing {
 }
 
 const NOTHING: Listing = { entries: [], complete: false, failure: undefined };
-/** A long directory is shown anew this often while it comes: what can be seen is there with the first thousand. */
+/** The interval between renders while a large listing loads. The first 1,000 entries already fill the screen. */
 const SHOW_EVERY_MS = 400;
 
 /** The entries of a directory: the first thousand at once, the others as they come. */
@@ -47,7 +47,7 @@ export function useListing(path: string): Listing {
     const stop = new AbortController();
     load(path, stop.signal, (update) => {
       if (stop.signal.aborted) return;
-      // What is there stays until all of the new state has come.
+      // During a reload, keep the old listing until the new one is complete.
       setListing((before) => {
         const again = before.path === path && before.complete && !update.complete;
         return again ? before : { ...update, path };
@@ -74,7 +74,7 @@ async function load(path: string, signal: AbortSignal, show: (listing: Listing) 
   }
 }
 
-/** The entries that the filter lets through, in order; directories stand before files, as by name. */
+/** The entries that match the filter, sorted, with directories before files. */
 export function useOrdered(entries: readonly FileStatus[], filter: string, order: Order): readonly FileStatus[] {
   return useMemo(() => ordered(entries, filter, order), [entries, filter, order]);
 }

@@ -8,8 +8,8 @@ export interface Order {
 }
 
 /**
- * The entries that the filter lets through, in order; directories stand before files. The namenode's own order, by name, is
- * kept where it is asked for: it costs nothing.
+ * The entries that match the filter, sorted, with directories before files. Sorting by name reuses the namenode's
+ * order.
  */
 export function ordered(entries: readonly FileStatus[], filter: string, { key, down }: Order): readonly FileStatus[] {
   const fits = matcher(filter);

@@ -7,17 +7,18 @@ import { DirectoryView } from './directory.jsx';
 import { FileView } from './file.jsx';
 import { changesSoFar, filesChanged, useListing } from './listing.js';
 
-/** The page of a path: a directory or a file, and beside it what is known of it. */
+/** The page of a directory or file, with the details panel beside it. */
 export function FilesPage() {
   const path = pathOf('/files');
   const changes = changesSoFar();
   const { value: status, failure } = useAnswer(() => statusOf(path), [path, changes]);
-  // Most places are directories, so the entries are asked for before it is known. A file's only entry has no name.
+  // Most paths are directories, so the listing is requested before the type is known. The listing of a file has one
+  // entry without a name.
   const listing = useListing(path);
   const isDirectory = status?.type === 'DIRECTORY' || Boolean(listing.entries[0]?.pathSuffix);
   const [open, setOpen] = useState(false);
   const [entry, setEntry] = useState<{ readonly page: string; readonly path: string }>();
-  // An entry's details go when the reader goes elsewhere; the panel stays and shows the new place.
+  // After navigation, the panel stays open and shows the new path instead of the selected entry.
   const shown = entry?.page === path ? entry.path : path;
   const pointTo = useCallback(
     (to: string | undefined) => setEntry(to === undefined ? to : { page: path, path: to }),

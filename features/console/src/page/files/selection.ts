@@ -5,9 +5,11 @@ export interface Selection {
   readonly names: ReadonlySet<string>;
   /** The row that the keyboard acts on. */
   readonly active: number;
-  /** Makes a row the only one chosen, or with `extend` all from the last one on, or with `toggle` adds or drops it. */
+  /**
+   * Selects only this row. `extend` selects the range from the last selected row, and `toggle` adds or removes the row.
+   */
   choose(row: number, how?: 'alone' | 'extend' | 'toggle'): void;
-  /** Goes to a row without choosing it. */
+  /** Moves the keyboard focus to a row without selecting it. */
   goTo(row: number): void;
   all(): void;
   clear(): void;
@@ -15,7 +17,7 @@ export interface Selection {
 
 const NOBODY: ReadonlySet<string> = new Set();
 
-/** Which entries of a directory are chosen. */
+/** The selection state of a directory listing. */
 export function useSelection(path: string, rows: readonly FileStatus[]): Selection {
   const [names, setNames] = useState(NOBODY);
   const [active, setActive] = useState(0);
@@ -25,7 +27,7 @@ export function useSelection(path: string, rows: readonly FileStatus[]): Selecti
     setActive(0);
     setAnchor(0);
   }, [path]);
-  // What has gone, or is hidden by the filter, is no longer chosen: nothing happens to what cannot be seen.
+  // Deselect entries that were removed or are hidden by the filter, so that no action affects an invisible entry.
   useEffect(() => {
     setNames((before) => {
       if (before.size === 0) return before;

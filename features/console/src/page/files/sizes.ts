@@ -3,7 +3,7 @@ import { type FileStatus, getJson, type Space, user } from '../api/index.js';
 import { useAnswer } from '../parts/index.js';
 import { changesSoFar } from './listing.js';
 
-/** The most that the namenode lists. */
+/** The maximum number of largest entries that the namenode returns. */
 const LARGEST = '1000';
 
 /** An entry whose `length` is that of all files below it, if it is a directory and `isSummed`. */
@@ -16,7 +16,7 @@ export interface SizedEntry extends FileStatus {
  * are not among the largest entries.
  */
 export function useDirectorySizes(path: string, entries: readonly FileStatus[]): readonly SizedEntry[] {
-  // The list of snapshots is no directory.
+  // `.snapshot` is not a real directory.
   const isWanted = !path.endsWith('/.snapshot') && entries.some(({ type }) => type === 'DIRECTORY');
   const { value: space } = useAnswer(
     async () => (isWanted ? getJson<Space>(`/space?${new URLSearchParams({ path, top: LARGEST })}`) : undefined),

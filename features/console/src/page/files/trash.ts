@@ -1,20 +1,20 @@
 import { exists, hdfs } from '../api/index.js';
 import { nameOf, parentOf } from '../parts/index.js';
 
-/** A path within somebody's trash: what lies behind `Current` or a checkpoint is where it came from. */
+/** A path in a user's trash. The text after `Current` or a trash checkpoint is the original path. */
 const IN_TRASH = /^.*\/\.Trash\/(?:Current|\d{10,})(\/.+)$/;
 const PRIVATE = '700';
 
-/** Renames, and throws where HDFS only says that it did not. */
+/** Renames a path. Throws if HDFS returns false. */
 export async function move(from: string, to: string): Promise<void> {
   const { boolean } = await hdfs<{ boolean: boolean }>('PUT', 'RENAME', from, { destination: to });
   if (!boolean)
-    throw new Error(`${from} could not become ${to}: something is there already, or its directory is missing.`);
+    throw new Error(`Cannot rename ${from} to ${to}: the destination exists, or its parent directory is missing.`);
 }
 
 /**
  * Moves a path into its user's trash, as Hadoop's shell does (TrashPolicyDefault.moveToTrash).
- * @returns where it lies now
+ * @returns the new path in the trash
  */
 export async function moveToTrash(path: string): Promise<string> {
   let target = `${await currentTrash(path)}${path}`;
@@ -24,7 +24,7 @@ export async function moveToTrash(path: string): Promise<string> {
   return target;
 }
 
-/** The directory in which lies what the user deleted last; undefined when the trash is empty. */
+/** The trash directory with the user's most recent deletions; undefined if the trash is empty. */
 export async function trashDirectory(): Promise<string | undefined> {
   const directory = await currentTrash('/');
   return (await exists(directory)) ? directory : undefined;
@@ -36,15 +36,15 @@ async function currentTrash(path: string): Promise<string> {
   return `${root}/Current`;
 }
 
-/** Where something in the trash came from; undefined for what is not in it. */
+/** The original path of an entry in the trash; undefined for a path outside the trash. */
 export function originOf(path: string): string | undefined {
   return IN_TRASH.exec(path)?.[1];
 }
 
-/** Brings something back to where it came from, and makes the directory anew when that has gone as well. */
+/** Restores an entry from the trash, and recreates its parent directory if necessary. */
 export async function putBack(path: string, to = originOf(path)): Promise<void> {
   if (to === undefined) throw new Error(`${nameOf(path)} is not in the trash.`);
-  if (await exists(to)) throw new Error(`There is something at ${to} again. Rename it first.`);
+  if (await exists(to)) throw new Error(`${to} already exists. Rename it first.`);
   await hdfs('PUT', 'MKDIRS', parentOf(to));
   await move(path, to);
 }

@@ -4,7 +4,7 @@ import { getJson, superuserOnly } from '../api/index.js';
 import { attempt, Button, timeText } from '../parts/index.js';
 import { saveBlob } from '../transfers/index.js';
 
-/** Saves what somebody who helps needs to know about the cluster, and about this node in any case. */
+/** Downloads a support bundle for the cluster, which always includes this node. */
 export function BundleButton({ node = '' }: { readonly node?: string }) {
   const [busy, setBusy] = useState(false);
   const save = async () => {
@@ -14,9 +14,9 @@ export function BundleButton({ node = '' }: { readonly node?: string }) {
     saveBlob(new Blob([JSON.stringify(bundle, null, 1)], { type: 'application/json' }), name);
   };
   return (
-    <Button refusal={busy ? 'The nodes are being asked.' : superuserOnly()} onClick={() => attempt(save)}>
+    <Button refusal={busy ? 'Collecting data from the nodes.' : superuserOnly()} onClick={() => attempt(save)}>
       <Download size={16} aria-hidden="true" />
-      {busy ? 'Asking the nodes…' : 'Save a support bundle'}
+      {busy ? 'Collecting data…' : 'Save a support bundle'}
     </Button>
   );
 }

@@ -72,7 +72,7 @@ function MemberFacts({ member, term }: { readonly member: Namenode; readonly ter
         </span>
       </Fact>
       <Fact name="Raft term">{countText(term)}</Fact>
-      <Fact name="Behind the leader">{member.lag === null ? null : counted(member.lag, 'entry', 'entries')}</Fact>
+      <Fact name="Lag behind the leader">{member.lag === null ? null : counted(member.lag, 'entry', 'entries')}</Fact>
       <Fact name="RPC address">{member.rpc}</Fact>
     </>
   );

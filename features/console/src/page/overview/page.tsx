@@ -7,10 +7,10 @@ import { StateSentence } from './sentence.jsx';
 
 const YEAR_MS = 365 * 86_400_000;
 
-/** The first page: how the cluster is, and how it has been. */
+/** The start page: the cluster's current state and its history. */
 export function OverviewPage() {
   const now = overview.value;
-  if (now === undefined) return <p class="empty">Asking the namenode…</p>;
+  if (now === undefined) return <p class="empty">Loading…</p>;
   const allWell = now.namenodes.every(({ state }) => state !== 'unreachable') && now.leader !== null;
   const state = clusterState.value ?? now.state;
   const isOk = now.state.level === 'ok';
@@ -96,7 +96,7 @@ function forecastText(forecast: Overview['forecast']): string {
   const { bytesPerDay, basisMs, fullInMs } = forecast;
   if (fullInMs === null) return `The data has not grown in the last ${durationText(basisMs)}.`;
   const when = fullInMs > YEAR_MS ? 'more than a year' : `about ${durationText(fullInMs)}`;
-  return `Full in ${when}, at the ${sizeText(bytesPerDay)} a day of the last ${durationText(basisMs)}.`;
+  return `Full in ${when}, at the growth rate of ${sizeText(bytesPerDay)} per day over the last ${durationText(basisMs)}.`;
 }
 
 function datanodesText({ live, stale, dead }: Overview['counts']['datanodes']): string {
@@ -107,8 +107,8 @@ function datanodesText({ live, stale, dead }: Overview['counts']['datanodes']): 
 
 function blocksText({ blocksMissing, blocksUnderReplicated }: Overview['counts'], known: boolean): string {
   if (blocksMissing > 0) return `${countText(blocksMissing)} without a replica`;
-  if (!known) return 'state not known';
-  return blocksUnderReplicated === 0 ? 'all copied' : `${countText(blocksUnderReplicated)} to be copied`;
+  if (!known) return 'state unknown';
+  return blocksUnderReplicated === 0 ? 'all copied' : `${countText(blocksUnderReplicated)} under-replicated`;
 }
 
 interface FigureProps {

@@ -3,7 +3,7 @@ import { Fragment } from 'preact';
 import { change, type NextStep, type Overview, superuserOnly } from '../api/index.js';
 import { attempt, Button, LevelPicture, NextStepText, navigate, sentenceText } from '../parts/index.js';
 
-/** How things are, in a sentence that a tired person understands, and the next step as a button. */
+/** One cluster condition as a plain sentence, with a button for the recommended action. */
 export function StateSentence({
   state,
   tolerance,
@@ -11,7 +11,7 @@ export function StateSentence({
   const [first, ...others] = state.sentences;
   const advice = state.sentences.find((sentence) => sentence.advice !== null)?.advice;
   return (
-    <section class="state" aria-label="How things are" role="status">
+    <section class="state" aria-label="Cluster status" role="status">
       <LevelPicture level={first?.level ?? state.level} size={28} />
       <h1>{first === undefined ? state.text : sentenceText(first)}</h1>
       {others.map((sentence) => (

@@ -2,14 +2,14 @@ import { useEffect, useState } from 'preact/hooks';
 import { textOf } from '../api/index.js';
 
 interface Answer<T> {
-  /** The last answer; it stays while the same thing is asked again. */
+  /** The last response. It is kept while the same request is repeated. */
   readonly value: T | undefined;
   readonly failure: string | undefined;
 }
 
 /**
- * Asks when the page appears, and again whenever something in `about` changes.
- * @param about the first entry says what is asked about: when it changes, the old answer goes at once
+ * Sends a request when the component is mounted, and again whenever an item of `about` changes.
+ * @param about the first item identifies the subject: when it changes, the old response is discarded immediately
  */
 export function useAnswer<T>(question: () => Promise<T>, about: readonly unknown[]): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T> & { readonly about: unknown }>();

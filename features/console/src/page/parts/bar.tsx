@@ -2,11 +2,11 @@ interface BarProps {
   /** 0 to 1. */
   readonly share: number;
   readonly label?: string;
-  /** True for a part of a whole, of which no size is too much. */
+  /** True if the bar shows a share of a total, so that a high value is not a warning. */
   readonly part?: boolean;
 }
 
-/** How full something is; nearly full ones are orange. */
+/** A usage bar, which turns orange when nearly full. */
 export function Bar({ share, label, part = false }: BarProps) {
   const percent = Math.round(100 * Math.min(1, Math.max(0, share)));
   return (

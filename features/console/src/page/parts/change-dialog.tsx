@@ -6,14 +6,14 @@ import { Dialog } from './dialog.jsx';
 interface ChangeDialogProps {
   readonly title: string;
   readonly action: string;
-  /** Where the request goes below /api/v1. */
+  /** The request path, relative to /api/v1. */
   readonly path: string;
   readonly body: object;
   readonly done: () => void;
   readonly children: ComponentChildren;
 }
 
-/** Asks before a change of the cluster, and says what the namenode thinks would go wrong. */
+/** A confirmation dialog for a change of the cluster, with the namenode's warnings. */
 export function ChangeDialog({ title, action, path, body, done, children }: ChangeDialogProps) {
   const { value: warnings = [], failure } = useAnswer(() => warningsOf(path, body), [path]);
   const run = async () => {

@@ -1,16 +1,16 @@
 import { encodePath } from '../api/index.js';
 import { route } from './router.js';
 
-/** The path of the file system that an address of a page means. */
+/** The file system path in a page's URL. */
 export function pathOf(page: string): string {
   return decodeURIComponent(route.value.slice(page.length)).replace(/\/+$/, '') || '/';
 }
 
-/** A path as the heading of a page, each part of which leads to its directory. */
+/** Breadcrumbs: a path as the page heading, with each component linked to its directory. */
 export function Crumbs({ path, page }: { readonly path: string; readonly page: string }) {
   const parts = path.split('/').filter((part) => part !== '');
   return (
-    <nav class="crumbs" aria-label="Where this is">
+    <nav class="crumbs" aria-label="Breadcrumb">
       <h1>
         <a href={`${page}/`} aria-label="The root directory" aria-current={parts.length === 0 ? 'page' : undefined}>
           /

@@ -8,7 +8,7 @@ interface DataTableProps {
   readonly rows: readonly (readonly ComponentChildren[])[];
 }
 
-/** Rows of values beneath names that stand still; it scrolls both ways. Numbers are aligned right. */
+/** A scrollable table with a fixed header. Numbers are right-aligned. */
 export function DataTable({ label, columns, rows }: DataTableProps) {
   const classes = columns.map((_, at) => (isNumeric(rows.map((row) => row[at])) ? 'number' : undefined));
   return (

@@ -22,16 +22,16 @@ export function DialogHost() {
 interface DialogProps {
   readonly title: string;
   readonly children: ComponentChildren;
-  /** What the button says that does it. */
+  /** The label of the confirm button. */
   readonly action: string;
-  /** It destroys something. */
+  /** True for a destructive action. */
   readonly danger?: boolean;
   readonly disabled?: boolean;
-  /** Does it; what it throws is shown, and the dialog stays. */
+  /** Performs the action. If it throws, the error is shown and the dialog stays open. */
   readonly run: () => Promise<unknown> | undefined;
 }
 
-/** A question with one action. Escape and Cancel change nothing. */
+/** A dialog with one action. Escape and Cancel change nothing. */
 export function Dialog({ title, children, action, danger, disabled, run }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
   const id = useId();
@@ -69,7 +69,7 @@ export function Dialog({ title, children, action, danger, disabled, run }: Dialo
             Cancel
           </button>
           <button type="submit" class={danger ? 'danger' : 'primary'} disabled={busy || disabled}>
-            {busy ? 'One moment…' : action}
+            {busy ? 'Loading…' : action}
           </button>
         </div>
       </form>

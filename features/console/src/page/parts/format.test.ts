@@ -8,7 +8,7 @@ test('sizes are read as they are written', () => {
   }
   assert.equal(parseSize('10g'), 10 * 1024 ** 3);
   assert.equal(parseSize('4096'), 4096);
-  assert.throws(() => parseSize('much'), /is no size/);
+  assert.throws(() => parseSize('much'), /is not a valid size/);
 });
 
 test('permissions are written as ls does', () => {

@@ -10,7 +10,7 @@ export function sizeText(bytes: number | null): string {
   return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${UNITS[unit]}`;
 }
 
-/** "1,204" of a whole number. `Intl` would say the same, but takes tens of milliseconds to begin. */
+/** Formats an integer as "1,204". Avoids `Intl`, which takes tens of milliseconds to initialize. */
 export function countText(count: number | null): string {
   return count === null ? '–' : String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }
@@ -19,7 +19,7 @@ export function countText(count: number | null): string {
 export function shortCount(count: number): string {
   let value = count;
   let unit = 0;
-  // What would be written as 1000 is 1 of the next unit.
+  // A value that would round to 1000 is shown as 1 of the next unit.
   for (; value >= 999.95 && unit < SHORT_UNITS.length - 1; unit++) value /= 1000;
   return `${Number(value.toFixed(1))}${SHORT_UNITS[unit]}`;
 }
@@ -61,13 +61,13 @@ export function permissionText(octal: string): string {
 }
 
 /**
- * The bytes that "10 TiB", "1.5 g" or "4096" mean.
- * @throws Error for other words
+ * Parses a size such as "10 TiB", "1.5 g" or "4096" into bytes.
+ * @throws Error for invalid text
  */
 export function parseSize(text: string): number {
   const found = /^\s*([\d.]+)\s*([bkmgtpe]?)(?:i?b)?\s*$/i.exec(text);
   const unit = 'bkmgtpe'.indexOf((found?.[2] ?? '').toLowerCase() || 'b');
   const bytes = Math.round(Number(found?.[1]) * 1024 ** unit);
-  if (!Number.isSafeInteger(bytes)) throw new Error(`"${text}" is no size; write it like "10 TiB".`);
+  if (!Number.isSafeInteger(bytes)) throw new Error(`"${text}" is not a valid size. Use a format such as "10 TiB".`);
   return bytes;
 }

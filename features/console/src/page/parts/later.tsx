@@ -18,6 +18,6 @@ export function later<Props extends object>(load: () => Promise<ComponentType<Pr
  * one may stop while the page is open. A fetch that fails is tried again when the component is shown.
  */
 export async function fetchTheRest(): Promise<void> {
-  // What arrives may add loads of its own, which this loop reaches too.
+  // A loaded module may register further loads, which this loop also visits.
   for (const load of loads) await load().catch(() => undefined);
 }

@@ -10,7 +10,7 @@ interface MemberListProps {
   readonly actions?: (member: Namenode) => ComponentChildren;
 }
 
-/** Who leads, who follows how closely, and who does not answer. */
+/** The members of a Raft group, with their role, lag and reachability. */
 export function MemberList({ members, leader, actions }: MemberListProps) {
   return (
     <ul class="members">
@@ -28,13 +28,13 @@ export function MemberList({ members, leader, actions }: MemberListProps) {
   );
 }
 
-/** What a member does, in a few words. */
+/** A short description of a member's role. */
 export function roleText({ name, role, state, votes, lag, fetchedPercent }: Namenode, leader: string | null): string {
-  if (state === 'unreachable') return 'does not answer';
+  if (state === 'unreachable') return 'does not respond';
   if (name === leader) return 'leads';
-  if (leader === null) return 'waits for a leader';
-  if (fetchedPercent !== null) return `fetches the state, ${Math.round(fetchedPercent)} %`;
-  const kind = role === 'journal' ? 'keeps the journal' : 'standby';
+  if (leader === null) return 'waiting for a leader';
+  if (fetchedPercent !== null) return `fetching a snapshot, ${Math.round(fetchedPercent)} %`;
+  const kind = role === 'journal' ? 'journal node' : 'standby';
   const behind = lag === null || lag === 0 ? '' : `, ${countText(lag)} changes behind`;
-  return `${kind}${behind}${votes ? '' : ', has no vote yet'}`;
+  return `${kind}${behind}${votes ? '' : ', not yet a voter'}`;
 }

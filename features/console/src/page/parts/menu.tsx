@@ -6,14 +6,14 @@ export interface MenuItem {
   readonly text: string;
   readonly run: () => void;
   readonly danger?: boolean;
-  /** Why the user may not do it. */
+  /** The reason why the item is disabled for this user. */
   readonly refusal?: string | undefined;
 }
 
 interface MenuProps {
   /** What the button shows. */
   readonly children: ComponentChildren;
-  /** What it is called where it shows only a picture. */
+  /** The accessible name of a button that shows only an icon. */
   readonly label?: string;
   readonly items: readonly MenuItem[];
 }

@@ -14,18 +14,18 @@ const SHOWN_MS = 8000;
 const notices = signal<readonly Notice[]>([]);
 let lastId = 0;
 
-/** Tells for some seconds what was done, with a way back where there is one. */
+/** Shows a notification for a few seconds, with an undo action if there is one. */
 export function notify(text: string, action?: Notice['action']): void {
   const id = add({ text, failed: false, action });
   setTimeout(() => drop(id), SHOWN_MS);
 }
 
-/** Tells what went wrong, until the reader has seen it. */
+/** Shows an error notification until the user dismisses it. */
 function notifyFailure(error: unknown): void {
   add({ text: textOf(error), failed: true });
 }
 
-/** Runs what a button does; a failure is told. */
+/** Runs the action of a button, and shows a notification if it fails. */
 export function attempt(work: () => Promise<unknown>): void {
   work().catch(notifyFailure);
 }
@@ -40,7 +40,7 @@ function drop(id: number): void {
   notices.value = notices.value.filter((notice) => notice.id !== id);
 }
 
-/** Where notices appear, and are read out. */
+/** The container of the notifications, which screen readers announce. */
 export function NoticeHost() {
   return (
     <div class="notices" role="status">

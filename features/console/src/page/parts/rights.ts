@@ -2,7 +2,7 @@ import { type FileStatus, getJson, me, statusOf, superuserOnly } from '../api/in
 import { useAnswer } from './answer.js';
 import { isInSnapshot } from './paths.js';
 
-/** Why the user may not do something with a path; undefined if they may, and while it is not known. */
+/** For each operation on a path, the reason why it is denied; undefined if it is allowed or not yet known. */
 export interface Refusals {
   readonly read?: string | undefined;
   /** To change its attributes, such as the replication. */
@@ -37,8 +37,8 @@ const IN_SNAPSHOT: Refusals = {
 };
 
 /**
- * What the user may not do with a path. It only spares them the attempt: the namenode checks every call.
- * @param version is asked again when this changes
+ * The operations that the user may not perform on a path. They only disable controls: the namenode checks every call.
+ * @param version the permissions are fetched again when this changes
  */
 export function useRefusals(path: string, version: unknown): Refusals {
   const now = me.value;
@@ -57,11 +57,11 @@ export function useRefusals(path: string, version: unknown): Refusals {
 function refusalsOf(path: string, status: FileStatus, rights: Rights, user: string): Refusals {
   const unless = (allowed: boolean, what: string) => (allowed ? undefined : `${what} You are ${user}.`);
   const isOwner = status.owner === user;
-  const create = unless(rights.write && rights.execute, `You may not write to ${path}.`);
+  const create = unless(rights.write && rights.execute, `You do not have write permission on ${path}.`);
   const isSticky = (Number.parseInt(status.permission, 8) & STICKY) !== 0 && !isOwner;
   return {
-    read: unless(rights.read, `You may not read ${path}.`),
-    write: unless(rights.write, `You may not write to ${path}.`),
+    read: unless(rights.read, `You do not have read permission on ${path}.`),
+    write: unless(rights.write, `You do not have write permission on ${path}.`),
     create,
     own: unless(isOwner, `Only the owner, ${status.owner}, may change this.`),
     administer: superuserOnly(),

@@ -16,7 +16,7 @@ export function navigate(to: string, replace = false): void {
   place.value = here();
 }
 
-/** Makes links within the console change the page without loading it anew. */
+/** Handles the console's internal links without a page reload. */
 export function followLinks(): void {
   addEventListener('popstate', () => {
     place.value = here();

@@ -1,12 +1,12 @@
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-/** Rows that are drawn above and below what can be seen, so that fast scrolling shows none empty. */
+/** Extra rows rendered above and below the viewport, so that fast scrolling shows no blank rows. */
 const SPARE_ROWS = 10;
 
 interface Window {
   readonly scroller: RefObject<HTMLDivElement | null>;
-  /** The first row to draw, and the one behind the last. */
+  /** The range of rows to render: `first` is inclusive, `end` exclusive. */
   readonly first: number;
   readonly end: number;
   /** Scrolls a row into sight when it is not. */
@@ -14,12 +14,13 @@ interface Window {
 }
 
 /**
- * Which rows of a long list can be seen. All rows have one height, so that any number of them costs nothing.
- * @param headPx what stands still above the rows
+ * Computes the visible rows of a virtualized list. All rows have the same height, so the cost is independent of their
+ * number.
+ * @param headPx the height of the fixed header
  */
 export function useVisibleRows(count: number, rowPx: number, headPx: number): Window {
   const scroller = useRef<HTMLDivElement>(null);
-  // Before its place is measured, no more is drawn than fits the window.
+  // Until the list has been measured, render only as many rows as fit the window.
   const [seen, setSeen] = useState({ first: 0, end: Math.ceil(innerHeight / rowPx) });
   useLayoutEffect(() => {
     const element = scroller.current;

@@ -4,13 +4,13 @@ import { textOf } from '../api/index.js';
 
 interface SectionProps {
   readonly title: string;
-  /** Shown beside the title, also while it is closed. */
+  /** Shown beside the title, also while the section is collapsed. */
   readonly summary?: ComponentChildren;
   readonly open?: boolean;
   readonly children: ComponentChildren;
 }
 
-/** A part of a panel that can be folded away. */
+/** A collapsible section of a panel. */
 export function Section({ title, summary, open, children }: SectionProps) {
   return (
     <details class="section" open={open}>
@@ -33,7 +33,7 @@ interface SmallFormProps {
   readonly children?: ComponentChildren;
 }
 
-/** A few fields and the button that saves them; what goes wrong is said beneath. */
+/** A small form with a save button. Errors are shown below it. */
 export function SmallForm({ action, disabled, danger, refusal, run, children }: SmallFormProps) {
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<string>();

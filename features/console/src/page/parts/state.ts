@@ -2,7 +2,7 @@ import { computed } from '@preact/signals';
 import { connection, type Overview, type Owner, outdated, overview, type Sentence } from '../api/index.js';
 import { momentText } from './format.js';
 
-/** How the cluster is. It does not go on saying that all is well when no updates arrive. */
+/** The health of the cluster. It stops showing a healthy state when no updates arrive. */
 export const clusterState = computed(() => {
   const now = overview.value;
   if (now === undefined) return undefined;
@@ -13,11 +13,15 @@ function silence(lastMs: number): Overview['state'] {
   const [level, text, next] = connection.value?.none
     ? ([
         'danger',
-        'No namenode answers, so nobody can read or change files.',
-        'Start the namenodes. If they run, check the network to them:',
+        'No namenode responds, so files cannot be read or changed.',
+        'Start the namenodes. If they are running, check the network connection to them:',
       ] as const)
-    : (['warning', 'The state of the cluster is not known: this page gets no updates.', 'Ask from a shell:'] as const);
-  const old = 'What you see below is from {since}.';
+    : ([
+        'warning',
+        'The state of the cluster is unknown: this page is not receiving updates.',
+        'Check from a shell:',
+      ] as const);
+  const old = 'The data below is from {since}.';
   return {
     level,
     text,

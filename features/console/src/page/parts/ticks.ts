@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 
-/** A number that grows again and again while the page can be seen, for what is to be asked anew. */
+/** A counter that increases periodically while the page is visible, to trigger refreshes. */
 export function useTicks(everyMs: number): number {
   const [ticks, setTicks] = useState(0);
   useEffect(() => {

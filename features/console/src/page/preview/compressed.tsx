@@ -9,7 +9,7 @@ const SHOWN_CHARACTERS = 250_000;
 export function CompressedPreview(props: PreviewProps) {
   const { value, failure } = useAnswer(() => startOfFile(props.path, SHOWN_CHARACTERS), [props.path]);
   if (failure !== undefined) return <p class="failure">{failure}</p>;
-  if (value === undefined) return <p class="empty">One moment…</p>;
+  if (value === undefined) return <p class="empty">Loading…</p>;
   if (value.text.includes('\0')) return <BytesPreview {...props} />;
   return (
     <>

@@ -22,9 +22,9 @@ test('compressed text is read with all its members, and damage is reported', asy
   assert.equal(await textOf('.deflate', deflateSync('one\n')), 'one\n');
   // A frame with one raw block.
   assert.equal(await textOf('.zst', Buffer.from('28b52ffd20042100006f6e650a', 'hex')), 'one\n');
-  await assert.rejects(textOf('.gz', Buffer.from('this is plain text')), /no valid \.gz file/);
+  await assert.rejects(textOf('.gz', Buffer.from('this is plain text')), /not a valid \.gz file/);
   const long = gzipSync(Array.from({ length: 999 }, (_, at) => at).join());
-  await assert.rejects(textOf('.gz', long.subarray(0, 500)), /no valid \.gz file/);
+  await assert.rejects(textOf('.gz', long.subarray(0, 500)), /not a valid \.gz file/);
 });
 
 test('a few bytes of Zstandard cannot ask for gigabytes', async () => {

@@ -3,7 +3,7 @@ import { codecOf, decompressed } from './decompress.js';
 
 /**
  * The text of a file from its start, decompressed if its name says so. Only as much is fetched as is read.
- * @param fetched is told the bytes of the file that have arrived so far
+ * @param fetched receives the number of bytes of the file that have arrived so far
  */
 export async function* textOfFile(
   path: string,

@@ -7,15 +7,21 @@ type Decoder = new (
   push(bytes: Uint8Array, isLast: boolean): void;
 };
 
-/** By the endings that Hadoop's codecs give. The browser's own decoder stops after the first member of a gzip file. */
+/**
+ * Decoders by the file extensions of Hadoop's codecs. The browser's own decoder stops after the first member of a gzip
+ * file.
+ */
 const DECODERS: Readonly<Record<string, Decoder>> = { '.gz': Gunzip, '.deflate': Unzlib, '.zst': Unzstd };
-/** Little input at a time, because it may grow by a factor of thousands. */
+/** The input size of one decoding step. It is small because the output can be thousands of times larger. */
 const STEP_BYTES = 1024;
-/** More than 1 KiB of any honest file holds, even of one that has only zeros. */
+/**
+ * The output limit of one step, against decompression bombs. No legitimate 1 KiB of input expands to more, even if the
+ * data is all zeros.
+ */
 const MAX_STEP_OUTPUT_BYTES = 40 * 1024 ** 2;
 /** What RFC 8878 asks decoders to support. fzstd moves the whole window for each block, however short that is. */
 const MAX_WINDOW_BYTES = 8 * 1024 ** 2;
-/** The page handles clicks and draws after this time. */
+/** The time slice after which decoding yields, so that the page can handle input and render. */
 const SLICE_MS = 50;
 
 class TooLarge extends Error {}
@@ -25,7 +31,7 @@ function windowOf(decoder: object): number {
   return decoder instanceof Unzstd ? ((decoder as unknown as { s?: { e?: number } }).s?.e ?? 0) : 0;
 }
 
-/** The ending of a name that says how the file is compressed; undefined if it is not, or with another codec. */
+/** The file extension that identifies the compression codec; undefined if there is none or it is not supported. */
 export function codecOf(name: string): string | undefined {
   return Object.keys(DECODERS).find((ending) => name.endsWith(ending));
 }
@@ -45,7 +51,7 @@ export async function* decompressed(codec: string, chunks: AsyncIterable<Uint8Ar
       decoder.push(bytes, isLast);
     } catch (error) {
       if (error instanceof TooLarge) throw new Error('This file needs too much memory for a browser. Download it.');
-      throw new Error(`This is no valid ${codec} file: ${(error as Error).message}.`);
+      throw new Error(`This is not a valid ${codec} file: ${(error as Error).message}.`);
     }
     return output.splice(0);
   };

@@ -5,10 +5,11 @@ import type { PreviewProps } from './props.js';
 
 const MAX_BYTES = 64 * 1024 * 1024;
 
-/** A picture, as large as there is room. */
+/** An image, scaled to fit the available space. */
 export function ImagePreview({ path, status }: PreviewProps) {
   const picture = useAnswer(async () => {
-    if (status.length > MAX_BYTES) throw new Error(`${sizeText(status.length)} are too much to show. Download it.`);
+    if (status.length > MAX_BYTES)
+      throw new Error(`The image is too large to preview (${sizeText(status.length)}). Download it.`);
     return urlOf(await (await readBytes(path)).blob(), /\.svg$/i.test(path));
   }, [path]);
   const url = picture.value;

@@ -1,4 +1,4 @@
 import { later } from '../parts/index.js';
 
-/** Comes with its libraries only when a file is looked at. */
+/** The preview component, loaded lazily with its libraries. */
 export const Preview = later(async () => (await import('./preview.jsx')).Preview);

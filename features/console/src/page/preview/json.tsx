@@ -4,7 +4,7 @@ import { indentJson } from './indent-json.js';
 import type { PreviewProps } from './props.js';
 import { TextPreview } from './text.jsx';
 
-/** What the browser can lay out at once. */
+/** The largest JSON file that is formatted. The browser cannot lay out more at once. */
 const MAX_BYTES = 2 * 1024 * 1024;
 
 /** JSON with every value on a line; what is too long or broken is shown as text. */

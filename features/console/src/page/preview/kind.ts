@@ -20,7 +20,9 @@ const BY_ENDING: Readonly<Record<string, Kind>> = {
 
 const PARQUET_MARK = 'PAR1';
 
-/** How a file is best shown, by its name and its first bytes. An empty one is text, which can be followed. */
+/**
+ * Chooses the preview type from a file's name and first bytes. An empty file counts as text, so that it can be tailed.
+ */
 export function kindOf(name: string, start: Uint8Array): Kind {
   if (start.length === 0) return 'text';
   const codec = codecOf(name);

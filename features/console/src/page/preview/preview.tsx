@@ -33,7 +33,7 @@ export function Preview(props: PreviewProps) {
     [path],
   );
   if (start.failure !== undefined) return <p class="failure">{start.failure}</p>;
-  if (start.value === undefined) return <p class="empty">One moment…</p>;
+  if (start.value === undefined) return <p class="empty">Loading…</p>;
   const kind = kindOf(path, start.value);
   const Shown = PREVIEWS[kind];
   if (!SEARCHABLE.includes(kind)) return <Shown {...props} />;

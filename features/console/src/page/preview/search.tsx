@@ -63,7 +63,7 @@ function Matches({ path, status, wanted }: PreviewProps & { readonly wanted: str
       .then(
         () => show({ ...now, isOver: true }),
         (error) =>
-          show({ ...now, isOver: true, failure: stop.signal.aborted ? 'You have stopped the search.' : textOf(error) }),
+          show({ ...now, isOver: true, failure: stop.signal.aborted ? 'The search was stopped.' : textOf(error) }),
       );
     return () => stop.abort();
   }, []);

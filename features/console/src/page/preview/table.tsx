@@ -15,7 +15,7 @@ export function TablePreview({ path }: PreviewProps) {
     return { rows: isWhole ? rows : rows.slice(0, -1), isWhole };
   }, [path]);
   if (found.failure !== undefined) return <p class="failure">{found.failure}</p>;
-  if (found.value === undefined) return <p class="empty">One moment…</p>;
+  if (found.value === undefined) return <p class="empty">Loading…</p>;
   const [head = [], ...rows] = found.value.rows;
   const shown = rows.slice(0, SHOWN_ROWS);
   const whole = found.value.isWhole && rows.length <= SHOWN_ROWS;

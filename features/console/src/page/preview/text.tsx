@@ -5,7 +5,7 @@ import type { PreviewProps } from './props.js';
 
 const PAGE_BYTES = 256 * 1024;
 const FOLLOW_MS = 1000;
-/** Of a file that is followed for long, only the end is kept. */
+/** The number of trailing characters kept while a file is tailed. */
 const KEPT_CHARACTERS = 1024 * 1024;
 
 /** Text, a page at a time, or its end as it grows. */
@@ -34,10 +34,10 @@ export function TextPreview({ path, status }: PreviewProps) {
               Start
             </button>
             <button type="button" disabled={at === 0} onClick={() => go(at - PAGE_BYTES)}>
-              Back
+              Previous
             </button>
             <button type="button" disabled={at >= lastBytes} onClick={() => go(at + PAGE_BYTES)}>
-              Further
+              Next
             </button>
             <button type="button" disabled={at >= lastBytes} onClick={() => go(lastBytes)}>
               End
@@ -76,12 +76,12 @@ interface Page {
 
 const EMPTY: Page = { text: '', endBytes: 0, failure: undefined };
 
-/** One page of text; with `follow` all that is written behind it as well. */
+/** Reads one page of text. With `follow`, also reads data that is appended later. */
 function useTextPage(path: string, at: number, follow: boolean): Page {
   const [page, setPage] = useState(EMPTY);
   useEffect(() => {
     const stop = new AbortController();
-    // Characters may be cut between two answers.
+    // Characters may be cut between two responses.
     const decoder = new TextDecoder();
     let text = '';
     let endBytes = at;

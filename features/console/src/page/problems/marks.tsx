@@ -9,7 +9,9 @@ const TEXTS: Readonly<Record<string, string>> = {
   open: 'not closed',
 };
 
-/** The worst problem in or below each entry of a directory, by name. A healthy cluster is not asked. */
+/**
+ * The worst problem in or below each entry of a directory, by name. No request is sent while the cluster is healthy.
+ */
 export function useMarks(directory: string): ReadonlyMap<string, Problem> | undefined {
   const now = overview.value;
   const counts = now ? [now.counts.blocksMissing, now.counts.blocksCorrupt, now.counts.blocksUnderReplicated] : [];
@@ -20,7 +22,7 @@ export function useMarks(directory: string): ReadonlyMap<string, Problem> | unde
     const depth = directory.split('/').filter(Boolean).length;
     return new Map(problems.map((problem) => [problem.path.split('/')[depth + 1] ?? '', problem]));
   };
-  // An answer takes a scan of the block map, so it is renewed only when a count has halved or doubled.
+  // A request scans the block map, so it is repeated only when a count has halved or doubled.
   return useAnswer(read, [directory, isHealthy, counts.map((count) => Math.floor(Math.log2(count))).join()]).value;
 }
 

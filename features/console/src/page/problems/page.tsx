@@ -23,7 +23,7 @@ import {
 import { Mark } from './marks.jsx';
 
 const READ_EVERY_MS = 5000;
-/** So few files are shown without a click. */
+/** Up to this many affected files are shown without expanding the entry. */
 const FEW_FILES = 5;
 const NO_FILES = { blocks: 0, files: 0, unreadableFiles: 0 };
 
@@ -43,7 +43,7 @@ export function ProblemsPage() {
     <div class="page readable">
       <header class="page-title">
         <h1>Problems</h1>
-        <p class="muted">{causes.length === 0 ? '' : `${counted(causes.length, 'cause')}, the worst first`}</p>
+        <p class="muted">{causes.length === 0 ? '' : `${counted(causes.length, 'cause')}, most severe first`}</p>
       </header>
       {value && known && causes.length === 0 && <Verdict level="ok">No file has a problem.</Verdict>}
       {causes.length > 0 && (
@@ -86,7 +86,7 @@ function Entry({ cause, health }: { readonly cause: Cause; readonly health: Heal
             This affects {atLeast}
             {counted(files, 'file')} ({counted(blocks, 'block')}).{' '}
             {unreadableFiles > 0 && <strong class="level-danger">{countText(unreadableFiles)} cannot be read.</strong>}
-            {unreadableFiles === 0 && atLeast === '' && 'All can still be read.'}
+            {unreadableFiles === 0 && atLeast === '' && 'All data is still readable.'}
           </p>
         )}
         {advice !== null && <NextStepText advice={advice} />}
@@ -115,12 +115,13 @@ function Files({ cause, problems }: { readonly cause: Cause; readonly problems: 
       </ul>
       {unlisted > 0 && (
         <p class="muted">
-          {countText(unlisted)} more: the list is full, or you may not see them. A superuser may see all.
+          {countText(unlisted)} more: the list is truncated, or you lack permission to see them. A superuser can see all
+          files.
         </p>
       )}
       {cause.unreadableFiles > 0 && (
         <>
-          <p>If a file is lost for good, restore it from a copy, or save what is left of it to /lost+found:</p>
+          <p>If a file is permanently lost, restore it from a copy, or move its remaining blocks to /lost+found:</p>
           <Command text="rfs fsck PATH -move" />
         </>
       )}

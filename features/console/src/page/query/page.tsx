@@ -11,8 +11,8 @@ interface Catalog {
 }
 
 /**
- * SQL over the namespace. The address says what is asked, so that it can be shared: `sql`, a ready-made `question`, or a
- * `name` to search for; below `path`.
+ * SQL over the namespace. The URL contains the query, so that it can be shared: `sql`, a preset `question`, or a `name`
+ * to search for, below `path`.
  */
 export function QueryPage() {
   const { value: catalog, failure } = useAnswer(() => getJson<Catalog>('/questions'), ['']);

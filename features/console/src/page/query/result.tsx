@@ -12,7 +12,7 @@ interface ResultProps {
   readonly bars: string | undefined;
 }
 
-/** The answer to a query as a table, with one of its columns as a bar chart. */
+/** The response to a query as a table, with one of its columns as a bar chart. */
 export function Result({ answer, tookMs, bars }: ResultProps) {
   const { columns, rows, truncated } = answer;
   const [chosen, choose] = useState(bars ?? '');
@@ -44,7 +44,7 @@ export function Result({ answer, tookMs, bars }: ResultProps) {
       </div>
       {truncated && (
         <p class="muted">
-          There are more. <code>rfs meta query</code> gives all of them.
+          There are more. <code>rfs meta query</code> returns all rows.
         </p>
       )}
       <DataTable

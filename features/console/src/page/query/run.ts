@@ -25,7 +25,9 @@ export type Run =
 
 const RETRY_MS = 500;
 
-/** Runs a query, and again for each new object. The namenode stops the one before when its request is aborted. */
+/**
+ * Runs a query whenever the `query` object changes. The previous request is aborted, which cancels it on the namenode.
+ */
 export function useRun(query: Query | undefined): Run | undefined {
   const [run, setRun] = useState<Run>();
   useEffect(() => {
@@ -35,7 +37,7 @@ export function useRun(query: Query | undefined): Run | undefined {
     const { signal } = aborter;
     const show = (next: Run) => signal.aborted || setRun(next);
     const stop = () => {
-      show({ state: 'failed', failure: 'You have stopped the query.' });
+      show({ state: 'failed', failure: 'The query was stopped.' });
       aborter.abort();
     };
     const attempt = async () => {

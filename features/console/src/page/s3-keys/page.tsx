@@ -63,7 +63,7 @@ export function S3KeysPage() {
         action="Create a key"
         refusal={
           byToken
-            ? 'A login with a delegation token gets no key. Log in with Kerberos, OIDC or a certificate.'
+            ? 'A session authenticated with a delegation token cannot create keys. Log in with Kerberos, OIDC or a certificate.'
             : undefined
         }
         run={create}

@@ -1,6 +1,6 @@
 import type { SpaceChild } from '../api/index.js';
 
-/** What the colours of the map mean; the owners are those that have a colour of their own. */
+/** What the treemap's colours encode. `owners` lists the owners that have their own colour. */
 export type Coloring = { readonly of: 'age' } | { readonly of: 'owner'; readonly owners: readonly string[] };
 
 const DAY_MS = 86_400_000;
@@ -14,7 +14,7 @@ export const AGES = [
 
 const OWNER_COLORS = 6;
 
-/** The class that colours something. */
+/** The CSS class that colours an entry of the treemap. */
 export function colorOf(child: SpaceChild | undefined, coloring: Coloring): string {
   if (child === undefined) return 'color-rest';
   if (coloring.of === 'age') {

@@ -11,10 +11,10 @@ interface MapProps {
 }
 
 const LABEL_PX = 44;
-/** From here on there is room for the size below the name. */
+/** The minimum tile height at which the size is shown below the name. */
 const TWO_LINES_PX = 38;
 
-/** The map of a directory. The table beside it says the same to those who do not see it or have no mouse. */
+/** The treemap of a directory. The table beside it has the same data for screen reader and keyboard users. */
 export function SpaceMap({ space, by, coloring }: MapProps) {
   const place = useRef<HTMLDivElement>(null);
   const [size, setSize] = useState({ width: 0, height: 0 });

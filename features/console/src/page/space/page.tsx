@@ -9,7 +9,7 @@ import { type By, sizeOf } from './tiles.js';
 const SHOWN = 100;
 const LISTED = 14;
 
-/** Where the space goes: a directory and what is in it, as large as it is. */
+/** The space usage page: a treemap of a directory's contents. */
 export function SpacePage() {
   const path = pathOf('/space');
   const [by, setBy] = useState<By>('bytes');
@@ -25,7 +25,7 @@ export function SpacePage() {
         {space !== undefined && <p class="muted">{summaryOf(space)}</p>}
       </header>
       {failure !== undefined && <p class="failure">{failure}</p>}
-      {space?.partial && <p class="muted">Directories that you may not read are not counted.</p>}
+      {space?.partial && <p class="muted">Directories that you cannot read are not counted.</p>}
       <div class="toolbar">
         <Choice
           label="Size of the areas"
@@ -37,7 +37,7 @@ export function SpacePage() {
         <Legend coloring={coloring} />
       </div>
       {space !== undefined && sizeOf(space, by) === 0 && (
-        <p class="empty">Nothing that you may read here takes any space.</p>
+        <p class="empty">No readable entry in this directory uses any space.</p>
       )}
       {space !== undefined && sizeOf(space, by) > 0 && (
         <div class="space">

@@ -1,7 +1,7 @@
 import { encodePath, getJson, type Quota } from '../api/index.js';
 import { Bar, countText, sizeText, useAnswer } from '../parts/index.js';
 
-/** The directories below a path that have a limit, the fullest first. */
+/** The directories with a quota below a path, the fullest first. */
 export function Quotas({ path }: { readonly path: string }) {
   type Answer = { readonly quotas: readonly (Quota & { readonly path: string })[] };
   const { value } = useAnswer(() => getJson<Answer>(`/quotas?${new URLSearchParams({ path })}`), [path]);

@@ -7,14 +7,14 @@ export type By = 'bytes' | 'files';
 export interface Tile {
   readonly path: string;
   readonly name: string;
-  /** Undefined for what is not listed one by one. */
+  /** Undefined for the tile that sums up the unlisted entries. */
   readonly child: SpaceChild | undefined;
   readonly size: number;
   readonly x: number;
   readonly y: number;
   readonly width: number;
   readonly height: number;
-  /** It has tiles of its own, below a line with its name. */
+  /** True if the tile contains nested tiles, below a title line. */
   readonly frame: boolean;
 }
 
@@ -30,7 +30,7 @@ export const HEAD_PX = 20;
 const GAP_PX = 2;
 const SMALLEST_PX = 4;
 
-/** Lays the children of a directory, and theirs, out as rectangles as large as what they take. */
+/** Lays out a directory's children and grandchildren as a treemap, with areas proportional to their usage. */
 export function tilesOf(space: Space, by: By, width: number, height: number): readonly Tile[] {
   const root: Node = {
     path: space.path,
@@ -47,7 +47,7 @@ export function tilesOf(space: Space, by: By, width: number, height: number): re
     .size([width, height])
     .paddingInner(GAP_PX)
     .paddingOuter((node) => (node.depth === 0 ? 0 : GAP_PX))
-    // Behind the other, which sets all four sides.
+    // Must follow the call that sets the padding of all four sides.
     .paddingTop((node) => (node.depth === 0 ? 0 : HEAD_PX))
     .round(true)(tree);
   return laidOut
@@ -67,7 +67,7 @@ export function tilesOf(space: Space, by: By, width: number, height: number): re
     .filter((tile) => tile.width >= SMALLEST_PX && tile.height >= SMALLEST_PX);
 }
 
-/** What a child or the rest takes. */
+/** The usage of a child, or of the unlisted entries. */
 export function sizeOf(of: Pick<Rest, 'spaceBytes' | 'files' | 'directories'>, by: By): number {
   return by === 'bytes' ? (of.spaceBytes ?? 0) : (of.files ?? 0) + (of.directories ?? 0);
 }

@@ -37,7 +37,7 @@ export function TimelinePage() {
     <div class="page readable">
       <header class="page-title">
         <h1>Timeline</h1>
-        <p class="muted">{counted(found.length, 'event')}, the newest first</p>
+        <p class="muted">{counted(found.length, 'event')}, newest first</p>
       </header>
       <div class="toolbar">
         <input

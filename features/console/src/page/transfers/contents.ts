@@ -17,15 +17,18 @@ interface Found {
   readonly status: FileStatus;
 }
 
-/** A browser opens six connections to a server. One has the events, and one is left for the page. */
+/**
+ * Concurrent fetches. A browser opens six connections per server: one carries the event stream, and one is left for the
+ * page.
+ */
 const AT_ONCE = 4;
 /** Only files up to this size wait in memory. */
 const SMALL_BYTES = 1 << 20;
 
 /**
- * Files and directories with all that is in them but links, in the order of their directories. Small files are fetched several
- * at a time, since each costs a question to the namenode and one to a datanode. The bytes of a large one are only asked
- * for at its turn.
+ * The contents of files and directories, except links, in directory order. Small files are fetched concurrently,
+ * because each needs one request to the namenode and one to a datanode. A large file is requested only when it is
+ * reached.
  */
 export function contents(
   directory: string,

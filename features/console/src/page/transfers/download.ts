@@ -4,7 +4,7 @@ import { contents } from './contents.js';
 import { inOrder } from './in-order.js';
 import { enqueue, moved } from './queue.js';
 
-/** Has the browser save a file; the bytes come from a datanode and never stand in this page's memory. */
+/** Starts a browser download of a file. The data streams from a datanode and is not held in the page's memory. */
 export function downloadFile(path: string): void {
   save(`${origin.value}${hdfsUrl('OPEN', path)}`, nameOf(path));
 }
@@ -35,8 +35,8 @@ export function downloadArchive(directory: string, entries: readonly FileStatus[
 }
 
 /**
- * Copies a file, or a directory with all that is in it but links.
- * @param ended called for each file that is there
+ * Copies a file, or a directory recursively except for symbolic links.
+ * @param ended called after each file has been copied
  */
 export async function copy(
   from: string,
@@ -54,7 +54,7 @@ export async function copy(
   ended();
 }
 
-/** HDFS has no copy of its own, so the bytes come here and go back. */
+/** HDFS has no server-side copy, so the data passes through the browser. */
 function copyFile(from: string, to: string, lengthBytes: number, ended: () => void): void {
   enqueue({
     name: to,
@@ -69,10 +69,10 @@ function copyFile(from: string, to: string, lengthBytes: number, ended: () => vo
 }
 
 const ASKED_AT_ONCE = 4;
-/** Until then the browser must have begun to save. */
+/** How long a blob URL stays valid. The browser must start saving within this time. */
 const KEPT_MS = 60_000;
 
-/** The bytes of files, and of all that is in directories; thousands of these may have been chosen. */
+/** The total size of the entries, including directory contents. Thousands of entries may be selected. */
 async function bytesIn(directory: string, entries: readonly FileStatus[]): Promise<number> {
   let bytes = entries.reduce((sum, { type, length }) => (type === 'FILE' ? sum + length : sum), 0);
   const directories = entries.filter(({ type }) => type === 'DIRECTORY');
@@ -83,7 +83,7 @@ async function bytesIn(directory: string, entries: readonly FileStatus[]): Promi
   return bytes;
 }
 
-/** Has the browser save what this page has made. */
+/** Starts a browser download of a blob. */
 export function saveBlob(blob: Blob, name: string): void {
   const url = URL.createObjectURL(blob);
   save(url, name);

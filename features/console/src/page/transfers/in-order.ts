@@ -1,9 +1,9 @@
-/** Work that has begun, or what begins it at the item's turn. */
+/** A running task, or a function that starts the task when its item is reached. */
 type Work<Result> = Promise<Result> | (() => Promise<Result>);
 
 /**
- * Works on several items at a time, and gives the results in the order of the items.
- * @param atOnce how many items are begun whose results were not taken yet
+ * Processes several items concurrently, and yields the results in item order.
+ * @param atOnce the maximum number of started items whose results have not been consumed
  */
 export async function* inOrder<Item, Result>(
   items: AsyncIterable<Item> | Iterable<Item>,
@@ -13,7 +13,7 @@ export async function* inOrder<Item, Result>(
   const begun: Work<Result>[] = [];
   for await (const item of items) {
     const work = begin(item);
-    // A failure is told at the item's turn.
+    // A failure is reported when its item is reached.
     if (typeof work !== 'function') work.catch(() => undefined);
     begun.push(work);
     if (begun.length === atOnce) yield await resultOf(begun.shift() as Work<Result>);

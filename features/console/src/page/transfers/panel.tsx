@@ -2,19 +2,19 @@ import { X } from 'lucide-preact';
 import { counted, nameOf, sizeText } from '../parts/index.js';
 import { again, drop, forget, stopAll, type Transfer, type TransferState, transfers } from './queue.js';
 
-/** Rows that are of interest; thousands of files are one bar. */
+/** The maximum number of transfers listed individually. One progress bar covers all of them. */
 const MAX_ROWS = 50;
 
 const WORDS: Record<TransferState, string> = {
   waiting: 'waits',
   running: '',
   done: 'done',
-  exists: 'is there already',
+  exists: 'already exists',
   failed: 'failed',
   stopped: 'stopped',
 };
 
-/** Everything that is being sent or fetched, as long as there is something. */
+/** The panel of uploads and downloads, shown while there are any. */
 export function TransferPanel() {
   const all = transfers();
   if (all.length === 0) return null;
@@ -92,7 +92,7 @@ function replace(transfer: Transfer): void {
 
 function headline(count: number, open: number, failed: number): string {
   if (open > 0) return `${counted(open, 'transfer')} to go`;
-  if (failed > 0) return `${counted(failed, 'transfer')} of ${count} did not end well`;
+  if (failed > 0) return `${counted(failed, 'transfer')} of ${count} failed`;
   return `${counted(count, 'transfer')} done`;
 }
 

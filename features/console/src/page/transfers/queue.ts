@@ -5,7 +5,7 @@ export type TransferState = 'waiting' | 'running' | 'done' | 'exists' | 'failed'
 
 type Work = (transfer: Transfer) => Promise<void>;
 
-/** One file on its way up, or an archive on its way down. */
+/** One transfer, such as a file upload or an archive download. */
 export interface Transfer {
   readonly id: number;
   readonly name: string;
@@ -15,16 +15,16 @@ export interface Transfer {
   state: TransferState;
   failure: string | undefined;
   readonly stop: AbortController;
-  /** Throws {@link AlreadyThere} when the reader has to decide. */
+  /** Throws {@link AlreadyThere} if the destination exists and the user must confirm overwriting it. */
   readonly work: Work;
-  /** Does it all the same, in place of what is there. */
+  /** Performs the transfer, overwriting the destination. */
   readonly replace?: Work;
 }
 
-/** What an upload would replace; nothing has been sent yet. */
+/** Thrown if an upload would overwrite an existing path. No data has been sent yet. */
 export class AlreadyThere extends Error {}
 
-/** More would only share the same line; one connection each must be left for the page itself. */
+/** Concurrent transfers. More would only share the same bandwidth, and the page itself needs a free connection. */
 const AT_ONCE = 3;
 const SHOW_EVERY_MS = 100;
 
@@ -34,16 +34,16 @@ let running = 0;
 let next = 0;
 let told = false;
 
-/** Grows when there is something new to be seen of the transfers. */
+/** Incremented when a transfer changes, to trigger a render. */
 const version = signal(0);
 
-/** All transfers since the list was last emptied, in the order in which they were wished for. */
+/** All transfers since the list was last cleared, in request order. */
 export function transfers(): readonly Transfer[] {
   version.value;
   return all;
 }
 
-/** Adds work, which begins when its turn comes. */
+/** Adds a transfer to the queue. */
 export function enqueue(request: Pick<Transfer, 'name' | 'totalBytes' | 'work' | 'replace'>): void {
   const fresh = { movedBytes: 0, state: 'waiting', failure: undefined, stop: new AbortController() } as const;
   all.push({ ...request, ...fresh, id: ++lastId });
@@ -51,13 +51,13 @@ export function enqueue(request: Pick<Transfer, 'name' | 'totalBytes' | 'work' |
   show();
 }
 
-/** Begins one anew that did not end well, with other work where that is given. */
+/** Retries an unsuccessful transfer, optionally with a different `work` function. */
 export function again(transfer: Transfer, work = transfer.work): void {
   drop(transfer);
   enqueue({ ...transfer, work });
 }
 
-/** Takes one that has ended from the list. */
+/** Removes a finished transfer from the list. */
 export function drop(transfer: Transfer): void {
   const index = all.indexOf(transfer);
   all.splice(index, 1);
@@ -65,7 +65,7 @@ export function drop(transfer: Transfer): void {
   show();
 }
 
-/** Stops what has not ended. */
+/** Cancels all unfinished transfers. */
 export function stopAll(): void {
   for (const transfer of all) {
     if (transfer.state === 'waiting') transfer.state = 'stopped';
@@ -74,7 +74,7 @@ export function stopAll(): void {
   show();
 }
 
-/** Forgets all transfers; nothing is under way then. */
+/** Clears the list of transfers. None may be running. */
 export function forget(): void {
   stopAll();
   all.length = 0;
@@ -82,7 +82,7 @@ export function forget(): void {
   show();
 }
 
-/** Says that a transfer has moved on. */
+/** Records the progress of a transfer. */
 export function moved(transfer: Transfer, bytes: number): void {
   transfer.movedBytes = bytes;
   show();

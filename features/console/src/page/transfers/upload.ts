@@ -2,20 +2,20 @@ import { exists, hdfs, writeFile } from '../api/index.js';
 import { join } from '../parts/index.js';
 import { AlreadyThere, enqueue, moved, type Transfer } from './queue.js';
 
-/** A file of this machine, and where it is to lie below the directory it is dropped on. */
+/** A local file, and its destination relative to the target directory. */
 interface Wanted {
   readonly file: File;
   readonly path: string;
 }
 
-/** Uploads what was chosen in a dialog of the browser; of a directory with its directories. */
+/** Uploads the files or the directory tree chosen in the browser's file picker. */
 export function uploadFiles(directory: string, files: Iterable<File>, ended: () => void): void {
   for (const file of files) send({ file, path: join(directory, file.webkitRelativePath || file.name) }, ended);
 }
 
 /** Uploads what was dropped: files and whole directories, empty ones too. */
 export async function uploadDropped(directory: string, dropped: DataTransfer, ended: () => void): Promise<void> {
-  // The list is empty once the event is over, so all is taken at once. What comes from another page has no entry.
+  // The item list is valid only during the drop event, so read it synchronously. Items from another page have no entry.
   const items = [...dropped.items].map((item) => item.webkitGetAsEntry() ?? item.getAsFile());
   for (const item of items) {
     if (item instanceof File) uploadFiles(directory, [item], ended);
@@ -33,7 +33,7 @@ async function walk(directory: string, entry: FileSystemEntry, ended: () => void
   const reader = (entry as FileSystemDirectoryEntry).createReader();
   const read = () => new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
   let count = 0;
-  // The browser gives a hundred entries at a time, and none at the end.
+  // The browser returns 100 entries per call, and an empty batch at the end.
   for (let some = await read(); some.length > 0; some = await read()) {
     count += some.length;
     for (const each of some) await walk(path, each, ended);
@@ -54,8 +54,8 @@ function send({ file, path }: Wanted, ended: () => void): void {
     name: path,
     totalBytes: file.size,
     work: async (transfer) => {
-      // Asked before gigabytes are sent in vain.
-      if (await exists(path)) throw new AlreadyThere('A file of this name is there already.');
+      // Checked first, so that gigabytes are not uploaded only to be refused.
+      if (await exists(path)) throw new AlreadyThere('A file with this name already exists.');
       await write(transfer, false);
     },
     replace: (transfer) => write(transfer, true),

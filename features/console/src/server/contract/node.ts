@@ -8,17 +8,17 @@ const disk = Type.Object({
   remainingBytes: count,
 });
 
-/** What a daemon says about itself. Null: it does not say it, as an Apache datanode. */
+/** The details that a daemon reports about itself. A field is null if it is not reported, as by an Apache datanode. */
 export const node = Type.Object({
   atMs: count,
-  /** Why it could not be asked. */
+  /** Why the node could not be queried. */
   failure: orNull(text),
   release: orNull(text),
   startedMs: orNull(count),
   memoryBytes: orNull(count),
   openFiles: orNull(count),
   term: orNull(count),
-  /** The disks of a datanode that work. */
+  /** The healthy disks of a datanode. */
   disks: list(disk),
 });
 export type NodeJson = Static<typeof node>;

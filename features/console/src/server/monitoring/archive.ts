@@ -22,14 +22,14 @@ export interface ArchiveOptions {
   readonly logger: Pick<Logger, 'warn'>;
   /** The HTTP addresses of the other namenodes. */
   readonly peers: () => readonly string[];
-  /** The body of a successful answer; undefined for any other. */
+  /** The body of a successful response; undefined for any other. */
   readonly read: (address: string, path: string) => Promise<string | undefined>;
 }
 
 const PULL_MS = 5000;
 /** A crash loses at most this much of the charts. New events are saved at once. */
 const SAVE_MS = 60_000;
-/** Each pull repeats this much, for samples that the other namenode has got late itself. */
+/** Consecutive pulls overlap by this time, to include samples that reached the other namenode late. */
 const OVERLAP_MS = 30_000;
 
 /**
@@ -61,11 +61,11 @@ export class Archive {
       if (found === undefined) throw new Error('its content is not valid');
       this.merge(found, false);
     } catch (error) {
-      logger.warn('the saved timeline and charts cannot be read, so they begin anew', { error });
+      logger.warn('the saved timeline and charts cannot be read; starting with empty ones', { error });
     }
   }
 
-  /** The samples since a time, and all events unless the one who asks has the same. */
+  /** The samples since a time, and all events unless the requester already has them. */
   export(sinceMs: number, knownMark: string): Monitoring {
     const { activity, clock, group } = this.options;
     const { clusterId, leading } = group();
@@ -74,7 +74,7 @@ export class Archive {
     return { clusterId, leading, events: mark === knownMark ? [] : events, history };
   }
 
-  /** Starts what is due. Resolves when it has ended, and never rejects. */
+  /** Starts the saves and pulls that are due. Resolves when they have finished, and never rejects. */
   async tick(): Promise<void> {
     const { clock, activity, peers } = this.options;
     const nowMs = clock.monotonicMs();

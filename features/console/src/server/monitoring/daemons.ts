@@ -1,4 +1,4 @@
-import type { PeerEndpoints, RelayedAnswer } from '@rfs/namenode/endpoints';
+import type { PeerEndpoints, RelayedResponse } from '@rfs/namenode/endpoints';
 import { count, list, text } from '@rfs/namenode/endpoints';
 import { Type } from '@sinclair/typebox';
 import { Check } from '@sinclair/typebox/value';
@@ -16,7 +16,7 @@ const DATANODE_BEAN = '/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo';
 const beans = Type.Object({ beans: list(Type.Object({ DNStartedTimeInMillis: count, VolumeInfo: text })) });
 const volumes = Type.Record(text, Type.Object({ usedSpace: count, freeSpace: count, storageType: text }));
 
-/** Asks a daemon about itself. Apache's datanodes have only /jmx. */
+/** Fetches a daemon's description. Apache's datanodes have only /jmx. */
 export async function describeDaemon(others: PeerEndpoints, daemon: Daemon): Promise<Omit<NodeJson, 'atMs'>> {
   const [metrics, jmx] = await Promise.all([
     read(others, daemon, '/metrics'),
@@ -50,17 +50,17 @@ export async function reportOf(others: PeerEndpoints, daemon: Daemon): Promise<o
   return { ...daemon, metrics, settings };
 }
 
-function read(others: PeerEndpoints, { role, http }: Daemon, path: string): Promise<RelayedAnswer | undefined> {
+function read(others: PeerEndpoints, { role, http }: Daemon, path: string): Promise<RelayedResponse | undefined> {
   return others.read(http, path, role === 'namenode' ? undefined : 'own credentials');
 }
 
-function failureOf(answer: RelayedAnswer | undefined): string | undefined {
-  if (answer === undefined) return 'It does not answer.';
-  if (answer.status === 401 || answer.status === 403) return 'It does not accept the login of this namenode.';
-  return answer.status === 200 ? undefined : `It answers with status ${answer.status}.`;
+function failureOf(answer: RelayedResponse | undefined): string | undefined {
+  if (answer === undefined) return 'The daemon does not respond.';
+  if (answer.status === 401 || answer.status === 403) return 'The daemon rejects the credentials of this namenode.';
+  return answer.status === 200 ? undefined : `The daemon responded with status ${answer.status}.`;
 }
 
-/** Undefined for an answer of another shape. */
+/** Undefined for a response of another shape. */
 function datanodeOf(body: string): (Pick<NodeJson, 'disks'> & { readonly startedMs: number }) | undefined {
   try {
     const answer: unknown = JSON.parse(body);

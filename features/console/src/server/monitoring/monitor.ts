@@ -20,7 +20,7 @@ export interface MonitorOptions {
   readonly logger: Pick<Logger, 'warn'>;
 }
 
-/** Writes the timeline and the charts of the nodes, with each sample of the activity. No client's call waits for it. */
+/** Updates the timeline and the node charts with each activity sample. Never blocks a client call. */
 export class Monitor {
   readonly archive: Archive;
   readonly charts = new NodeCharts();

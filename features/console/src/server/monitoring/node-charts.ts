@@ -2,7 +2,7 @@ import { type Columns, History, type Sample } from '@rfs/namenode/admin';
 import type { DatanodeFacts } from '@rfs/namenode/endpoints';
 import { datanodeName } from '@rfs/namenode/endpoints';
 
-/** Coarser than those of the cluster, so that a datanode takes 9 KB. */
+/** Coarser than the cluster's charts, so that the charts of one datanode take 9 KB. */
 const RESOLUTIONS = { hour: [20_000, 180], day: [900_000, 96] } as const;
 const NAMENODE = { operations: 'mean', latencyP50Ms: 'mean', latencyP99Ms: 'most' } as const;
 const DATANODE = { bytesRead: 'mean', bytesWritten: 'mean', usedBytes: 'last', transfers: 'most' } as const;

@@ -6,7 +6,7 @@ import type { State } from './states.js';
 /** Adds an event to the timeline when a state differs from the one that the timeline knows. */
 export class Recorder {
   private readonly timeline: Timeline;
-  /** The new states of the last check, by subject. They count when the next check sees them too. */
+  /** The state changes seen by the last check, by subject. A change is recorded only if the next check confirms it. */
   private unconfirmed = new Map<string, TimelineEvent>();
   private ledTerm = 0;
 

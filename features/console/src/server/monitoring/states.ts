@@ -16,7 +16,7 @@ const ADMIN_STATES: Readonly<Record<DatanodeFacts['adminState'], Description>> =
   IN_MAINTENANCE: ['in-maintenance', 'ok', 'is in maintenance'],
 };
 
-/** The states that this namenode is responsible for: its own, and on the leader those of the whole cluster. */
+/** The states that this namenode records: its own and, on the leader, those of the whole cluster. */
 export function statesOf(overview: Overview, snapshot: NamenodeSnapshot): State[] {
   const own = ownStates(overview, snapshot);
   if (snapshot.role !== 'active') return own;
@@ -26,8 +26,8 @@ export function statesOf(overview: Overview, snapshot: NamenodeSnapshot): State[
       'contact',
       name,
       state === 'unreachable'
-        ? ['unreachable', 'warning', `${name} does not answer.`]
-        : [NORMAL, 'ok', `${name} answers again.`],
+        ? ['unreachable', 'warning', `${name} does not respond.`]
+        : [NORMAL, 'ok', `${name} is responding again.`],
     ),
   );
   return [...own, ...members, ...clusterStates(overview, snapshot), ...snapshot.datanodes.flatMap(datanodeStates)];
@@ -39,14 +39,14 @@ function stateOf(kind: State['kind'], what: string, node: string | null, [state,
 
 function ownStates({ answeredBy: name, leader, namenodes }: Overview, { fault }: NamenodeSnapshot): State[] {
   const absent = namenodes.filter(({ state }) => state === 'unreachable').map((member) => member.name);
-  const why = absent.length === 0 ? '' : ` It gets no answer from ${named(absent)}.`;
+  const why = absent.length === 0 ? '' : ` It gets no response from ${named(absent)}.`;
   return [
     stateOf(
       'namenode',
       'quorum',
       name,
       leader === null
-        ? ['lost', 'danger', `${name} finds no quorum, so there is no leader.${why}`]
+        ? ['lost', 'danger', `${name} has no quorum, so there is no leader.${why}`]
         : [NORMAL, 'ok', `${name} is part of a quorum again.`],
     ),
     stateOf(
@@ -54,8 +54,8 @@ function ownStates({ answeredBy: name, leader, namenodes }: Overview, { fault }:
       'health',
       name,
       fault === undefined
-        ? [NORMAL, 'ok', `${name} can do its work again.`]
-        : ['faulty', 'danger', `${name} cannot do its work: ${fault}.`],
+        ? [NORMAL, 'ok', `${name} has recovered.`]
+        : ['faulty', 'danger', `${name} is unhealthy: ${fault}.`],
     ),
   ];
 }
@@ -65,11 +65,12 @@ function clusterStates({ safeMode, blocksKnown, state }: Overview, { stats }: Na
     const sentence = state.sentences.find(({ kind }) => kinds.includes(kind));
     return sentence && [sentence.kind, sentence.level, sentence.text];
   };
-  const why = safeMode?.manual ? 'an operator has turned it on' : 'the namenode waits for block reports';
+  const why = safeMode?.manual ? 'an operator turned it on' : 'the namenode is waiting for block reports';
   const mode: Description =
     safeMode === null ? [NORMAL, 'ok', 'Safe mode is off.'] : ['on', 'warning', `Safe mode is on: ${why}.`];
-  // No state is better than a wrong "all is well" from a leader that does not know yet.
-  const blocks = found('blocks-missing') ?? (blocksKnown ? [NORMAL, 'ok', 'No block is missing any more.'] : undefined);
+  // A leader with incomplete block information records no state, rather than a false healthy one.
+  const blocks =
+    found('blocks-missing') ?? (blocksKnown ? [NORMAL, 'ok', 'There are no more missing blocks.'] : undefined);
   const hasSpace = stats.remainingBytes > 0;
   const space = found('full', 'nearly-full') ?? (hasSpace ? [NORMAL, 'ok', 'There is enough space again.'] : undefined);
   return [
@@ -91,12 +92,12 @@ function datanodeStates(node: DatanodeFacts): State[] {
   const failed = named(node.failures?.directories ?? []) || String(node.failedVolumes);
   const disks: Description =
     node.failedVolumes === 0
-      ? [NORMAL, 'ok', 'has no failed disk any more']
+      ? [NORMAL, 'ok', 'has no more failed disks']
       : [
           `${node.failedVolumes} failed`,
           'warning',
           `has lost ${node.failedVolumes === 1 ? 'a disk' : 'disks'}: ${failed}`,
         ];
-  const space: Description = isFull(node) ? ['full', 'warning', 'is full'] : [NORMAL, 'ok', 'has space again'];
+  const space: Description = isFull(node) ? ['full', 'warning', 'is full'] : [NORMAL, 'ok', 'has free space again'];
   return [admin, contact, of('disk', 'disks', disks), of('disk', 'space', space)];
 }

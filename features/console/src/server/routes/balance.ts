@@ -8,7 +8,7 @@ export function balanceRoutes(balancing: Balancing, watcher: Watcher): readonly 
   const now = () => ({ ...balancing.state, spreadPercent: spread(watcher) });
   return [
     get('/balance', {
-      summary: 'How evenly the datanodes are filled, and the progress of the balancer that was started here.',
+      summary: 'The utilization of the datanodes, and the progress of the balancer that was started on this namenode.',
       by: 'leader',
       query: {},
       reply: balance,

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import {
-  ask,
   call,
+  callService,
   count,
   done,
   flag,
@@ -28,17 +28,17 @@ const deleted = Type.Object({
   isReplaced: flag,
 });
 
-/** What can be undeleted. The calls check the permissions, and find the nameservice. */
+/** Routes for undelete. The underlying calls check permissions and resolve the nameservice. */
 export function deletedRoutes(service: ClientService): readonly Route[] {
   return [
     get('/deleted', {
-      summary: 'A page of what was deleted from a directory and can be undeleted, sorted by name.',
+      summary: 'A page of the entries deleted from a directory that can be undeleted, sorted by name.',
       by: 'here',
       query: { path: text, startAfter: Type.String({ default: '', description: 'nextAfter of the previous page.' }) },
       reply: Type.Object({ entries: list(deleted), nextAfter: orNull(text) }),
       run: async (request) => {
         const { path: src, startAfter } = request.query;
-        const page = await ask(service, 'rfsListDeleted', { src, startAfter }, request);
+        const page = await callService(service, 'rfsListDeleted', { src, startAfter }, request);
         if (isFailure(page)) return page;
         const entries = page.entries.map(
           ({ fileId, path, fileType, lengthBytes = null, user, deletedMs, remainingMs, isReplaced }) => ({
@@ -50,7 +50,7 @@ export function deletedRoutes(service: ClientService): readonly Route[] {
       },
     }),
     post('/undelete', {
-      summary: 'Puts a deleted entry at a path where nothing is.',
+      summary: 'Restores a deleted entry to a path that does not exist.',
       by: 'here',
       anyUser: true,
       body: requestBody({ id: count, path: text }),

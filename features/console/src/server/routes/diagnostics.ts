@@ -31,23 +31,23 @@ export interface DiagnosticOptions {
   readonly name: () => string;
 }
 
-/** Routes that help when something is wrong. */
+/** Routes for troubleshooting. */
 export function diagnosticRoutes({ watcher, findProblems, settings: all, name }: DiagnosticOptions): readonly Route[] {
   return [
     get('/problems', {
       summary:
-        'The causes of all problems, and the files with block problems, the worst first, each with the step that repairs it. ' +
-        'All are counted, but only those that the caller may see are listed.',
+        'The causes of all problems and the files with block problems, most severe first, each with a remedy. All ' +
+        'files are counted, but only those visible to the caller are listed.',
       by: 'leader',
       query: {
         limit: Type.Integer({
           minimum: 0,
           default: 200,
-          description: `How many files are listed; at most ${MAX_PROBLEMS}.`,
+          description: `Maximum number of files to list; at most ${MAX_PROBLEMS}.`,
         }),
         directory: Type.String({
           default: '',
-          description: 'Lists only one problem for each entry of this directory: the worst in it or below it.',
+          description: 'Lists only the most severe problem at or below each entry of this directory.',
         }),
       },
       reply: health,

@@ -2,8 +2,8 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { OpenFiles, Rights } from '@rfs/namenode/admin';
 import {
   absolutePath,
-  ask,
   call,
+  callService,
   done,
   flag,
   get,
@@ -26,11 +26,11 @@ export interface FileOptions {
   readonly findOpenFiles: Read<OpenFiles>;
 }
 
-/** What WebHDFS does not tell about files. */
+/** Routes for file information that WebHDFS does not provide. */
 export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions): readonly Route[] {
   return [
     get('/rights', {
-      summary: 'What the caller may do with a file or directory.',
+      summary: "The caller's permissions on a file or directory.",
       by: 'here',
       query: { path: absolutePath },
       reply: Type.Object({ read: flag, write: flag, execute: flag, ownersSetQuota: flag }),
@@ -38,7 +38,7 @@ export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions):
       run: ({ caller, query }) => new Promise<Rights | Failure>((resolve) => readRights(caller, query.path, resolve)),
     }),
     get('/open-files', {
-      summary: 'The files below a path that are being written. Only superusers are told the clients.',
+      summary: 'The files below a path that are open for writing. Only superusers see the clients.',
       by: 'here',
       query: { path: absolutePath },
       reply: Type.Object({
@@ -61,7 +61,7 @@ export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions):
       query: { path: absolutePath },
       reply: Type.Object({ zone: orNull(Type.Object({ path: text, keyName: text })) }),
       run: async (request) => {
-        const found = await ask(service, 'getEZForPath', { src: request.query.path }, request);
+        const found = await callService(service, 'getEZForPath', { src: request.query.path }, request);
         if (isFailure(found)) return found;
         return { zone: found.zone === undefined ? null : { path: found.zone.path, keyName: found.zone.keyName } };
       },

@@ -23,7 +23,7 @@ const NO_HISTORY = { stepMs: 0, startMs: 0, series: {} };
 
 const name = Type.String({ description: 'The name of a member, or ip:port of a datanode.' });
 
-/** Routes for what has happened, and for single nodes. */
+/** Routes for the timeline and for individual nodes. */
 export function monitoringRoutes({ watcher, activity, monitor, others }: MonitoringOptions): readonly Route[] {
   return [
     get('/updates', {
@@ -34,7 +34,7 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
       run: () => watcher.updates(),
     }),
     get('/history', {
-      summary: 'The last hour, day or month in numbers.',
+      summary: 'Cluster metrics for the last hour, day or month.',
       by: 'leader if any',
       query: {
         range: oneOf(['hour', 'day', 'month'], {
@@ -44,18 +44,18 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
         points: Type.Integer({
           minimum: 1,
           default: MAX_POINTS,
-          description: 'The most points; neighbouring values are joined.',
+          description: 'Maximum number of points; adjacent values are merged.',
         }),
       },
       reply: history,
       run: ({ query: { range, points } }) => activity.history.columns(range, watcher.nowMs, points),
     }),
     get('/timeline', {
-      summary: "Elections, failures and operators' actions, the newest first.",
+      summary: 'Elections, failures and operator actions, newest first.',
       by: 'leader if any',
       query: {
         node: Type.String({ default: '', description: 'Only the events of this node.' }),
-        limit: Type.Integer({ minimum: 0, default: 1000, description: 'The most events.' }),
+        limit: Type.Integer({ minimum: 0, default: 1000, description: 'Maximum number of events.' }),
       },
       reply: timeline,
       run: ({ query }) => ({
@@ -65,17 +65,17 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
       }),
     }),
     get('/monitoring', {
-      summary: 'The timeline and the charts of this namenode, as the other namenodes pull them.',
+      summary: 'The timeline and charts of this namenode, for synchronization between namenodes.',
       by: 'here',
       query: {
-        sinceMs: Type.Integer({ minimum: 0, default: 0, description: 'Older samples are left out.' }),
+        sinceMs: Type.Integer({ minimum: 0, default: 0, description: 'Samples older than this time are omitted.' }),
         mark: Type.String({ default: '', description: 'The checksum of the events that the caller has.' }),
       },
       reply: monitoring,
       run: ({ query: { sinceMs, mark } }) => monitor.archive.export(sinceMs, mark),
     }),
     get('/node', {
-      summary: 'What a daemon says about itself: release, start, memory, Raft term and disks.',
+      summary: "A daemon's release, start time, memory, Raft term and disks.",
       by: 'leader if any',
       query: { name },
       reply: node,
@@ -86,7 +86,8 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
       },
     }),
     get('/node/history', {
-      summary: 'The last hour or day of a namenode or datanode in numbers. There are no series when none are known.',
+      summary:
+        'Metrics of a namenode or datanode for the last hour or day. The series are omitted if no samples exist.',
       by: 'here',
       query: { name, range: oneOf(['hour', 'day'], { default: 'hour' }) },
       reply: nodeHistory,
@@ -105,7 +106,7 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
         'For superusers: the state, timeline and charts of the cluster, with the metrics and settings of all members ' +
         `and of ${BUNDLE_DATANODES} datanodes, unhealthy ones first. It has no secrets, logs or names of files.`,
       by: 'here',
-      query: { node: Type.String({ default: '', description: 'A datanode that must be among them.' }) },
+      query: { node: Type.String({ default: '', description: 'A datanode to include in the bundle.' }) },
       reply: Type.Object({}, { additionalProperties: Type.Unknown() }),
       run: async ({ caller, query }) => {
         if (!caller.superuserByRight) return superuserRefusal(caller.user);

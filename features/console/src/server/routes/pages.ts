@@ -3,13 +3,14 @@ import type { Page, Pages } from '../pages.js';
 
 const YEAR_S = 31_536_000;
 
-/** Serves the console's files, and its start page for every path that only the page itself knows. */
+/** Serves the console's files, and its start page for every path that only the client-side router knows. */
 export function addPages(scope: FastifyInstance, pages: Pages, ports: () => ReadonlySet<number>): void {
   scope.get('/*', (request, reply) => {
     const mark = request.url.indexOf('?');
     const path = mark < 0 ? request.url : request.url.slice(0, mark);
     const accepted = String(request.headers['accept-encoding'] ?? '');
-    // Scripts that check whether the page is up ask for Apache's /dfshealth.html, often without saying what they accept.
+    // Scripts that check whether the page is up request Apache's /dfshealth.html, often without saying what they
+    // accept.
     const isVisit = path.endsWith('.html') || request.headers.accept?.includes('text/html') === true;
     const page = pages.find(path, accepted) ?? (isVisit ? pages.start(path, accepted) : undefined);
     if (page === undefined) {

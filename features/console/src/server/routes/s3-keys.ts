@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import {
-  ask,
   call,
+  callService,
   count,
   done,
   get,
@@ -16,8 +16,8 @@ import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 
 /**
- * The keys of `rfs s3`. The calls check the permissions. They also need to know how the caller has logged in, so the
- * namenode that was asked makes them.
+ * Routes for the keys of `rfs s3`. The underlying calls check permissions and need the caller's authentication method,
+ * so the receiving namenode makes them.
  */
 export function s3KeyRoutes(service: ClientService): readonly Route[] {
   return [
@@ -30,7 +30,7 @@ export function s3KeyRoutes(service: ClientService): readonly Route[] {
         nextAfter: orNull(text),
       }),
       run: async (request) => {
-        const page = await ask(service, 'rfsListS3Keys', request.query, request);
+        const page = await callService(service, 'rfsListS3Keys', request.query, request);
         if (isFailure(page)) return page;
         const keys = page.keys.map((key) => ({ ...key, expiresMs: key.expiresMs ?? null }));
         return { keys, nextAfter: page.nextAfter ?? null };
@@ -42,7 +42,7 @@ export function s3KeyRoutes(service: ClientService): readonly Route[] {
       anyUser: true,
       body: requestBody({ user: Type.Optional(text), lifetimeMs: Type.Optional(count) }),
       reply: Type.Object({ accessKeyId: text, user: text, secretKey: text }),
-      run: (request) => ask(service, 'rfsCreateS3Key', request.body, request),
+      run: (request) => callService(service, 'rfsCreateS3Key', request.body, request),
     }),
     post('/s3-keys/revoke', {
       summary: "Revokes one of the caller's S3 keys; a superuser may revoke any.",

@@ -21,7 +21,7 @@ const MAX_QUOTAS = 200;
 export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly Route[] {
   return [
     get('/quotas', {
-      summary: `Directories with quotas below a path that the caller may see. The fullest first; at most ${MAX_QUOTAS}.`,
+      summary: `Directories with quotas below a path that are visible to the caller, fullest first; at most ${MAX_QUOTAS}.`,
       by: 'here',
       query: { path: absolutePath },
       reply: quotas,
@@ -47,7 +47,7 @@ export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly R
           minimum: 1,
           maximum: MAX_TOP,
           default: TOP,
-          description: 'How many entries of a directory are listed.',
+          description: 'Number of entries to list per directory.',
         }),
         depth: Type.Integer({
           minimum: 0,

@@ -91,9 +91,9 @@ export const analystTests: BrowserTests = [
 
       await page.goto(`${cluster.description.webhdfs}/files/ask`);
       const button = page.getByRole('button', { name: 'New directory', disabled: true });
-      assert.equal(await button.getAttribute('title'), 'You may not write to /ask. You are ann.');
+      assert.equal(await button.getAttribute('title'), 'You do not have write permission on /ask. You are ann.');
       await page.getByRole('link', { name: 'Administration' }).click();
-      await page.getByRole('button', { name: 'Turn it on', disabled: true }).waitFor();
+      await page.getByRole('button', { name: 'Enter safe mode', disabled: true }).waitFor();
     },
   ],
 ];

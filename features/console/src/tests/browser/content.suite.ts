@@ -14,7 +14,7 @@ export const contentTests: BrowserTests = [
       await stage.put('/see/app.log', 'first line\n');
       await stage.open('/files/see/app.log');
       await page.getByText('first line').waitFor();
-      // An answer without bytes is no reason to stop.
+      // A response without bytes is no reason to stop.
       const nothingNew = page.waitForResponse(
         (answer) => answer.url().includes('op=OPEN') && answer.headers()['content-length'] === '0',
       );
@@ -71,7 +71,7 @@ export const contentTests: BrowserTests = [
       const { page } = stage;
       await stage.open('/files/see/app.log');
       await page.getByRole('button', { name: 'Blocks' }).click();
-      await page.getByText('1 block on 3 datanodes in 1 rack. All replicas are there.').waitFor();
+      await page.getByText('1 block on 3 datanodes in 1 rack. Fully replicated.').waitFor();
       assert.equal(await page.getByRole('img', { name: /^on / }).count(), 3);
       await lookForBarriers(stage.page);
     },

@@ -54,7 +54,7 @@ export const detailTests: BrowserTests = [
       await stage.put('/access/file', 'x');
       await stage.open('/files/access/file');
       await page.getByRole('button', { name: 'Details' }).click();
-      const access = await section(page, 'Who may do what');
+      const access = await section(page, 'Effective permissions');
       await access.getByLabel('Check for').fill('bob');
       await access.getByRole('button', { name: 'Check access' }).click();
       await access.getByText(/bob may not write.*the mode of \/access\/file/).waitFor();
@@ -83,10 +83,10 @@ export const detailTests: BrowserTests = [
       await page.getByRole('button', { name: 'Details' }).click();
       const quotas = await section(page, 'Quotas');
       await quotas.getByText('none', { exact: true }).waitFor();
-      await quotas.getByLabel('Most space on disks').fill('10 TiB');
+      await quotas.getByLabel('Space quota').fill('10 TiB');
       await quotas.getByRole('button', { name: 'Save' }).click();
       await quotas.locator('summary').getByText('10.0 TiB').waitFor();
-      await quotas.getByLabel('Most space on disks').fill('');
+      await quotas.getByLabel('Space quota').fill('');
       await quotas.getByRole('button', { name: 'Save' }).click();
       await quotas.getByText('none', { exact: true }).waitFor();
     },
@@ -99,8 +99,8 @@ export const detailTests: BrowserTests = [
       await stage.open('/files/about/kept');
       await page.getByRole('button', { name: 'Details' }).click();
       const quotas = await section(page, 'Quotas');
-      await quotas.getByLabel('Most files and directories').fill('50');
-      await quotas.getByLabel('Most space on disks').fill('10 GiB');
+      await quotas.getByLabel('Name quota (files and directories)').fill('50');
+      await quotas.getByLabel('Space quota').fill('10 GiB');
       await quotas.getByRole('button', { name: 'Save' }).click();
       await quotas.getByText('50 names, 10.0 GiB').waitFor();
 

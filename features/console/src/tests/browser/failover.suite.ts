@@ -15,8 +15,8 @@ export const failoverTests: BrowserTests = [
       await page.getByRole('heading', { name: /^All / }).waitFor();
       try {
         for (const pid of namenodes) hang(pid);
-        await page.getByRole('heading', { name: /^No namenode answers/ }).waitFor();
-        await page.getByText(/What you see below is from/).waitFor();
+        await page.getByRole('heading', { name: /^No namenode responds/ }).waitFor();
+        await page.getByText(/The data below is from/).waitFor();
       } finally {
         for (const pid of namenodes) resume(pid);
       }
@@ -36,10 +36,10 @@ export const failoverTests: BrowserTests = [
       await page.getByRole('heading', { name: 'All data is safe.' }).waitFor();
       const startedMs = performance.now();
       killHard(own?.pid as number);
-      await page.getByText(/does not answer/).waitFor();
+      await page.getByText(/does not respond/).waitFor();
       const tookMs = performance.now() - startedMs;
       assert.ok(tookMs < TOLD_WITHIN_MS, `told after ${Math.round(tookMs)} ms`);
-      await page.getByText(/This page goes on with/).waitFor();
+      await page.getByText(/This page now uses/).waitFor();
       // The code of the other pages is already there, since its namenode cannot send it any more.
       await page.route('**/assets/**', (route) => route.abort());
       for (const name of ['Space', 'Datanodes', 'Problems', 'Timeline', 'Administration']) {
@@ -49,7 +49,7 @@ export const failoverTests: BrowserTests = [
       await page.unroute('**/assets/**');
       await page.getByRole('link', { name: 'Files', exact: true }).click();
       await page.getByRole('link', { name: 'about' }).waitFor();
-      await page.getByText(/answers again/).waitFor();
+      await page.getByText(/is responding again/).waitFor();
       // The browser itself tells of each request that failed.
       stage.complaints.length = 0;
     },

@@ -33,12 +33,12 @@ test('an operator follows advice, merges a directory, and learns that a nameserv
   await page.getByRole('button', { name: 'Details' }).click();
   await page.getByRole('complementary', { name: 'Details' }).getByRole('link', { name: 'ns2' }).click();
   await page.getByRole('button', { name: 'Move /secret', exact: true }).click();
-  await page.getByLabel('Where to').selectOption('merge');
+  await page.getByLabel('Destination').selectOption('merge');
   await page.getByRole('dialog').getByRole('button', { name: 'Move' }).click();
   await page.getByRole('button', { name: 'Move /secret', exact: true }).waitFor({ state: 'detached' });
 
   killHard(other.pid);
   await stage.open('/');
-  await page.getByRole('heading', { name: 'No leader answers in ns2. The files there cannot be used.' }).waitFor();
+  await page.getByRole('heading', { name: 'No leader responds in ns2. The files there are unavailable.' }).waitFor();
   assert.deepEqual(stage.complaints, []);
 });

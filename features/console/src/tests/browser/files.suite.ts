@@ -43,7 +43,7 @@ export const fileTests: BrowserTests = [
 
         writeFileSync(join(directory, 'large.bin'), 'new');
         await page.getByLabel('Files to upload').setInputFiles(join(directory, 'large.bin'));
-        await page.getByText('is there already').waitFor();
+        await page.getByText('already exists').waitFor();
         assert.equal((await stage.read('/in/large.bin')).length, LARGE_BYTES);
         await page.getByRole('button', { name: 'Replace' }).click();
         await until('it is replaced', async () => String(await stage.read('/in/large.bin')) === 'new');
@@ -136,23 +136,23 @@ export const fileTests: BrowserTests = [
       await page.getByText('2 files in 1 directory, 3 B, 9 B on disks.').waitFor();
       await page.getByRole('button', { name: 'Move to trash' }).click();
       await until('it is gone', async () => (await stage.names('/bin')).length === 0);
-      await page.getByRole('button', { name: 'Put back' }).click();
+      await page.getByRole('button', { name: 'Restore' }).click();
       await page.getByRole('link', { name: 'keep' }).waitFor();
 
       await remove('keep');
       await page.getByRole('button', { name: 'Move to trash' }).click();
-      await page.getByText('Nothing is here yet').waitFor();
+      await page.getByText('This directory is empty').waitFor();
       await page.getByRole('button', { name: 'Trash', exact: true }).click();
       await page.getByRole('link', { name: 'bin', exact: true }).click();
       await page.getByRole('checkbox', { name: 'Choose keep' }).click();
-      await page.getByRole('region', { name: 'Directory' }).getByRole('button', { name: 'Put back' }).click();
+      await page.getByRole('region', { name: 'Directory' }).getByRole('button', { name: 'Restore' }).click();
       await until('it is back', async () => (await stage.names('/bin')).includes('keep'));
 
       await stage.open('/files/bin');
       await remove('keep');
-      await page.getByLabel('Delete permanently, not into the trash').check();
+      await page.getByLabel('Delete permanently (skip the trash)').check();
       await page.getByRole('button', { name: 'Delete permanently' }).click();
-      await page.getByText('Nothing is here yet').waitFor();
+      await page.getByText('This directory is empty').waitFor();
     },
   ],
   [
@@ -163,13 +163,13 @@ export const fileTests: BrowserTests = [
       await stage.open('/files/alone/one.txt');
       await page.getByRole('button', { name: 'Delete' }).click();
       await page.getByRole('button', { name: 'Move to trash' }).click();
-      await page.getByText('Nothing is here yet').waitFor();
+      await page.getByText('This directory is empty').waitFor();
       await page.getByRole('button', { name: 'Trash', exact: true }).click();
       await page.getByRole('link', { name: 'alone', exact: true }).click();
       await page.getByRole('link', { name: 'one.txt' }).click();
       const file = page.getByRole('region', { name: 'File' });
       await file.getByText('one', { exact: true }).waitFor();
-      await file.getByRole('button', { name: 'Put back' }).click();
+      await file.getByRole('button', { name: 'Restore' }).click();
       await page.waitForURL('**/files/alone/one.txt');
       assert.equal(String(await stage.read('/alone/one.txt')), 'one');
     },
@@ -243,7 +243,7 @@ export const fileTests: BrowserTests = [
       await page.keyboard.press('Control+a');
       await page.getByText('2,501 of 2,501 chosen').waitFor();
       await page.keyboard.press('Delete');
-      await page.getByText('1 file, 8 B, and 2,500 directories with all that is in them.').waitFor();
+      await page.getByText('1 file, 8 B, and 2,500 directories with their contents.').waitFor();
       await page.getByRole('button', { name: 'Cancel' }).click();
       await grid.focus();
       await page.keyboard.press('Escape');

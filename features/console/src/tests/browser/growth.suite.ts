@@ -32,7 +32,7 @@ export const datanodeGrowthTests: BrowserTests = [
       await dialog.getByText('this would wait until other datanodes join').waitFor();
       await dialog.getByRole('button', { name: 'Decommission' }).click();
       const leaving = page.getByRole('row').filter({ hasText: port as string });
-      await leaving.getByText(/block.* to copy before it may go/).waitFor();
+      await leaving.getByText(/block.* left to re-replicate/).waitFor();
 
       // The page is not touched from here on.
       const words = options(stage, {
@@ -47,7 +47,7 @@ export const datanodeGrowthTests: BrowserTests = [
       await page.getByText('4 datanodes').waitFor();
       await leaving.getByText('out of service').waitFor({ timeout: 60_000 });
       await page.getByText('4 datanodes, 1 out of service').waitFor();
-      assert.equal(await page.getByText('before it may go').count(), 0);
+      assert.equal(await page.getByText('left to re-replicate').count(), 0);
     },
   ],
 ];
@@ -58,7 +58,7 @@ export const namenodeGrowthTests: BrowserTests = [
     async (stage) => {
       const { page } = stage;
       await page.getByText('Add a namenode').click();
-      await page.getByText('It joins the group by itself').waitFor();
+      await page.getByText('It joins the group automatically').waitFor();
       const name = join(directoryOf(stage), 'namenode4');
       mkdirSync(name);
       copyFileSync(join(directoryOf(stage), 'cluster-secret'), join(name, 'cluster-secret'));

@@ -43,7 +43,7 @@ export const operatorTests: BrowserTests = [
       await page.getByRole('button', { name: 'Maintenance' }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Maintenance' }).click();
       await page.getByText('in maintenance until').waitFor();
-      assert.equal(await page.getByText('before it may go').count(), 0);
+      assert.equal(await page.getByText('left to re-replicate').count(), 0);
       await lookForBarriers(stage.page);
       await page
         .getByRole('checkbox', { name: /^Choose 127/ })
@@ -70,7 +70,9 @@ export const operatorTests: BrowserTests = [
       await stage.hdfs('PUT', '/about/five', 'CREATE&replication=5', content);
       await stage.open('/problems');
       await page.getByRole('link', { name: '/about/five' }).waitFor();
-      await page.getByRole('heading', { name: 'Files ask for more replicas than there are datanodes.' }).waitFor();
+      await page
+        .getByRole('heading', { name: 'Some files have a replication factor above the number of datanodes.' })
+        .waitFor();
       await page.getByRole('button', { name: 'Copy the command' }).first().click();
       await page.getByRole('button', { name: 'Copied' }).waitFor();
       await lookForBarriers(stage.page);
@@ -84,15 +86,15 @@ export const operatorTests: BrowserTests = [
       const { page } = stage;
       const confirm = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();
       await stage.open('/admin');
-      await page.getByRole('button', { name: 'Turn it on' }).click();
-      await confirm('Turn it on');
+      await page.getByRole('button', { name: 'Enter safe mode' }).click();
+      await confirm('Enter safe mode');
       await page.getByRole('button', { name: 'Leave safe mode' }).click();
       await confirm('Leave it');
-      await page.getByRole('button', { name: 'Turn it on' }).waitFor();
+      await page.getByRole('button', { name: 'Enter safe mode' }).waitFor();
 
       await page.getByRole('button', { name: 'Groups of users' }).click();
       await page.getByText('Groups of users: read again.').waitFor();
-      await page.getByPlaceholder('Filter by name, value or meaning').fill('dfs.blocksize');
+      await page.getByPlaceholder('Filter by name, value or description').fill('dfs.blocksize');
       await page.getByText('dfs.blocksize', { exact: true }).waitFor();
       await page
         .getByRole('listitem')

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type DaemonProcess, ProcessCluster } from '@rfs/testing/cluster';
+import { type DaemonProcess, ProcessCluster, STABLE_LEADER } from '@rfs/testing/cluster';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { chromiumPath } from '../pictures/chromium.js';
 
@@ -38,8 +38,8 @@ export class Stage {
 
   /** @param words for `rfs up` */
   static async start(words = ['--namenodes', '3', '--datanodes', '3']): Promise<Stage> {
-    const looksEverySecond = ['-D', 'dfs.namenode.decommission.interval=1'];
-    const cluster = await ProcessCluster.start(...words, ...looksEverySecond);
+    const settings = [...STABLE_LEADER, '-D', 'dfs.namenode.decommission.interval=1'];
+    const cluster = await ProcessCluster.start(...words, ...settings);
     const browser = await chromium.launch({ executablePath: chromiumPath as string });
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, acceptDownloads: true });
     return new Stage(cluster, browser, await context.newPage());

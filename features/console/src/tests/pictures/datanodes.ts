@@ -6,14 +6,14 @@ const DISKS = 6;
 const NO_WORK = { transfers: 0, bytesReadPerSecond: null, bytesWrittenPerSecond: null };
 const DISK_BYTES = 14.5 * TIB;
 
-/** Datanodes as a busy cluster has them: of many, some are missing, slow, leaving or away. */
+/** Mock datanodes of a busy cluster. In a large one, some are dead, slow, decommissioning or in maintenance. */
 export function mockDatanodes(count: number, nowMs: number): readonly Datanode[] {
   const next = numbers(count);
   return Array.from({ length: count }, (_value, index) => {
     const node = healthy(index, nowMs, next);
     if (count <= NODES_OF_A_RACK) return node;
     if (index === 47) return { ...node, state: 'dead', lastContactAtMs: nowMs - 74 * MINUTE_MS, ...NO_WORK };
-    if (index === 131) return { ...node, slow: 'Its neighbours wait 84 ms for each packet; 3 ms is usual.' };
+    if (index === 131) return { ...node, slow: 'Its peers wait 84 ms per packet; 3 ms is typical.' };
     if (index === 202) return withFailedDisk(node);
     if (index === 88 || index === 89) return leaving(node, index, nowMs);
     if (index === 260) return { ...node, admin: 'in-maintenance', maintenanceUntilMs: nowMs + 3 * HOUR_MS };

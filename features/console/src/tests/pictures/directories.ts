@@ -26,7 +26,7 @@ const DIRECTORIES: readonly (readonly [string, string, number])[] = [
 const FILE_BYTES = 380e6;
 const COPIES = 3;
 
-/** Where the space goes in a directory. */
+/** Mock space usage of a directory. */
 export function mockSpace(path: string, usedBytes: number, nowMs: number): Space {
   const prefix = path === '/' ? '/' : `${path}/`;
   const inside = usedBytes === 0 ? [] : DIRECTORIES.filter(([directory]) => directory.startsWith(prefix));
@@ -70,20 +70,20 @@ export function mockQuotas(usedBytes: number): readonly (Quota & { readonly path
   ].map(({ share, ...quota }) => ({ ...quota, spaceUsedBytes: share * usedBytes }));
 }
 
-/** This directory has so many files. */
+/** A mock directory with a very large number of files. */
 export const LONG_DIRECTORY = '/tmp/spark';
 const LONG_COUNT = 100_000;
 const SHORT_COUNT = 240;
-/** As namenodes have it (dfs.ls.limit). */
+/** The page size of a listing, as on a namenode (dfs.ls.limit). */
 const MAX_ENTRIES = 1000;
 
 interface Listing {
   readonly entries: readonly FileStatus[];
-  /** How many come after these. */
+  /** The number of entries after this page. */
   readonly remaining: number;
 }
 
-/** What stands in a directory, from the entry behind `startAfter` on: the directories above, or files with parts of a table. */
+/** A page of a mock listing, after `startAfter`: the directories defined above, or the part files of a table. */
 export function mockListing(path: string, startAfter: string | null, usedBytes: number, nowMs: number): Listing {
   if (usedBytes === 0) return { entries: [], remaining: 0 };
   const { children } = mockSpace(path, usedBytes, nowMs);

@@ -52,8 +52,8 @@ export function mockFederation(nowMs: number): Federation {
       advice: [
         {
           id: '5b1c09e2',
-          action: 'Replace ns3-namenode3 of ns3 by a spare.',
-          reason: 'ns3-namenode3 has not answered for 840 s.',
+          action: 'Replace ns3-namenode3 of ns3 with a spare.',
+          reason: 'ns3-namenode3 has not responded for 840 s.',
           canBeFollowed: true,
         },
       ],

@@ -37,7 +37,7 @@ async function take(browser: Browser, { path, file, size, theme }: Picture): Pro
   await page.goto(`${ADDRESS}${path}?user.name=alice`);
   await page.locator('#main h1').waitFor();
   await page.waitForLoadState('load');
-  // What is asked for once the page is there: two frames after the last answer all is drawn.
+  // Waits for the requests that follow the page load. Everything is drawn two frames after the last response.
   await page.evaluate(async () => {
     const frame = () => new Promise((resolve) => requestAnimationFrame(resolve));
     for (let count = 0; count < 30; count++) await frame();
@@ -48,7 +48,7 @@ async function take(browser: Browser, { path, file, size, theme }: Picture): Pro
   await context.close();
 }
 
-/** Opens a browser for which a mock cluster stands at {@link ADDRESS}. */
+/** Opens a browser that reaches a mock cluster at {@link ADDRESS}. */
 async function show(datanodes: number, look: (browser: Browser) => Promise<void>): Promise<void> {
   if (chromiumPath === undefined) throw new Error('There is no Chromium here (apt install chromium).');
   const cluster = await startMockServer(datanodes, NOW_MS);

@@ -20,15 +20,15 @@ const TYPES: Readonly<Record<string, string>> = {
   '.webmanifest': 'application/manifest+json',
 };
 
-/** A namenode that only answers the console, with a cluster of any size that does not exist. */
+/** A mock namenode that serves only the console, for a simulated cluster of any size. */
 export interface MockServer {
   readonly url: string;
   stop(): Promise<void>;
 }
 
 /**
- * Starts one.
- * @param nowMs the time at which everything stands still
+ * Starts a mock namenode.
+ * @param nowMs the fixed current time
  */
 export async function startMockServer(datanodes: number, nowMs: number): Promise<MockServer> {
   const nodes = mockDatanodes(datanodes, nowMs);
@@ -161,8 +161,8 @@ function busiestOf(nodes: number): Busiest {
 const NEW_MEMBER = {
   steps: [
     'Copy the configuration of the others to the new machine, and add a name for the new namenode to it.',
-    'Copy the secret of the cluster into its empty name directory.',
-    'Start it. It joins the group by itself, and may vote once it has caught up.',
+    'Copy the cluster secret into the empty name directory.',
+    'Start the new namenode. It joins the group automatically, and becomes a voter once it has caught up.',
   ],
   commands: ['scp OLD:/data/name/cluster-secret /data/name/', 'rfs namenode --id NEW'],
 };

@@ -3,7 +3,7 @@ import { HOUR_MS, TIB } from './numbers.js';
 const OWNERS = ['etl', 'analytics', 'ml', 'alice'];
 const SQL = 'select owner, count(*) as files, sum(space) as space\nfrom files group by owner order by space desc';
 
-/** The answers for the pages Query, Changes and S3 keys, by their path below /api/v1. */
+/** The responses for the pages Query, Changes and S3 keys, by their path below /api/v1. */
 export function mockNamespace(nowMs: number): Readonly<Record<string, unknown>> {
   return {
     '/questions': {

@@ -1,4 +1,4 @@
-/** Numbers from 0 to 1 that look like chance and are the same every time. */
+/** A deterministic pseudo-random generator of numbers from 0 to 1. */
 export function numbers(seed: number): () => number {
   // Neighbouring seeds shall not give neighbouring numbers.
   let state = Math.imul(seed, 2_654_435_761) ^ (seed >>> 7);

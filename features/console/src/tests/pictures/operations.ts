@@ -2,7 +2,7 @@ import type { Datanode, Health, History, NodeDetails, Overview, TimelineEvent } 
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './numbers.js';
 import { mockHistory } from './overview.js';
 
-/** What has happened, the newest first. */
+/** Mock timeline events, newest first. */
 export function mockEvents(nodes: readonly Datanode[], nowMs: number): TimelineEvent[] {
   const event = (agoMs: number, text: string, more: Partial<TimelineEvent>): TimelineEvent => ({
     atMs: nowMs - agoMs,
@@ -44,7 +44,7 @@ export function mockHealth({ counts: { blocksUnderReplicated: blocks }, state }:
   return { causes, causesComplete: true, problems };
 }
 
-/** What a daemon says about itself; a member if it is no datanode. */
+/** Mock details of a datanode or, without one, of a Raft member. */
 export function mockDetails(datanode: Datanode | undefined, nowMs: number): NodeDetails {
   return {
     atMs: nowMs,

@@ -22,7 +22,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     nameservice: nodes.length > 100 ? 'ns1' : null,
     state: stateOf(nodes, dead, toCopy),
     blocksKnown: true,
-    tolerance: { text: 'Failures that the cluster can survive now: 1 namenode, 1 datanode, 1 rack.' },
+    tolerance: { text: 'Failures that the cluster can tolerate now: 1 namenode, 1 datanode, 1 rack.' },
     healing: toCopy === 0 ? null : { blocks: toCopy, blocksPerSecond: 5, leftMs: 240_000 },
     namenodes: ['namenode1', 'namenode2', 'namenode3'].map(member),
     capacity: {
@@ -63,8 +63,8 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
 
 function stateOf(nodes: readonly Datanode[], dead: Datanode | undefined, toCopy: number): Overview['state'] {
   if (nodes.length === 0) {
-    const text = 'No datanode has come yet: files need one for their blocks.';
-    const next = { text: 'See how a datanode is started', page: 'datanodes', request: null };
+    const text = 'No datanode has registered yet. At least one is required to store blocks.';
+    const next = { text: 'See how to start a datanode', page: 'datanodes', request: null };
     return {
       level: 'warning',
       text,
@@ -76,7 +76,7 @@ function stateOf(nodes: readonly Datanode[], dead: Datanode | undefined, toCopy:
   if (dead === undefined) return { level: 'ok', text: safe.text, sentences: [safe], next: null };
   const missing = `The datanode ${dead.hostName}:9866 has been dead since {since}.`;
   const advice = {
-    text: 'Start the datanode on its machine, with its old data directories.',
+    text: 'Start the datanode with its original data directories.',
     commands: ['rfs datanode'],
   };
   const healing = `${toCopy.toLocaleString('en')} blocks are being copied, about 4 minutes left.`;
@@ -107,7 +107,7 @@ function member(name: string, index: number): Namenode {
   };
 }
 
-/** What was measured until now, the newest last. */
+/** Mock metrics history, oldest first. */
 export function mockHistory(range: string, points: number, now: Overview): History {
   const lengthMs = { day: DAY_MS, month: 30 * DAY_MS }[range] ?? HOUR_MS;
   const stepMs = lengthMs / points;

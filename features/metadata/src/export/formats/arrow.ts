@@ -24,8 +24,8 @@ const TYPES: Readonly<Record<ColumnKind, readonly [type: number, Flat]>> = {
 };
 
 /**
- * Writes a file in Arrow's IPC format (https://arrow.apache.org/docs/format/Columnar.html), which is also Feather 2. Words
- * are written as plain text, because not all readers know Arrow's dictionaries.
+ * Writes a file in Arrow's IPC format (https://arrow.apache.org/docs/format/Columnar.html), which is also Feather 2.
+ * `word` columns are written as plain text, because not all readers know Arrow's dictionaries.
  */
 export class ArrowWriter implements TableWriter {
   readonly groupTextBytes = COLUMNAR_GROUP_TEXT_BYTES;
@@ -33,7 +33,7 @@ export class ArrowWriter implements TableWriter {
   private readonly out = new ByteWriter(1 << 20);
   private readonly body = new ByteWriter(1 << 20);
   private writtenBytes = 0;
-  /** For each group of rows: the position, the length of the description, and the length of the data. */
+  /** For each record batch: the position, the length of the metadata, and the length of the data. */
   private readonly blocks: number[] = [];
 
   constructor(columns: readonly Column[]) {
@@ -98,7 +98,7 @@ export class ArrowWriter implements TableWriter {
     this.blocks.push(at, headerBytes, body.offset);
   }
 
-  /** Writes the description of a message. Returns its length. */
+  /** Writes the metadata of a message. Returns its length. */
   private message(kind: number, header: Flat, bodyBytes: number): number {
     const bytes = encodeFlat({ table: [VERSION, int8(kind), header, int64(bodyBytes)] });
     this.out.fixed32(CONTINUES);
@@ -141,7 +141,7 @@ function writeNumbers(out: ByteWriter, { facts, values, rows }: NumberColumn): v
   }
 }
 
-/** Writes where each text ends, after a 0 for the first start. */
+/** Writes the offsets buffer of a text column: 0, then the end offset of each value. */
 function writeEnds(out: ByteWriter, column: TextColumn | WordColumn): void {
   const lengths = column instanceof TextColumn ? undefined : column.words.map((word) => Buffer.byteLength(word));
   let end = 0;
@@ -165,7 +165,7 @@ function writeTexts(out: ByteWriter, column: TextColumn | WordColumn): void {
   }
 }
 
-/** Data and descriptions start at a multiple of eight. */
+/** Pads the output, because Arrow aligns data and metadata to eight bytes. */
 function pad(out: ByteWriter): void {
   while (out.offset % 8 !== 0) out.uint8(0);
 }

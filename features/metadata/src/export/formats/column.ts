@@ -8,7 +8,7 @@ export type ColumnKind = 'text' | 'word' | 'integer' | 'long' | 'time' | 'flag';
 export interface ColumnFacts {
   readonly name: string;
   readonly kind: ColumnKind;
-  /** Some rows may have no value. Only for words, numbers and times. */
+  /** True if the column is nullable. Only for `word`, numeric and `time` columns. */
   readonly optional: boolean;
 }
 
@@ -17,7 +17,7 @@ const SHORT_BYTES = 128;
 /** Texts, as UTF-8 bytes one after the other. Every row has one. */
 export class TextColumn {
   readonly facts: ColumnFacts;
-  /** False: the rows are only counted. */
+  /** If false, the column stores no values and only counts rows. */
   isUsed = true;
   bytes = Buffer.allocUnsafeSlow(1 << 16);
   /** The text of row `i` is between `ends[i]` and `ends[i + 1]`. */
@@ -65,10 +65,10 @@ export class TextColumn {
   }
 }
 
-/** The code of a row without a word. */
+/** The dictionary code of a null value. */
 export const NO_WORD = -1;
 
-/** Words, as numbers in a list of the different ones. */
+/** A dictionary-encoded text column: each row stores an index into the list of distinct values (`words`). */
 export class WordColumn {
   readonly facts: ColumnFacts;
   isUsed = true;

@@ -18,9 +18,7 @@ export class CsvWriter implements TableWriter {
     const { columns, out } = this;
     const rows = (columns[0] as Column).rows;
     for (let row = 0; row < rows; row++) {
-      let line = '';
-      for (const column of columns) line += `${line === '' ? '' : ','}${cell(column, row)}`;
-      out.utf8(`${line}\n`);
+      out.utf8(`${columns.map((column) => cell(column, row)).join(',')}\n`);
     }
     return out.take();
   }

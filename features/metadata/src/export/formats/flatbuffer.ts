@@ -16,7 +16,7 @@ export const int16 = (int: number): Flat => ({ int, bytes: 2 });
 export const int32 = (int: number): Flat => ({ int, bytes: 4 });
 export const int64 = (int: number): Flat => ({ int, bytes: 8 });
 
-/** A place for the distance to a value that is written later. */
+/** A placeholder for the offset of a value that is written later. */
 interface Gap {
   readonly at: number;
   readonly value: Flat;
@@ -59,7 +59,7 @@ function writeValue(out: ByteWriter, value: Flat, gaps: Gap[]): number {
   return start;
 }
 
-/** The places of the fields come first, and then the table with its fields. */
+/** Writes a table's vtable (the field offsets), followed by the table itself. */
 function writeTable(out: ByteWriter, fields: readonly (Flat | undefined)[], gaps: Gap[]): number {
   const places: number[] = [];
   let size = 4;

@@ -5,7 +5,7 @@ import { type Column, NO_WORD, NumberColumn, TextColumn, WordColumn } from './co
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const SPACE = 0x20;
-/** A byte times this is a word that has it four times. */
+/** Multiplying a byte by this repeats it in all four bytes of a 32-bit word. */
 const EACH_BYTE = 0x01010101;
 
 /** Writes each row as a JSON object in a line of its own. */

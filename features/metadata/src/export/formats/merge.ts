@@ -5,10 +5,10 @@ import type { TableWriter } from '../writer.js';
 import { type Column, type ColumnFacts, NumberColumn, TextColumn, WordColumn } from './column.js';
 import type { Row } from './part-writer.js';
 
-/** The columns of a shared directory of which each nameservice has a share. */
+/** The columns that are summed across nameservices for a shared directory. */
 const SUMS: ReadonlySet<string> = new Set(['entries', 'files', 'directories', 'length', 'space']);
 
-/** The rows of one part. Their first value is the path. */
+/** A cursor over one nameservice's partial result. The first value of each row is the path. */
 class Part {
   private readonly lines: AsyncIterator<Row[], void>;
   private rows: Row[] = [];
@@ -34,8 +34,8 @@ class Part {
 }
 
 /**
- * Writes one table from the parts of several nameservices, in the order of the paths. Returns the number of rows.
- * @param wanted the names of its columns; undefined means all. The parts have these, and the path.
+ * Merges the partial results of several nameservices into one table, in path order. Returns the number of rows.
+ * @param wanted the column names; undefined means all. The partial results have these columns and the path.
  */
 export async function* mergeParts(
   sources: readonly AsyncIterable<Uint8Array>[],
@@ -73,7 +73,7 @@ export async function* mergeParts(
   return rows;
 }
 
-/** The parts whose row has the least path. Only a shared directory is in several. */
+/** The partial results whose current row has the smallest path. Only a shared directory occurs in several. */
 function leastOf(parts: readonly Part[]): Part[] {
   let least: Part[] = [];
   for (const part of parts) {

@@ -5,7 +5,9 @@ import { type Column, NumberColumn } from './column.js';
 /** The values of a row; null where there is none. Times and flags are numbers. */
 export type Row = (string | number | null)[];
 
-/** Writes the part of one nameservice for `mergeParts`: lines of JSON, first the facts of the columns, then each `Row`. */
+/**
+ * Writes one nameservice's partial result for `mergeParts`, as JSON lines: the column declarations, then each `Row`.
+ */
 export class PartWriter implements TableWriter {
   readonly groupTextBytes = LINES_GROUP_TEXT_BYTES;
   private readonly columns: readonly Column[];

@@ -29,11 +29,11 @@ const TYPES: Readonly<Record<ColumnKind, number>> = {
   flag: ParquetType.BOOLEAN,
 };
 
-/** Where the values of a column are in the file. */
+/** A column chunk, with its position in the file. */
 interface Chunk extends WrittenValues {
   readonly facts: ColumnFacts;
   readonly rows: number;
-  /** The position of the page with the words; undefined without one. */
+  /** The offset of the dictionary page; undefined if there is none. */
   readonly wordsAt: number | undefined;
   readonly valuesAt: number;
   readonly start: number;
@@ -41,8 +41,8 @@ interface Chunk extends WrittenValues {
 }
 
 /**
- * Writes a Parquet file incrementally (https://parquet.apache.org/docs/file-format/). Only the descriptions of the
- * groups of rows stay in memory until the end. If the first column is `path`, it must be sorted.
+ * Writes a Parquet file incrementally (https://parquet.apache.org/docs/file-format/). Only the row group metadata stays
+ * in memory until the end. If the first column is `path`, it must be sorted.
  */
 export class ParquetWriter implements TableWriter {
   readonly groupTextBytes = COLUMNAR_GROUP_TEXT_BYTES;
@@ -57,14 +57,14 @@ export class ParquetWriter implements TableWriter {
     this.out.bytes(MAGIC);
   }
 
-  /** The bytes for the rows that the columns have now. */
+  /** Encodes the buffered rows as a row group. */
   group(): Uint8Array {
     const rows = (this.columns[0] as Column).rows;
     if (rows > 0) this.groups.push({ rows, chunks: this.columns.map((column) => this.chunk(column)) });
     return this.take();
   }
 
-  /** The end of the file, with facts about the whole file. */
+  /** Encodes the footer, with `facts` as the file's key-value metadata. */
   end(facts: Readonly<Record<string, string>>): Uint8Array {
     const footer = footerOf(this.columns, this.groups, facts);
     this.out.bytes(footer);

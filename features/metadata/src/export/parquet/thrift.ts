@@ -6,7 +6,7 @@ export const ThriftType = { TRUE: 1, FALSE: 2, INT32: 5, INT64: 6, BINARY: 8, LI
 /** Writes structures in Thrift's compact protocol, which Parquet uses for everything except the values. */
 export class ThriftWriter {
   readonly out = new ByteWriter(4096);
-  /** The last field of each structure that is open. */
+  /** The last field id of each enclosing structure. */
   private readonly outer: number[] = [];
   private last = 0;
 

@@ -7,7 +7,7 @@ export const ParquetType = { BOOLEAN: 0, INT32: 1, INT64: 2, BYTE_ARRAY: 6 } as 
 /** Parquet's numbers for its encodings. */
 export const Encoding = { PLAIN: 0, RLE: 3, DELTA_BINARY_PACKED: 5, DELTA_BYTE_ARRAY: 7, RLE_DICTIONARY: 8 } as const;
 
-/** The lowest and highest value of a column in a group of rows, in Parquet's plain encoding. */
+/** The lowest and highest value of a column in a row group, in Parquet's plain encoding. */
 export interface Bounds {
   readonly least: Uint8Array;
   readonly most: Uint8Array;
@@ -21,7 +21,7 @@ export interface WrittenValues {
   readonly bounds: Bounds | undefined;
 }
 
-/** Writes which rows have a value. Returns the number of those without one. */
+/** Writes the definition levels. Returns the number of nulls. */
 export function writePresence(out: ByteWriter, column: Column): number {
   if (!column.facts.optional) return 0;
   const present = new Uint8Array(column.rows);
@@ -56,7 +56,7 @@ export function writeTexts(out: ByteWriter, { bytes, ends, rows }: TextColumn): 
       const before = ends[row - 1] as number;
       const longest = Math.min(start - before, end - start);
       while (shared < longest && bytes[before + shared] === bytes[start + shared]) shared++;
-      // PERF: most columns are sorted, at least for a while. Then the text before decides.
+      // PERF: most columns have sorted runs, in which a comparison with the previous value is enough.
       const isAfter =
         shared === start - before ||
         (shared < end - start && (bytes[before + shared] as number) < (bytes[start + shared] as number));
@@ -81,7 +81,7 @@ function lesserOf(bytes: Buffer, ends: Int32Array, a: number, b: number): number
   return bytes.compare(bytes, ends[b], ends[b + 1], ends[a], ends[a + 1]) <= 0 ? a : b;
 }
 
-/** Writes the list of words, which is a page of its own. Returns the lowest and the highest one. */
+/** Writes the dictionary page. Returns the minimum and maximum values. */
 export function writeWords(out: ByteWriter, words: readonly string[]): Bounds | undefined {
   let least: Buffer | undefined;
   let most: Buffer | undefined;
@@ -95,7 +95,7 @@ export function writeWords(out: ByteWriter, words: readonly string[]): Bounds | 
   return least === undefined || most === undefined ? undefined : { least, most };
 }
 
-/** Writes the numbers of the words. */
+/** Writes the dictionary indexes of the rows. */
 export function writeCodes(out: ByteWriter, { codes, rows, words }: WordColumn, nulls: number): void {
   const width = Math.max(1, bitsOf(words.length - 1));
   const used = nulls === 0 ? codes : codes.subarray(0, rows).filter((code) => code !== NO_WORD);

@@ -29,7 +29,7 @@ test('a digest is exported only to those who may read the file, and only for the
         starts: Uint32Array.of(0, 1),
         volumes: Uint16Array.of(0),
         states: Uint8Array.of(0),
-        units: Uint8Array.of(0),
+        blockIndices: Uint8Array.of(0),
         digests: Uint32Array.of(1, 2),
         stamps: Float64Array.of(stampNow),
         newVolumes: new Map([[0, { datanode: 'd', rack: '/r', storage: 's', type: 'DISK' }]]),
@@ -71,7 +71,7 @@ test('a block group is exported with its name, its different internal blocks and
       starts: Uint32Array.of(0, 3),
       volumes: new Uint16Array(3),
       states: new Uint8Array(3),
-      units: Uint8Array.of(1, 1, 8),
+      blockIndices: Uint8Array.of(1, 1, 8),
       digests: new Uint32Array(2),
       stamps: Float64Array.of(stamp),
       newVolumes: new Map([[0, { datanode: 'd', rack: '/r', storage: 's', type: 'DISK' }]]),
@@ -79,5 +79,5 @@ test('a block group is exported with its name, its different internal blocks and
     return Buffer.from(bytes).toString().trim().split('\n').slice(1);
   };
   assert.deepEqual(exported('blocks', ['replication', 'replicas', 'block_group']), ['5,2,blk_-9223372036854775792']);
-  assert.deepEqual(exported('replicas', ['length', 'unit']), ['6,1', '6,1', '1048576,8']);
+  assert.deepEqual(exported('replicas', ['length', 'block_index']), ['6,1', '6,1', '1048576,8']);
 });

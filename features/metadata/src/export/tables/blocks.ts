@@ -9,7 +9,7 @@ import {
   InodeKind,
   mayAccess,
 } from '@rfs/namenode/namespace';
-import { type ErasureCodingPolicy, internalBlockBytes, isStriped, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { type ErasureCodingPolicy, internalBlockBytes, isStriped, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import { type Column, NumberColumn, TextColumn, WordColumn } from '../formats/column.js';
 import { column, roomIn, type Table, type TableSource } from './table.js';
 
@@ -73,7 +73,7 @@ export class BlocksTable implements Table {
     for (const placed of blocksOfFile(tree, inode, 0, Number.MAX_SAFE_INTEGER).blocks) {
       this.common.path.add(walk.bytes, 0, walk.end);
       this.addBlock(placed);
-      this.wanted.add(policy ? usedDataUnits(policy, placed.lengthBytes) + policy.parityUnits : inode.replication);
+      this.wanted.add(policy ? usedDataBlocks(policy, placed.lengthBytes) + policy.parityUnits : inode.replication);
       this.ids.push(placed.id);
       this.policies.push(policy);
       this.common.group.add(this.groupAt(this.ids.length - 1));
@@ -83,14 +83,14 @@ export class BlocksTable implements Table {
 
   /** Good replicas count, as in `rfs fsck`. The copies of one internal block count once. */
   place(places: ReplicaLocations): void {
-    const { starts, states, units } = places;
+    const { starts, states, blockIndices } = places;
     for (let row = 0; row < this.offset.rows; row++) {
       let good = 0;
       let seen = 0;
       for (let at = starts[row] as number; at < (starts[row + 1] as number); at++) {
-        const unit = this.policies[row] ? 1 << (units[at] as number) : 0;
-        if (states[at] !== 0 || (seen & unit) !== 0) continue;
-        seen |= unit;
+        const bit = this.policies[row] ? 1 << (blockIndices[at] as number) : 0;
+        if (states[at] !== 0 || (seen & bit) !== 0) continue;
+        seen |= bit;
         good++;
       }
       this.replicas.add(good);
@@ -99,8 +99,8 @@ export class BlocksTable implements Table {
   }
 
   /**
-   * Null unless the caller may read the file, because a short content can be found from its digest by trying. Null too
-   * when the block has changed since the state that is exported.
+   * Null unless the caller may read the file, because short content can be recovered from its digest by brute force.
+   * Also null if the block has changed since the exported state.
    */
   digestAt({ digests, stamps }: ReplicaLocations, row: number): string | null {
     return stamps[row] === this.readableStamps[row] ? digestText(digests, row) : null;
@@ -138,7 +138,7 @@ export class ReplicasTable implements Table {
   private readonly volume = new WordColumn(column('volume', 'word'));
   private readonly type = new WordColumn(column('storage_type', 'word'));
   private readonly state = new WordColumn(column('state', 'word'));
-  private readonly unit = new NumberColumn(column('unit', 'integer', true));
+  private readonly blockIndex = new NumberColumn(column('block_index', 'integer', true));
   private readonly volumes = new Map<number, Volume>();
 
   constructor(source: TableSource) {
@@ -146,7 +146,7 @@ export class ReplicasTable implements Table {
     const { path, position, block, group, stamp, length, digest } = this.common;
     this.columns = [
       ...[path, position, block, this.datanode, this.rack, this.volume, this.type, this.state, length, stamp, digest],
-      ...[group, this.unit],
+      ...[group, this.blockIndex],
     ];
   }
 
@@ -165,7 +165,7 @@ export class ReplicasTable implements Table {
   place(places: ReplicaLocations): void {
     for (const [number, volume] of places.newVolumes) this.volumes.set(number, volume);
     const { path, position, block, stamp, length } = this.blocks.common;
-    const { starts, volumes, states, units } = places;
+    const { starts, volumes, states, blockIndices } = places;
     for (let row = 0; row < path.rows; row++) {
       const policy = this.blocks.policies[row];
       const group = this.blocks.groupAt(row);
@@ -175,10 +175,10 @@ export class ReplicasTable implements Table {
         this.common.position.add(position.values[row] as number);
         this.common.block.add(block.values[row] as number);
         this.common.stamp.add(stamp.values[row] as number);
-        const [bytes, unit] = [length.values[row] as number, units[at] as number];
-        this.common.length.add(policy ? internalBlockBytes(policy, bytes, unit) : bytes);
+        const [bytes, blockIndex] = [length.values[row] as number, blockIndices[at] as number];
+        this.common.length.add(policy ? internalBlockBytes(policy, bytes, blockIndex) : bytes);
         this.common.group.add(group);
-        this.unit.add(policy ? unit : Number.NaN);
+        this.blockIndex.add(policy ? blockIndex : Number.NaN);
         this.common.digest.add(this.blocks.digestAt(places, row));
         this.datanode.add(volume.datanode);
         this.rack.add(volume.rack);

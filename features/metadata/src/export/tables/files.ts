@@ -23,7 +23,7 @@ export class FilesTable implements Table {
   private readonly isOpen = new NumberColumn(column('open', 'flag'));
   private readonly target = new WordColumn(column('target', 'word', true));
 
-  /** The ending of the last name that had one. */
+  /** The most recently seen file extension. */
   private lastBytes = Buffer.alloc(0);
   private lastExtension = '';
 
@@ -70,7 +70,7 @@ export class FilesTable implements Table {
     let dot = end - 1;
     while (dot > nameAt && bytes[dot] !== DOT) dot--;
     if (dot <= nameAt || dot === end - 1) return null;
-    // PERF: neighbours often have the same ending, and comparing bytes takes less time than making a text.
+    // PERF: adjacent files often have the same extension, and comparing bytes is faster than creating a string.
     const { lastBytes } = this;
     const length = end - dot - 1;
     let same = lastBytes.length === length;

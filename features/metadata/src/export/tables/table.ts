@@ -22,14 +22,14 @@ export interface Table {
   room(maxTextBytes: number): number;
   /** Adds the rows of the inode that the walk has reached. */
   add(inode: Inode): void;
-  /** The blocks whose replicas must be known before the columns can be written. */
+  /** The ids of the blocks whose replica locations are needed before the columns can be written. */
   readonly asks: Float64Array | undefined;
-  /** The answer to `asks`. */
+  /** Supplies the replica locations of the blocks in `asks`. */
   place(places: ReplicaLocations): void;
   clear(): void;
 }
 
-/** The number of rows that are written together. Readers skip or read such a group as a whole. */
+/** The number of rows in a row group. Readers skip or read a row group as a whole. */
 export const GROUP_ROWS = 100_000;
 
 /** How many more rows fit into the group that these columns hold. */

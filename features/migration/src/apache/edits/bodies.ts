@@ -18,7 +18,7 @@ import {
   string,
 } from './values.js';
 
-/** The length of the ids of a call, without and with a client id. */
+/** The length of an op's RPC ids (client id and call id), without and with a client id. */
 const CALL_BYTES = [6, 22];
 
 /** Options.Rename.OVERWRITE */
@@ -168,7 +168,10 @@ function named(r: ByteReader) {
   return { name: string(r), ...fromCall(r) };
 }
 
-/** Hadoop 3.3.0 logs the time but has the layout of 3.2 (HDFS-15566), so there only the length of the op shows it. */
+/**
+ * Reads the end of a snapshot op. Hadoop 3.3.0 logs the time but has the layout of 3.2 (HDFS-15566), so only the op's
+ * length reveals the field.
+ */
 function snapshotEnd(r: ByteReader, layout: number) {
   const isOf330 = layout === Layout.EXPANDED_STRING_TABLE && !CALL_BYTES.includes(r.remaining);
   return {

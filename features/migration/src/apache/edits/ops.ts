@@ -101,11 +101,11 @@ export interface EditFields {
   RENAME: Renaming & { readonly overwrite: boolean };
   SET_REPLICATION: AtPath & { readonly replication: number };
   SET_PERMISSIONS: AtPath & { readonly mode: number };
-  /** An empty name stays as it is. */
+  /** An empty name leaves the owner or group unchanged. */
   SET_OWNER: AtPath & { readonly owner: string; readonly group: string };
-  /** A time of -1 stays as it is. */
+  /** A time of -1 leaves that time unchanged. */
   TIMES: AtPath & { readonly modificationTimeMs: number; readonly accessTimeMs: number };
-  /** A quota of -1 is none, and one of MAX_LONG stays as it is. */
+  /** -1 clears a quota, and MAX_LONG leaves it unchanged. */
   SET_QUOTA: AtPath & { readonly nameQuota: number; readonly spaceQuota: number };
   SET_QUOTA_BY_STORAGETYPE: AtPath & { readonly storageType: StorageTypeProto; readonly spaceQuota: number };
   SET_STORAGE_POLICY: AtPath & { readonly storagePolicyId: number };

@@ -18,7 +18,7 @@ const CHECKSUM_BYTES = 4;
  * whether a length is right. This bounds the memory that a damaged length can claim.
  */
 const MAX_OP_BYTES = 1 << 30;
-/** OP_INVALID. Apache fills the file with it ahead of its writes. */
+/** OP_INVALID. Apache preallocates the file with this byte. */
 const PADDING = 0xff;
 
 /** One copy of a segment of the edit log. */
@@ -26,7 +26,7 @@ export interface Segment {
   /** Its path or URL. */
   readonly name: string;
   readonly firstTxid: number;
-  /** The txid that it must reach, and after which nothing is read. Undefined if it is in progress. */
+  /** The txid at which the segment must end; nothing after it is read. Undefined for an in-progress segment. */
   readonly lastTxid: number | undefined;
   /** True if a namenode may be writing to it now. */
   readonly isGrowing?: boolean;
@@ -38,8 +38,8 @@ export interface Segment {
 export class DamagedEdits extends StartRefused {
   constructor(name: string, offset: number, cause: string) {
     super(
-      `${name} is damaged at offset ${offset}: ${cause}. Put a good copy of this segment there, or let Apache repair ` +
-        'it with "hdfs namenode -recover"',
+      `${name} is damaged at offset ${offset}: ${cause}. Replace the segment with a good copy, or let Apache ` +
+        'repair it with "hdfs namenode -recover"',
     );
   }
 }
@@ -89,12 +89,12 @@ export async function* readSegment(segment: Segment): AsyncGenerator<EditOp, voi
 
 function headerProblem(layout: number, flags: number): string | undefined {
   if (layout > OLDEST_LAYOUT || layout < NEWEST_LAYOUT) {
-    return `its layout is ${layout}, and only ${OLDEST_LAYOUT} to ${NEWEST_LAYOUT} are known`;
+    return `its layout is ${layout}, and only ${OLDEST_LAYOUT} to ${NEWEST_LAYOUT} are supported`;
   }
   return flags === 0 ? undefined : `its header has the unknown flags ${flags}`;
 }
 
-/** The bytes of the op at the start of the window, which then has all of them; or why no op is there. */
+/** Buffers the op at the start of the window, and returns its length, or the reason why there is no valid op. */
 async function frameLength(window: Window): Promise<number | string> {
   if (!(await window.fill(HEAD_BYTES))) return 'the file ends';
   if (window.uint8(0) === PADDING) return 'the padding begins';

@@ -1,4 +1,4 @@
-/** The unread part of a stream of bytes, of which as much is in one buffer as its reader asks for. */
+/** The unread remainder of a byte stream. As many bytes as the reader requests are kept in one buffer. */
 export class Window {
   bytes: Buffer = Buffer.alloc(0);
   /** Where the unread part begins in `bytes`, and in the stream. */

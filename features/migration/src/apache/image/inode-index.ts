@@ -51,7 +51,7 @@ export class InodeIndex {
     this.indexInodes();
     this.indexDirectories();
     this.lastInodeId = Math.max(lastInodeId, this.ids.at(-1) ?? 0);
-    if (!Number.isSafeInteger(this.lastInodeId)) throw inodes.damaged(`${this.lastInodeId} is no inode id`);
+    if (!Number.isSafeInteger(this.lastInodeId)) throw inodes.damaged(`${this.lastInodeId} is not a valid inode id`);
   }
 
   idAt(position: number): number {
@@ -61,7 +61,7 @@ export class InodeIndex {
   /** -1 if the image has no such inode. */
   positionOf(id: number): number {
     const { ids, lastFound } = this;
-    // PERF: the next id is often near, and ids have few gaps there.
+    // PERF: guess the position from the last lookup, because lookups are often close together and ids have few gaps.
     const guess = lastFound + id - (ids[lastFound] as number);
     let low = 0;
     if (guess >= 0 && guess < this.count && ids[guess] === id) low = guess;
@@ -90,7 +90,7 @@ export class InodeIndex {
     return this.directories.next(ImageChildren);
   }
 
-  /** The error for an inode that cannot be right. */
+  /** The error for a corrupt inode. */
   damagedAt(position: number, why: string): Error {
     return this.inodes.damaged(`inode ${this.idAt(position)} ${why}`, this.offsets[position]);
   }
@@ -99,13 +99,13 @@ export class InodeIndex {
     const { inodes, ids, count } = this;
     const start = inodes.offset;
     for (let at = 0; at < count; at++) ids[at] = inodes.next(INODE_ID);
-    if (inodes.remaining > 0) throw inodes.damaged(`more follows the ${count} inodes`);
+    if (inodes.remaining > 0) throw inodes.damaged(`unexpected data follows the ${count} inodes`);
     ids.sort();
     for (inodes.offset = start; inodes.remaining > 0; ) {
       const { offset } = inodes;
       const position = this.positionOf(inodes.next(INODE_ID));
       if (ids[position - 1] === ids[position] || ids[position + 1] === ids[position])
-        throw inodes.damaged(`inode ${ids[position]} is there twice`, offset);
+        throw inodes.damaged(`inode ${ids[position]} appears twice`, offset);
       this.offsets[position] = offset;
     }
   }
@@ -117,7 +117,7 @@ export class InodeIndex {
       const id = directories.next(PARENT_ID);
       const position = this.positionOf(id);
       if (position < 0 || this.childrenOffsets[position] !== 0)
-        throw directories.damaged(`directory ${id} is unknown, or is there twice`, offset);
+        throw directories.damaged(`directory ${id} is unknown, or appears twice`, offset);
       this.childrenOffsets[position] = offset + 1;
     }
   }

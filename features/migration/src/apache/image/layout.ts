@@ -25,9 +25,11 @@ export type SectionName = (typeof SECTION_NAMES)[number];
 const SYSTEM = 3;
 /** The extended attribute with a directory's storage policy: one byte (BlockStoragePolicySuite). */
 export const STORAGE_POLICY_XATTR = { namespace: SYSTEM, name: 'hsm.block.storage.policy.id' };
-/** The one with its erasure coding policy: an int32 length and the name (FSDirErasureCodingOp). */
+/**
+ * The extended attribute with a directory's erasure coding policy: an int32 length and the name (FSDirErasureCodingOp).
+ */
 export const EC_POLICY_XATTR = { namespace: SYSTEM, name: 'hdfs.erasurecoding.policy' };
-/** The one that marks a snapshot as deleted while older ones exist (HDFS-15480). */
+/** The extended attribute that marks a snapshot as deleted while older ones exist (HDFS-15480). */
 export const DELETED_SNAPSHOT_XATTR = { namespace: SYSTEM, name: 'hdfs.snapshot.deleted' };
 
 /** The name of the image that ends with this transaction (NNStorage.getImageFileName). */

@@ -9,7 +9,10 @@ import type { ImageString, ImageXAttr, StringsHeader } from '../../generated/ima
 const Kind = { USER: 1, GROUP: 2, XATTR: 3 } as const;
 type Kind = (typeof Kind)[keyof typeof Kind];
 
-/** So many high bits of an id in the string table are the kind. Layouts before -65 have none, and one numbering. */
+/**
+ * The number of high bits of a string table id that encode the kind. Layouts before -65 have none, and use one
+ * numbering.
+ */
 const MASK_BITS = 3;
 /** The number of a name has 24 bits. 0 means no name. */
 const MAX_NUMBER = 0xffffff;
@@ -39,7 +42,7 @@ function tableId(kind: Kind, number: number, maskBits: number): number {
   return maskBits === 0 ? number : ((kind << (32 - maskBits)) | number) >>> 0;
 }
 
-/** Whose name an ACL entry of this type may have. */
+/** The kind of name (user or group) in an ACL entry of this type; null for a type without names. */
 function kindOfAcl(type: number): Kind | null {
   if (type === AclType.USER) return Kind.USER;
   return type === AclType.GROUP ? Kind.GROUP : null;
@@ -86,7 +89,7 @@ export class Unpacker {
   }
 }
 
-/** The reverse of Unpacker. It numbers the names that it meets, so its table is written last. */
+/** The reverse of Unpacker. It assigns numbers to names as it packs them, so the string table is written last. */
 export class Packer {
   private readonly maskBits: number;
   private readonly numbers: Record<Kind, Map<string, number>>;

@@ -17,7 +17,10 @@ export class PagedFile {
     this.sizeBytes = fstatSync(this.descriptor).size;
   }
 
-  /** Gives `reader` these bytes. They are never overwritten. Throws MalformedBytes if the file ends before them. */
+  /**
+   * Points `reader` at a range of the file. The buffer is never overwritten. Throws MalformedBytes if the range exceeds
+   * the file.
+   */
   show(reader: ByteReader, offset: number, length: number): void {
     if (!(offset >= 0 && offset + length <= this.sizeBytes)) throw new MalformedBytes('the file ends too early');
     const start = offset % PAGE_BYTES;

@@ -34,7 +34,7 @@ export interface InodeDiffs {
   readonly ofDirectory: readonly DirectoryDiff[];
 }
 
-/** An fsimage of Hadoop 2.6 to 3.5. Whatever is damaged throws StartRefused with the file and the offset. */
+/** Reads an fsimage of Hadoop 2.6 to 3.5. Corruption throws StartRefused with the file and the offset. */
 export class ImageReader {
   readonly sections: Sections;
   readonly header: NamespaceHeader;

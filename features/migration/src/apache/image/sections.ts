@@ -14,11 +14,11 @@ const OLDEST_LAYOUT = -60;
 const MAX_MESSAGE_BYTES = 64 << 20;
 const MAX_VARINT_BYTES = 5;
 
-/** The error for an image that cannot be right. `place` says where. */
+/** The error for a corrupt image. `place` is the location of the corruption. */
 function damagedImage(path: string, place: string, why: string): StartRefused {
   return new StartRefused(
-    `${path} is damaged ${place}: ${why}. Nothing was deleted. Take the image of another name directory or namenode, or let ` +
-      'Apache write a new one: hdfs dfsadmin -saveNamespace',
+    `${path} is damaged ${place}: ${why}. Nothing was deleted. Use the image of another name directory or ` +
+      'namenode, or let Apache write a new one: hdfs dfsadmin -saveNamespace',
   );
 }
 
@@ -87,8 +87,8 @@ export class Sections {
   private readonly divisions: number[] = [];
 
   /**
-   * Throws StartRefused. A compressed image is decompressed into files in `scratch`, which have no name from then on. So
-   * not even a crash leaves them behind.
+   * Throws StartRefused. A compressed image is decompressed into unlinked files in `scratch`, so not even a crash
+   * leaves them behind.
    */
   static async open(path: string, scratch: string): Promise<Sections> {
     const file = new PagedFile(path);

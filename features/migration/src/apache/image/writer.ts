@@ -18,7 +18,7 @@ export class ImageWriter {
 
   /**
    * @param layout the layout version. The caller adds only what it supports.
-   * @param sink must have used the bytes when it returns
+   * @param sink must consume the bytes before it returns
    */
   constructor(layout: number, sink: (bytes: Uint8Array) => void) {
     this.layout = layout;

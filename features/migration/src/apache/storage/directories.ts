@@ -43,7 +43,7 @@ export interface ApacheImage {
 
 /** The storage of one namenode of Apache, as it was when it was opened. */
 export interface ApacheStorage extends Locations {
-  /** It counts as fenced if one directory is. */
+  /** The contents of VERSION. The storage counts as fenced if any directory is fenced. */
   readonly version: ApacheVersion;
   /** The newest first. They are not verified. */
   readonly images: readonly ApacheImage[];
@@ -59,7 +59,7 @@ export function locationsOf(config: Config): Locations {
   const journal = shared === undefined ? undefined : quorumJournalOf(shared);
   const [directory, ...more] = (shared && !journal && types.directories().parse(shared)) || [];
   if (shared !== undefined && journal === undefined && (directory === undefined || more.length > 0)) {
-    throw new StartRefused(`${options.sharedEdits.key} is ${shared}. One directory or a qjournal:// URI is expected`);
+    throw new StartRefused(`${options.sharedEdits.key} is ${shared}. Expected one directory or a qjournal:// URI`);
   }
   const directories = [...new Set([...imageDirectories, ...editsDirectories, ...(directory ? [directory.path] : [])])];
   return { config, imageDirectories, editsDirectories, sharedDirectory: directory?.path, journal, directories };
@@ -138,7 +138,7 @@ function checkSame(first: ApacheVersion, other: ApacheVersion, directory: string
   );
 }
 
-/** Without this file, nobody could tell that the newest edits are lost. */
+/** Without this file, the loss of the newest edits could not be detected. */
 export async function seenTxidOf(directory: string): Promise<number> {
   const path = join(directory, 'current', 'seen_txid');
   const text = (await readText(path, MAX_TEXT_BYTES))?.trim();
@@ -172,7 +172,7 @@ export async function newestImage({ images }: ApacheStorage): Promise<ApacheImag
     problems.push(problem);
   }
   throw new StartRefused(
-    `${problems.join('; ')}. Copy the image from another namenode, or move it away, so that the one before it is used`,
+    `${problems.join('; ')}. Copy the image from another namenode, or move it away, so that the previous image is used`,
   );
 }
 

@@ -14,7 +14,7 @@ export class MissingEdits extends StartRefused {
     const places = [...storage.directories, ...(storage.journal === undefined ? [] : ['the journal nodes'])];
     super(
       `the edits from transaction ${firstTxid} to ${lastTxid} are not in ${places.join(', ')}. Without them, files ` +
-        'would be lost and their blocks deleted. Bring back their segments, or a newer image',
+        'would be lost and their blocks deleted. Restore their segments, or a newer image',
     );
     this.firstTxid = firstTxid;
   }
@@ -23,9 +23,9 @@ export class MissingEdits extends StartRefused {
 /**
  * All ops after `txid`, without a gap. If a copy of a segment is damaged, another one takes its place.
  *
- * With `'committed'`, Apache may run and nothing is changed. The ops are those that no crash and no failover can take
- * back. With `'final'`, Apache is stopped, and the ops are those that its next start would replay. The journal nodes
- * then promise a new epoch, as they do for each new writer, so Apache can still start afterwards.
+ * With `'committed'`, Apache may run and nothing is changed. The ops are those that no crash or failover can roll back.
+ * With `'final'`, Apache is stopped, and the ops are those that its next start would replay. The journal nodes then
+ * promise a new epoch, as they do for each new writer, so Apache can still start afterwards.
  *
  * Throws DamagedEdits, MissingEdits or another StartRefused, after the last good op.
  */
@@ -69,7 +69,7 @@ async function sourcesOf(storage: ApacheStorage, txid: number, isFinal: boolean,
   const { journal, sharedDirectory, editsDirectories } = storage;
   const sources: EditSource[] = [];
   for (const directory of new Set([...editsDirectories, ...(sharedDirectory === undefined ? [] : [sharedDirectory])])) {
-    // With shared edits, the end of a namenode's own log may be what a failover has taken back.
+    // With shared edits, a namenode's local in-progress segment may have ops that a failover has discarded.
     const decides = journal === undefined && directory === (sharedDirectory ?? directory);
     for (const segment of await segmentsIn(directory, !isFinal)) {
       if (decides || segment.lastTxid !== undefined) sources.push(sourceOf(segment));
@@ -77,7 +77,7 @@ async function sourcesOf(storage: ApacheStorage, txid: number, isFinal: boolean,
   }
   const quorum = journal && new Quorum(journal, storage, env);
   const all = sources.concat((await (isFinal ? quorum?.recovered(txid) : quorum?.committed(txid))) ?? []);
-  // A directory that has failed keeps the segment of that time in progress.
+  // A failed directory keeps a stale in-progress segment, so ignore those that a finalized segment covers.
   const lastFinalized = all.reduce((last, { lastTxid = 0 }) => Math.max(last, lastTxid), 0);
   return all
     .filter(({ firstTxid, lastTxid }) => lastTxid !== undefined || firstTxid > lastFinalized)
@@ -101,7 +101,8 @@ async function* bytesOf(path: string, isGrowing: boolean): AsyncGenerator<Uint8A
   if (file === undefined) return;
   try {
     for await (const piece of file.createReadStream({ highWaterMark: READ_BYTES, autoClose: false })) {
-      // Apache may not have synced these bytes yet, and a power loss must not take back what was read.
+      // Apache may not have synced these bytes yet. Sync them, so that a power loss cannot lose edits that were already
+      // read.
       if (isGrowing) await file.datasync();
       yield piece;
     }

@@ -16,7 +16,7 @@ import { FENCED, NAME_NODE, readVersion, versionEntries, versionPath } from './v
 /**
  * Throws StartRefused while one of Apache's namenodes runs, or may run. Call it before this process locks the name
  * directories: rfs uses the same `in_use.lock`, which then keeps Apache from starting here.
- * @param own the RPC address of this machine's namenode. It is asked too, because a lock file can be deleted.
+ * @param own the RPC address of this machine's namenode. It is probed too, because a lock file can be deleted.
  */
 export async function checkApacheStopped(config: Config, own: Address, env: ApacheEnv): Promise<void> {
   const { directories, journal } = locationsOf(config);
@@ -34,58 +34,60 @@ export async function checkApacheStopped(config: Config, own: Address, env: Apac
     const status = await callOnce(env, address, protocols.haService, 'getServiceStatus', {});
     if (!isFailure(status)) {
       if (status.rfsIsRfs) return;
-      throw new StartRefused(`Apache's namenode ${named} runs, and can still write. Stop it and its ZKFC first`);
+      throw new StartRefused(`Apache's namenode ${named} is running and can still write. Stop it and its ZKFC first`);
     }
-    // Fenced journal nodes take no edits from a namenode that cannot be reached from here.
+    // An unreachable namenode is tolerated if there are journal nodes, because fencing them rejects its edits.
     if (hasSubcode(status, 'CONNECTION_REFUSED') || (status.code === 'ConnectException' && journal !== undefined))
       return;
     throw new StartRefused(
-      `Apache's namenode ${named} may still run: ${status.message}. Stop it. If it is gone for good, leave it out of ` +
-        `${options.namenodeIds.key}.${nameservice}`,
+      `Apache's namenode ${named} may still be running: ${status.message}. Stop it. If it is permanently lost, ` +
+        `remove it from ${options.namenodeIds.key}.${nameservice}`,
     );
   });
   await Promise.all(checks);
 }
 
-/** Without HA, Apache answers this call with an exception. */
+/** Without HA, Apache responds to this call with an exception. */
 async function checkNobodyListens(address: Address, env: ApacheEnv): Promise<void> {
   if (address.port === 0) return;
   const status = await callOnce(env, address, protocols.haService, 'getServiceStatus', {});
   if (isFailure(status) && status.code === 'ConnectException') return;
-  throw new StartRefused(`a namenode answers at ${formatAddress(address)}. Stop that namenode first`);
+  throw new StartRefused(`a namenode is running at ${formatAddress(address)}. Stop that namenode first`);
 }
 
 /**
- * Keeps Apache's namenodes from serving their stale image. Those of this machine, and all that share a directory with it,
- * end at their start. With journal nodes, no other one can become active. No image and no edits change. It can be
- * repeated. The journal nodes come last, because only a format undoes their fence. So a journal node is fenced only while the
- * directories are. Throws StartRefused if no majority of the journal nodes answers.
+ * Keeps Apache's namenodes from serving their stale image. Those of this machine, and all that share a directory with
+ * it, exit at startup. With journal nodes, no other one can become active. No image and no edits change. It can be
+ * repeated. The journal nodes come last, because only a format undoes their fence. So a journal node is fenced only
+ * while the directories are. Throws StartRefused if no majority of the journal nodes responds.
  */
 export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
   for (const directory of storage.directories) await setStorageType(directory, FENCED);
   if (storage.journal !== undefined) await new Quorum(storage.journal, storage, env).fence();
 }
 
-/** True if a directory or a journal node is fenced. Throws StartRefused if no majority of the journal nodes answers. */
+/**
+ * True if a directory or a journal node is fenced. Throws StartRefused if no majority of the journal nodes responds.
+ */
 export async function isFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
   if (storage.version.isFenced || storage.journal === undefined) return storage.version.isFenced;
   return new Quorum(storage.journal, storage, env).isFenced('majority');
 }
 
-/** True if any journal node is fenced. Throws StartRefused unless all of them answer, as `unfenceApache` does. */
+/** True if any journal node is fenced. Throws StartRefused unless all of them respond, as `unfenceApache` does. */
 export async function isJournalFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
   return storage.journal !== undefined && new Quorum(storage.journal, storage, env).isFenced('all');
 }
 
-/** Throws StartRefused unless all journal nodes answer. */
+/** Throws StartRefused unless all journal nodes respond. */
 export async function checkJournalAnswers(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
   await isJournalFenced(storage, env);
 }
 
 /**
- * Fences a name directory in which a namenode of rfs runs, unless it is of another cluster. Throws StartRefused if Apache
- * has got further there than it was at the switch: the cluster has gone back then.
- * @param lastTxid Apache's last transaction before the switch; undefined for a cluster that has not moved in
+ * Fences a name directory in which an rfs namenode runs, unless it belongs to another cluster. Throws StartRefused if
+ * the directory has Apache transactions from after the cutover, which means that the migration was rolled back.
+ * @param lastTxid Apache's last transaction before the cutover; undefined for a cluster that was not migrated
  */
 export async function fenceIfStale(directory: string, clusterId: string, lastTxid: number | undefined): Promise<void> {
   const version = await readVersion(directory);
@@ -93,14 +95,15 @@ export async function fenceIfStale(directory: string, clusterId: string, lastTxi
   const seenTxid = await seenTxidOf(directory);
   if (lastTxid !== undefined && seenTxid <= lastTxid) return setStorageType(directory, FENCED);
   throw new StartRefused(
-    `this file system has gone back to Apache HDFS, which has reached transaction ${seenTxid} in ${directory}. rfs would delete ` +
-      'the blocks that were written since. To move in again, see "Moving in again" in docs/guides/clusters/moving-in.md',
+    `this file system was rolled back to Apache HDFS, which has reached transaction ${seenTxid} in ${directory}. ` +
+      'rfs would delete the blocks written since the rollback. To migrate again, see ' +
+      'docs/guides/clusters/migration.md',
   );
 }
 
 /**
  * Undoes `fenceApache`. Call it when the newest image has all changes. It formats the journal on fenced journal nodes,
- * since nothing else resets their epoch. It can be repeated. Throws StartRefused unless all of them answer.
+ * since nothing else resets their epoch. It can be repeated. Throws StartRefused unless all of them respond.
  */
 export async function unfenceApache(config: Config, env: ApacheEnv): Promise<void> {
   const storage = await openApacheStorage(config);

@@ -1,4 +1,4 @@
-// Where Apache's namenode keeps its images and edits, and how it is kept from using them.
+// Apache's storage of images and edits, and its fencing.
 export {
   type ApacheStorage,
   checkMigratable,

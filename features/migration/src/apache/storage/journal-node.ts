@@ -18,7 +18,7 @@ import { QJournalProtocolMethods } from '../../generated/journal.js';
 import type { Segment } from '../edits/index.js';
 import type { ApacheStorage, QuorumJournal } from './directories.js';
 
-/** What it takes to call Apache's daemons. In a secure cluster they admit only the namenode's principal. */
+/** The dependencies for calling Apache's daemons. In a secure cluster, they accept only the namenode's principal. */
 export interface ApacheEnv {
   readonly clock: Clock;
   readonly random: Random;
@@ -27,7 +27,7 @@ export interface ApacheEnv {
 }
 
 const CONNECT_TIMEOUT_MS = 10_000;
-/** A journal node scans its last segment before it answers (dfs.qjournal.new-epoch.timeout.ms). */
+/** A journal node scans its last segment before it responds (dfs.qjournal.new-epoch.timeout.ms). */
 const CALL_TIMEOUT_MS = 120_000;
 
 export const QJOURNAL = {
@@ -36,7 +36,7 @@ export const QJOURNAL = {
   methods: QJournalProtocolMethods,
 };
 
-/** A writer needs a higher epoch than all before it, so none can follow this one. */
+/** The epoch that fences a journal permanently, because a new writer needs a higher epoch than any before. */
 export const LAST_EPOCH = MAX_LONG;
 
 /** Makes one call on a connection of its own. */
@@ -53,7 +53,7 @@ export async function callOnce<Methods extends MethodSet, Name extends keyof Met
   return await callAsync(client, protocol, name, request).finally(() => client.close());
 }
 
-/** One of Apache's journal nodes. All methods throw StartRefused if it does not answer, or refuses. */
+/** One of Apache's journal nodes. All methods throw StartRefused if it does not respond, or refuses. */
 export class JournalNode {
   readonly name: string;
   private readonly address: Address;
@@ -96,7 +96,7 @@ export class JournalNode {
     return (await this.promisedEpoch()) === LAST_EPOCH;
   }
 
-  /** From now on, this node takes no edits from a writer with a lower epoch. Only `format` takes LAST_EPOCH back. */
+  /** Makes the journal node reject edits from writers with a lower epoch. Only `format` undoes LAST_EPOCH. */
   async promise(epoch: number): Promise<void> {
     if (epoch === LAST_EPOCH && (await this.isFenced())) return;
     await this.call('newEpoch', { ...this.journal, nsInfo: this.namespace(), epoch });
@@ -105,7 +105,7 @@ export class JournalNode {
   /** What a node that has promised `epoch` knows about a segment. Unlike the rest of a recovery, this changes no edits. */
   recoveryState(segmentTxId: number, epoch: number) {
     const { jid: journalId, nameServiceId } = this.journal;
-    // The numbers must grow within an epoch, also from one process to the next.
+    // IPC serial numbers must increase within an epoch, even across processes.
     const ipcSerialNumber = Math.floor(this.env.clock.nowMs());
     const reqInfo = { journalId, nameServiceId, epoch, ipcSerialNumber };
     return this.call('prepareRecovery', { reqInfo, segmentTxId });

@@ -14,7 +14,7 @@ export function sourceOf(segment: Segment): EditSource {
   return { firstTxid: segment.firstTxid, lastTxid: segment.lastTxid, read: () => readSegment(segment) };
 }
 
-/** Apache's journal nodes together. All methods throw StartRefused if too few of them answer. */
+/** Apache's journal nodes together. All methods throw StartRefused if too few of them respond. */
 export class Quorum {
   private readonly nodes: readonly JournalNode[];
   private readonly majority: number;
@@ -24,12 +24,12 @@ export class Quorum {
     this.majority = Math.floor(this.nodes.length / 2) + 1;
   }
 
-  /** Fences a majority, of which every writer needs one node. */
+  /** Fences a majority of the journal nodes, so that no writer can reach a quorum. */
   async fence(): Promise<void> {
     await this.promise(LAST_EPOCH);
   }
 
-  /** @param asked the nodes that must answer */
+  /** @param asked the nodes that must respond */
   async isFenced(asked: 'majority' | 'all'): Promise<boolean> {
     const needed = asked === 'all' ? this.nodes.length : this.majority;
     return (await ask(this.nodes, needed, (node) => node.isFenced())).includes(true);
@@ -49,15 +49,18 @@ export class Quorum {
     const ahead = states.find(({ later }) => later.some(({ endTxid }) => endTxid > imageTxid));
     if (ahead !== undefined) {
       throw new StartRefused(
-        `journal node ${ahead.node.name} has edits after transaction ${imageTxid}, which no image here has. To go back to ` +
-          'them, stop each journal node and copy its file last-writer-epoch over last-promised-epoch',
+        `journal node ${ahead.node.name} has edits after transaction ${imageTxid}, which no image here has. To roll ` +
+          'back to them, stop each journal node and copy its file last-writer-epoch over last-promised-epoch',
       );
     }
-    // The fenced nodes come last, so that a repetition finds work that was interrupted.
+    // Format the fenced nodes last, so that a retry after an interruption still finds the journal fenced.
     for (const { node } of states.sort((a, b) => Number(a.isFenced) - Number(b.isFenced))) await node.format();
   }
 
-  /** The edits from `txid` on that no recovery can take back: finalized segments, and what a majority has of the last. */
+  /**
+   * The edits from `txid` on that no recovery can discard: the finalized segments, and the part of the last segment
+   * that a majority has.
+   */
   async committed(txid: number): Promise<EditSource[]> {
     const segments = (await ask(this.nodes, this.majority, (node) => node.segmentsFrom(txid))).flat();
     const lastStart = lastStartOf(segments);
@@ -115,7 +118,10 @@ async function* commonOps(copies: readonly Segment[]): AsyncGenerator<EditOp> {
   }
 }
 
-/** The answers of those that give one. Throws StartRefused if they are fewer than `needed`. */
+/**
+ * Sends a request to all nodes, and returns the successful responses. Throws StartRefused if there are fewer than
+ * `needed`.
+ */
 async function ask<Node, Answer>(nodes: readonly Node[], needed: number, question: (node: Node) => Promise<Answer>) {
   const answers: Answer[] = [];
   const problems: string[] = [];
@@ -125,5 +131,5 @@ async function ask<Node, Answer>(nodes: readonly Node[], needed: number, questio
     else throw result.reason;
   }
   if (answers.length >= needed) return answers;
-  throw new StartRefused(`${needed} of Apache's journal nodes must answer: ${problems.join('; ')}. Start them`);
+  throw new StartRefused(`${needed} of Apache's journal nodes must respond: ${problems.join('; ')}. Start them`);
 }

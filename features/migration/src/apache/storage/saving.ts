@@ -9,14 +9,14 @@ import { checkJournalAnswers } from './fencing.js';
 import type { ApacheEnv } from './journal-node.js';
 import { type ApacheVersion, NAME_NODE, readVersion, versionEntries, versionPath } from './version.js';
 
-/** Whose image it is, and its layout. */
+/** The file system identity and the layout version of an image. */
 export type ImageOwner = Omit<ApacheVersion, 'isFenced'>;
 
 const OWNER_ONLY = 0o600;
 
 /**
- * Throws StartRefused if an image with this txid would hide another file system or newer changes of the same one, or if a journal
- * node that must be formatted afterwards does not answer.
+ * Throws StartRefused if an image with this txid would hide another file system or newer changes of the same one, or if
+ * a journal node that must be formatted afterwards does not respond.
  */
 export async function checkMaySave(
   locations: Locations,
@@ -73,7 +73,7 @@ export async function saveImage<Written extends { readonly md5: string }>(
   return { ...written, paths };
 }
 
-/** The files get their names when they are complete and durable. */
+/** Writes temporary files, and renames them into place once they are complete and durable. */
 function writeWhole<Written>(paths: readonly string[], write: (files: readonly number[]) => Written): Written {
   // Apache's name for an image that is being written.
   const unfinished = (path: string): string => join(dirname(path), 'fsimage.ckpt');

@@ -113,7 +113,7 @@ test('journal nodes give what a majority agrees on, and at the cutover what a re
   assert.equal(await all.last('final', 9), 'none');
   assert.equal(long.state.epoch, 4, 'reading does not fence, so Apache can take a higher epoch');
   const one = nameDirectories(t, () => sharing('127.0.0.1:1', '127.0.0.1:2', short.address));
-  assert.match(await one.last('committed'), /2 of Apache's journal nodes must answer/);
+  assert.match(await one.last('committed'), /2 of Apache's journal nodes must respond/);
 });
 
 test('fencing can be repeated, and is undone only when an image has all edits', async (t) => {
@@ -148,7 +148,7 @@ test("Apache counts as running while a directory is locked, or another namenode 
   const lock = await lockDirectory(join(top, 'b', 'in_use.lock'));
   await assert.rejects(checkApacheStopped(config, NOWHERE, env), /in_use.lock is locked by \d+@/);
   await lock.release();
-  await assert.rejects(checkApacheStopped(config, NOWHERE, env), /Apache's namenode nn2 at \S+ runs/);
+  await assert.rejects(checkApacheStopped(config, NOWHERE, env), /Apache's namenode nn2 at \S+ is running/);
   rfsIsRfs = true;
   await checkApacheStopped(config, NOWHERE, env);
 });
@@ -156,7 +156,7 @@ test("Apache counts as running while a directory is locked, or another namenode 
 test('without HA, Apache counts as running while its port answers, although its lock file is deleted', async (t) => {
   const own = { host: '127.0.0.1', port: Number((await serve(t, new ProtocolTable())).split(':')[1]) };
   const { config } = nameDirectories(t);
-  await assert.rejects(checkApacheStopped(config, own, env), /a namenode answers at/);
+  await assert.rejects(checkApacheStopped(config, own, env), /a namenode is running at/);
   await checkApacheStopped(config, NOWHERE, env);
 });
 
@@ -166,7 +166,7 @@ test('a namenode that has joined fences its own directory, unless Apache has tak
   put('a', 'seen_txid', '50');
   await fenceIfStale(directory, 'CID-other', 60);
   await assert.rejects(fenceIfStale(directory, 'CID-1', 49), /has reached transaction 50/);
-  await assert.rejects(fenceIfStale(directory, 'CID-1', undefined), /has gone back/);
+  await assert.rejects(fenceIfStale(directory, 'CID-1', undefined), /was rolled back/);
   assert.equal((await readVersion(directory))?.isFenced, false);
   await fenceIfStale(directory, 'CID-1', 50);
   assert.equal((await readVersion(directory))?.isFenced, true);

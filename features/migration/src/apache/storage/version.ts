@@ -8,7 +8,7 @@ const MAX_VERSION_BYTES = 1 << 16;
 /** The storage type of a name directory. */
 export const NAME_NODE = 'NAME_NODE';
 
-/** The storage type of a fenced name directory. Apache's namenode ends with "No enum constant" and this text. */
+/** The storage type of a fenced name directory. Apache's namenode exits with "No enum constant" and this text. */
 export const FENCED =
   'NAME_NODE - rfs has taken over this file system. This image is stale, and a namenode that started from it would ' +
   'delete all newer blocks. To roll back, run rfs namenode --export, or rfs adopt --abort if the cutover has not finished';

@@ -22,12 +22,13 @@ const HANDLERS: Handlers<EditKind> = {
   ...tokenHandlers,
 };
 
-/** So many ops are read before they are applied. */
+/** The number of ops that are read and then applied as one batch. */
 const BATCH_OPS = 20_000;
 
 /**
- * Applies the ops that follow the state in the store. Each transaction of the store has whole ops, so a later call goes on where
- * this one was interrupted. Throws StartRefused for an op that does not fit the state, or that rfs cannot take over.
+ * Applies the ops that follow the state in the store. Each transaction of the store has whole ops, so a later call
+ * resumes where this one was interrupted. Throws StartRefused for an op that does not fit the state, or that rfs cannot
+ * import.
  */
 export async function replayEdits(ops: AsyncIterable<EditOp>, slices: Slices, settings: ImportSettings): Promise<void> {
   const { loader } = slices;
@@ -52,7 +53,7 @@ export async function replayEdits(ops: AsyncIterable<EditOp>, slices: Slices, se
   const flush = async (): Promise<void> => {
     await slices.run(apply(batch)).catch((error: unknown) => {
       if (![MalformedBytes, AssertionFailure, FailureError].some((kind) => error instanceof kind)) throw error;
-      const text = `${place()} does not fit the state before it: ${(error as Error).message}. Nothing was deleted`;
+      const text = `${place()} is inconsistent with the preceding state: ${(error as Error).message}. Nothing was deleted`;
       throw new StartRefused(`${text}. Let Apache write a new image: hdfs dfsadmin -saveNamespace`, { cause: error });
     });
     done += batch.length;

@@ -14,7 +14,7 @@ import { MODE_BITS } from '../translator.js';
 import { fileAt, find, type Handlers, inodeAt, placeOf, type Replay, touch, withAcl, xattrOf } from './replay.js';
 import { unnestMove } from './snapshots.js';
 
-/** The ops that create, move and delete entries, and those of writers. */
+/** Handlers for the ops that create, rename and delete entries, and that write files. */
 export const entryHandlers: Handlers<
   | 'ADD'
   | 'MKDIR'
@@ -145,7 +145,7 @@ function move(replay: Replay, source: Inode, destination: string, timeMs: number
   replay.loader.move(source, parent, name);
 }
 
-/** The writer goes on in the last block, unless that is full (BlockManager.convertLastBlockToUnderConstruction). */
+/** The writer continues in the last block, unless that is full (BlockManager.convertLastBlockToUnderConstruction). */
 function append(
   replay: Replay,
   op: Pick<EditOp<'APPEND'>, 'path' | 'newBlock' | 'clientName' | 'clientMachine'>,

@@ -59,7 +59,10 @@ export function placeOf(replay: Replay, path: string): { parent: Directory; name
   };
 }
 
-/** The time of a directory never goes back when its entries change (INode.updateModificationTime). */
+/**
+ * Advances a directory's modification time after a change of its entries. The time never decreases
+ * (INode.updateModificationTime).
+ */
 export function touch({ loader, translator }: Replay, directory: Directory, timeMs: number): void {
   if (timeMs > directory.mtimeMs) loader.update(directory, { mtimeMs: translator.time(timeMs) });
 }

@@ -84,7 +84,10 @@ function hasSnapshot({ loader }: Replay, { id }: Directory, name: string): boole
   return loader.view.tree.snapshots.find(id, name) !== undefined;
 }
 
-/** Sets the time of an op, and returns its directory. Before layout -66 these ops have no time, and the directory keeps its own. */
+/**
+ * Sets the loader's time to the op's time, and returns its directory. Before layout -66, snapshot ops have no time, and
+ * the directory's modification time is used.
+ */
 function enter(replay: Replay, { path, timeMs }: Pick<EditOp<'CREATE_SNAPSHOT'>, 'path' | 'timeMs'>): Directory {
   const root = directoryAt(replay, path);
   replay.loader.timeMs = replay.translator.time(timeMs ?? root.mtimeMs);

@@ -46,7 +46,7 @@ export function columnsOf(metadata: FileMetaData): readonly Column[] {
   });
 }
 
-/** The outermost value; undefined where one is missing. */
+/** The minimum or maximum of the values; undefined if any value is missing. */
 function extreme(values: readonly unknown[], further: (a: never, b: never) => boolean): unknown {
   if (values.length === 0 || values.includes(undefined)) return undefined;
   return values.reduce((best, value) => (further(value as never, best as never) ? value : best));

@@ -13,7 +13,7 @@ export interface ParquetProps {
 
 const SHOWN_ROWS = 50;
 const SHOWN_GROUPS = 200;
-/** Of a wide file only so many columns are read at first. */
+/** The byte budget that limits how many columns of a wide file are read initially. */
 const READ_BYTES = 16 * 1024 * 1024;
 
 /** Schema, statistics, row groups and first rows, of which only the needed ranges are read. */
@@ -63,10 +63,10 @@ function Rows({ path, file, metadata }: RowsProps) {
     <Section title="Rows" summary={`${countText(start + 1)} to ${countText(rowEnd)}`} open>
       <div class="preview-bar">
         <button type="button" disabled={start === 0} onClick={() => setStart(Math.max(0, start - SHOWN_ROWS))}>
-          Back
+          Previous
         </button>
         <button type="button" disabled={rowEnd === total} onClick={() => setStart(rowEnd)}>
-          Further
+          Next
         </button>
         {columns.length < every.length && (
           <button type="button" onClick={() => setAll(true)}>
