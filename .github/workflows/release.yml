@@ -29,6 +29,7 @@ jobs:
           version=$(node -p 'require("./package.json").version')
           [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "::error::package.json has the version $version"; exit 1; }
       - run: npm ci
+      # Fails unless tools/testing/results.jsonl shows that npm run test:all has passed on the code of the tag.
       - run: npm run release
       - run: helm lint --strict "dist/rfs-${GITHUB_REF_NAME#v}.tgz"
       - uses: actions/upload-artifact@v4

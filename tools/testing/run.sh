@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # run.sh                             `npm test`, the files *.ci.test.ts, and the runs of clients/runs.txt that are marked "ci"
 # run.sh --all [--resume] [PART...]  all tests and all runs (npm run test:all), or those of these parts. With --resume,
-#                                    what has passed in its last try is not run again
-# run.sh --all --list                the parts, and how many of their runs have passed
+#                                    runs that have already passed on the same code are skipped
+# run.sh --all --list                the parts, how many of their runs have passed on this code, and the retries
+# run.sh --all --runs                the names of all runs
 # run.sh TEXT...                     only the runs that contain one of these texts
 #
 # Nothing is skipped in silence: a missing program is a failure. A failure is final, except for a time-out, which is tried
@@ -16,9 +17,8 @@ started=${RFS_TESTS_STARTED:-$EPOCHSECONDS}
 
 # The scripts wait for much of their time, so two run side by side.
 CONCURRENT_SCRIPTS=2
-# The longest script of CI takes under three minutes on two cores. Some of the others keep both cores busy for four
-# minutes, and so take twice as long side by side.
-if [ $# = 0 ]; then SCRIPT_TIMEOUT_S=400; else SCRIPT_TIMEOUT_S=900; fi
+# Ends a script that hangs. The longest ones take ten minutes side by side on two slow cores.
+SCRIPT_TIMEOUT_S=900
 # The exit code of timeout(1), and of a script in which a wait has timed out.
 TIMED_OUT=124
 # The exit code of a script that the machine forbids, such as a mount without /dev/fuse.
@@ -26,8 +26,9 @@ NOT_POSSIBLE=77
 # Twelve runs of three minutes, two at a time, fit into a part.
 PART_LIMIT_S=1200
 SLOW_FILES_IN_PART=9
-# The runs that have passed in their last try with --all, one in each line.
-PROGRESS=test-all.log
+
+# Reads and writes tools/testing/results.jsonl, the committed record of --all.
+test_record() { node tools/release/dist/test-record/main.js "$@"; }
 
 # Prints "PART ci|all RUN" for each run. The slow test files are found here, so that none can be forgotten.
 all_runs() {
@@ -41,20 +42,27 @@ all_runs() {
 # runs_of PART: its runs, one in each line
 runs_of() { all_runs | sed -n "s/^$1 [a-z]* //p"; }
 
+list_parts() {
+  local part passed
+  npm run -s build && passed=$(test_record passed) || return
+  for part in "${known_parts[@]}"; do
+    echo "$part: $(runs_of "$part" | grep -cxFf <(echo "$passed")) of $(runs_of "$part" | wc -l) runs have passed"
+  done
+  all_runs | cut -d' ' -f3- | test_record summary
+}
+
+# The fingerprint of the code under test. It is empty if results are not recorded.
+fingerprint=
 all= resume= texts=()
 mapfile -t known_parts < <(all_runs | cut -d' ' -f1 | uniq)
 parts=()
 if [ "${1:-}" = --all ]; then
   all=--all
-  touch $PROGRESS
   for word in "${@:2}"; do
     if [ "$word" = --resume ]; then resume=true
-    elif [ "$word" = --help ]; then sed -n '2,6s/^# //p' tools/testing/run.sh; exit 0
-    elif [ "$word" = --list ]; then
-      for part in "${known_parts[@]}"; do
-        echo "$part: $(runs_of "$part" | grep -xFf $PROGRESS | wc -l) of $(runs_of "$part" | wc -l) runs have passed"
-      done
-      exit 0
+    elif [ "$word" = --help ]; then sed -n '2,7s/^# //p' tools/testing/run.sh; exit 0
+    elif [ "$word" = --list ]; then list_parts; exit
+    elif [ "$word" = --runs ]; then all_runs | cut -d' ' -f3-; exit 0
     elif [[ " ${known_parts[*]} " = *" $word "* ]]; then parts+=("$word")
     else echo "There is no part \"$word\". The parts are: ${known_parts[*]}" >&2; exit 2
     fi
@@ -76,7 +84,7 @@ fi
 
 # Scripts run in subshells, so the results are in files, with a line for each passed check, failure and time-out.
 logs=$(mktemp -d "${TMPDIR:-/tmp}/rfs-ci-XXXXXX")
-touch "$logs"/{passed,failed,timed-out,notes}
+touch "$logs"/{passed,failed,timed-out,notes,skipped}
 unit_passed=0
 
 step() { printf '\n== %s (after %d s)\n' "$*" $((EPOCHSECONDS - started)); }
@@ -86,7 +94,11 @@ fail() { echo "FAILED: $*" | tee -a "$logs/failed"; }
 # note TEXT: something for the last lines that is no failure
 note() { echo "$*" >> "$logs/notes"; }
 
-has_passed() { [ -z "$all" ] || echo "$1" >> $PROGRESS; }
+# record RUN passed|failed|forbidden LOG [NOTE]: records the result, with the retries that the log names
+record() {
+  [ -n "$fingerprint" ] || return 0
+  { grep -a '^needed a second try' "$3"; echo "${4:-}"; } | test_record add "$fingerprint" "$1" "$2" || fail "$1 was not recorded"
+}
 
 daemons() { pgrep -f "$project/tools/rfs/(bin/rfs|dist/main).js" | sort; }
 
@@ -101,7 +113,12 @@ npm_test() {
   grep '^needed a second try' "$log" >> "$logs/notes"
   passed=$(sed -nE 's/^([0-9]+) passed, [0-9]+ failed$/\1/p' "$log" | tail -n 1)
   unit_passed=$((unit_passed + ${passed:-0}))
-  if [ $code = 0 ]; then has_passed "$1"; else grep '^FAILED: ' "$log" >> "$logs/failed" || fail "$1"; fi
+  if [ $code = 0 ]; then
+    record "$1" passed "$log"
+  else
+    grep '^FAILED: ' "$log" >> "$logs/failed" || fail "$1"
+    record "$1" failed "$log" "$(grep '^FAILED: ' "$log")"
+  fi
 }
 
 # attempt first|second RUN: runs a line of runs.txt, records its result, and prints it in one piece
@@ -121,10 +138,14 @@ attempt() {
     step "$run, $((SECONDS - began)) s"
     grep '^needed a second try' "$log" >> "$logs/notes"
     if [ $code = 0 ]; then
-      if grep '^ok ' "$log" | tee -a "$logs/passed"; then has_passed "$run"; else fail "$run has checked nothing"; fi
-    elif [ $code = $NOT_POSSIBLE ] && [ -z "$all${texts[*]}" ]; then
+      if grep '^ok ' "$log" | tee -a "$logs/passed"; then record "$run" passed "$log"
+      else fail "$run has checked nothing"; record "$run" failed "$log" "checked nothing"
+      fi
+    elif [ $code = $NOT_POSSIBLE ] && [ -z "${texts[*]}" ]; then
       echo "NOT TESTED: $run: $(tail -n 1 "$log")" | tee -a "$logs/notes"
+      record "$run" forbidden "$log" "$(tail -n 1 "$log")"
     else
+      record "$run" failed "$log" "$([ $code = $TIMED_OUT ] && echo "timed out" || echo "exit code $code")"
       tail -n 30 "$log"
       if [ $code = $TIMED_OUT ] && [ "$try" = first ]; then echo "TIMED OUT: $run"; echo "$run" >> "$logs/timed-out"
       else fail "$run, exit code $code ($log)"
@@ -175,7 +196,7 @@ run_these() {
 
 run_part() {
   local part=$1 runs began=$SECONDS
-  mapfile -t runs < <(runs_of "$part" | grep -vxFf $PROGRESS)
+  mapfile -t runs < <(runs_of "$part" | grep -vxFf "$logs/skipped")
   step "part $part: ${#runs[@]} of $(runs_of "$part" | wc -l) runs"
   run_these "${runs[@]}"
   echo "part $part has taken $((SECONDS - began)) s"
@@ -183,16 +204,14 @@ run_part() {
 }
 
 run_parts() {
-  local part chosen earlier
-  chosen=$(for part in "${parts[@]}"; do runs_of "$part"; done)
-  if [ -n "$resume" ]; then
-    earlier=$(grep -xFf $PROGRESS <<< "$chosen" | wc -l)
-    note "$earlier runs had passed before, and were not run again"
-  else
-    grep -vxFf <(echo "$chosen") $PROGRESS > "$logs/progress"
-    cp "$logs/progress" $PROGRESS
-  fi
+  local part earlier
   npm run -s build || { fail "npm run build"; return; }
+  fingerprint=$(test_record fingerprint) || note "NOT RECORDED: the code has uncommitted changes"
+  if [ -n "$resume" ]; then
+    test_record passed > "$logs/skipped" || { fail "the record cannot be read"; return; }
+    earlier=$(for part in "${parts[@]}"; do runs_of "$part"; done | grep -cxFf "$logs/skipped")
+    note "$earlier runs had already passed on this code, and were skipped"
+  fi
   for part in "${parts[@]}"; do run_part "$part"; done
 }
 

@@ -43,7 +43,7 @@ runBundle();
 
 /**
  * Runs the bundle with the compiled code that an earlier start of the same command has kept
- * (docs/explanation/decisions/building/bundled-program.md).
+ * (docs/explanation/decisions/building/tooling.md).
  */
 function runBundle() {
   const path = join(BUNDLE, 'rfs.cjs');

@@ -23,13 +23,13 @@ This page is generated from \`tools/cli/src/commands/index.ts\`. After changing 
 
 /** Pages below docs, each with the commands that it explains. */
 const GUIDES: Readonly<Record<string, readonly string[]>> = {
-  'tutorials/first-cluster.md': ['up', 'fs'],
+  'tutorials/first-cluster.md': ['up', 'fs', 'dfs'],
   'guides/operations/start-and-stop.md': ['namenode', 'datanode'],
   'guides/operations/namenodes.md': ['journalnode', 'haadmin'],
-  'guides/operations/datanodes.md#balance': ['balancer'],
-  'guides/operations/start-and-stop.md#is-it-safe-to-stop': ['ok-to-stop'],
+  'guides/operations/datanodes.md#run-the-balancer': ['balancer'],
+  'guides/operations/start-and-stop.md#check-that-a-daemon-is-safe-to-stop': ['ok-to-stop'],
   'guides/operations/fairness.md': ['top', 'throttle'],
-  'guides/operations/monitoring.md#find-the-limit': ['bench'],
+  'guides/operations/monitoring.md#find-the-bottleneck': ['bench'],
   'guides/emergencies/checklist.md': ['doctor', 'fsck'],
   'guides/emergencies/disaster-recovery.md': ['backup', 'restore'],
   'guides/security/README.md': ['token', 'cert'],
@@ -38,7 +38,7 @@ const GUIDES: Readonly<Record<string, readonly string[]>> = {
   'guides/security/ranger.md': ['access'],
   'guides/clusters/federation.md': ['federation'],
   'guides/clusters/mirror.md': ['mirror'],
-  'guides/clusters/moving-in.md': ['adopt'],
+  'guides/clusters/migration.md': ['adopt'],
   'guides/clients/mount.md': ['mount'],
   'guides/clients/s3.md': ['s3'],
   'guides/data/caching.md': ['cacheadmin'],

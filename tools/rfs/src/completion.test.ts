@@ -27,7 +27,8 @@ function offered(script: string, ...words: readonly string[]): string[] {
 test('bash completes commands, verbs, options and paths of the cluster', async () => {
   const { code, out } = await toldWith(FEATURES, completion, 'bash');
   assert.equal(code, 0);
-  assert.deepEqual(offered(out, 'rfs', 'dfs'), ['dfsadmin']);
+  assert.deepEqual(offered(out, 'rfs', 'dfs'), ['dfs', 'dfsadmin']);
+  assert.deepEqual(offered(out, 'rfs', 'dfs', '-mkd'), ['-mkdir']);
   assert.deepEqual(offered(out, 'rfs', 'dfsadmin', '-saf'), ['-safemode']);
   for (const flag of ['--check', '--prepare', '--finalize'])
     assert.deepEqual(offered(out, 'rfs', 'adopt', flag.slice(0, 5)), [flag]);

@@ -30,9 +30,45 @@ end of this page explains how rfs treats the other keys of HDFS.
 
 `;
 
+/** The settings that most operators need, by their purpose. */
+const ESSENTIAL = {
+  'Default file system': 'fs.defaultFS',
+  'Nameservice name': 'dfs.nameservices',
+  'Namenodes of the nameservice': 'dfs.ha.namenodes',
+  'Namenode RPC address': 'dfs.namenode.rpc-address',
+  'Console and WebHDFS address': 'dfs.namenode.http-address',
+  'Namenode directories': 'dfs.namenode.name.dir',
+  'Datanode directories': 'dfs.datanode.data.dir',
+  'Replication factor of new files': 'dfs.replication',
+  'Block size of new files': 'dfs.blocksize',
+  'Space reserved on each datanode disk': 'dfs.datanode.du.reserved',
+  'Disk failures that a datanode tolerates': 'dfs.datanode.failed.volumes.tolerated',
+  'Sync files when they are closed': 'dfs.datanode.synconclose',
+  'Rack mapping script': 'net.topology.script.file.name',
+  'Datanodes to decommission': 'dfs.hosts.exclude',
+  'Trash retention, in minutes': 'fs.trash.interval',
+  'Undelete retention': 'rfs.delete.retention',
+  'Directory for scheduled backups': 'rfs.backup.dir',
+  'Authentication method': 'hadoop.security.authentication',
+  'Group of superusers': 'dfs.permissions.superusergroup',
+  'Audit log file': 'rfs.audit.file',
+};
+
+function essentialSettings(): string {
+  const options = [namenodeOptions, settingsOfFeatures(FEATURES), datanodeOptions].flatMap((table) =>
+    Object.values(table),
+  );
+  const rows = Object.entries(ESSENTIAL).map(([purpose, key]) => {
+    const { defaultText } = options.find((option) => option.key === key) ?? assert.fail(`${key} is not a setting`);
+    return `| ${purpose} | \`${key}\` | ${defaultText ? `\`${defaultText}\`` : ''} |\n`;
+  });
+  return `## Essential settings\n\nMost clusters need only these settings. The later sections describe all settings.\n\n| purpose | key | default |\n|---|---|---|\n${rows.join('')}\n`;
+}
+
 test('docs/reference/configuration.md is up to date with the tables', () => {
   const page =
     HEAD +
+    essentialSettings() +
     configurationPage([
       {
         title: 'Namenode and journal node',

@@ -10,7 +10,7 @@ const context = {
 };
 
 // The bundle is a script, and scripts cannot wait with `await`. If the command waits for something that can never
-// happen, Node.js ends without an answer. The exit code is then the one that Node.js uses for this itself.
+// happen, Node.js ends without a response. The exit code is then the one that Node.js uses for this itself.
 const withoutAnswer = (): void => {
   process.exitCode = 13;
 };

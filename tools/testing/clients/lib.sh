@@ -69,7 +69,7 @@ ok() { rm -f "$work/timed-out"; echo "ok $*"; }
 
 wrong() { echo "WRONG $*" >&2; exit 1; }
 
-# not_possible REASON: ends a script that the machine forbids, whatever is installed. Only .ci/run lets that pass.
+# not_possible REASON: ends a script that the machine forbids, whatever is installed. ../run.sh lists it as not tested.
 not_possible() { echo "$*" >&2; exit $NOT_POSSIBLE; }
 
 # same A B NAME: checks that the texts A and B are equal
@@ -234,9 +234,9 @@ cleanup() { :; }
 
 # Prints each daemon of rfs up that has crashed, with the end of its log. Scripts send only SIGKILL and SIGTERM.
 crashes() {
-  local expected='by SIGKILL|by SIGTERM|with code 0' name how
-  [ -z "$daemons_may_exit" ] || expected+='|with code 1'
-  grep -sE '^[^ ]+ ended (by|with) ' "$work/up.log" | grep -vE "ended ($expected)$" | sort -u | while read -r name how; do
+  local expected='was terminated by SIGKILL|was terminated by SIGTERM|exited with code 0' name how
+  [ -z "$daemons_may_exit" ] || expected+='|exited with code 1'
+  grep -sE '^[^ ]+ (was terminated by|exited with) ' "$work/up.log" | grep -vE " ($expected)$" | sort -u | while read -r name how; do
     echo "WRONG a daemon has crashed: $name $how"
     grep -s '"level":"error"' "$CLUSTER/logs/$name.log" | tail -n 3 | cut -c1-2000 || true
   done

@@ -6,12 +6,12 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
-  askToStop,
   isAlive,
   killHard,
   membersOf,
   NamenodeProcess,
   ProcessCluster,
+  requestStop,
   runRfs,
   until,
 } from './cluster/index.js';
@@ -48,7 +48,7 @@ test('two of three namenodes are lost for good: the third continues alone, and a
     const early = await runRfs(['restore', ...confOf(kept), '--in-place']);
     assert.equal(early.code, 1);
     assert.match(early.err, /is locked by/);
-    askToStop(kept.pid);
+    requestStop(kept.pid);
     await until('it has stopped', () => !isAlive(kept.pid));
     assert.match(await guide.run('rfs restore', environment), new RegExp(`^${kept.id} is now the only member`));
     guide.checkAllRan();
@@ -76,7 +76,7 @@ test('a single namenode starts although the port for members is in use, unless t
   const started: NamenodeProcess[] = [];
   try {
     const { pid, dir, rpc } = cluster.description.namenodes[0]!;
-    askToStop(pid);
+    requestStop(pid);
     await until('it has ended', () => !isAlive(pid));
     const port = Number(rpc.split(':')[1]) + 1;
     const other = createServer().listen(port, '127.0.0.1');

@@ -174,7 +174,7 @@ describe('rfs dfsadmin on a cluster', () => {
     for (const idle of ['-rollEdits', '-finalizeUpgrade']) {
       const { code, out, err } = await admin(idle);
       assert.deepEqual([code, out], [255, '']);
-      assert.match(err, /cannot be rolled|ends by itself/);
+      assert.match(err, /cannot be rolled|is finalized automatically/);
     }
     assert.equal(await told('-upgrade', 'query'), 'Upgrade finalized\n');
     assert.equal(await told('-refreshUserToGroupsMappings'), 'Refresh user to groups mapping successful\n');

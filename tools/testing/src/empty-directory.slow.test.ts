@@ -3,12 +3,12 @@ import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
-  askToStop,
   DaemonProcess,
   isAlive,
   killHard,
   NamenodeProcess,
   ProcessCluster,
+  requestStop,
   runRfs,
   until,
 } from './cluster/index.js';
@@ -60,7 +60,7 @@ test('a member with --bootstrap and an empty directory waits for the others, and
   const settings = ['-D', 'rfs.namenode.format.needs-all-members=true', '-D', 'rfs.namenode.format.wait=1'];
   const empty = new NamenodeProcess([...lost, '--bootstrap', ...settings]);
   started.push(empty);
-  await until('it listens', () => empty.log.includes('signs of an earlier file system'));
+  await until('it listens', () => empty.log.includes('members of an existing file system'));
   for (const words of others) started.push(new NamenodeProcess(words));
   await until('it has joined', () => /"id":4,.*the group knows this node/.test(empty.log));
 });
@@ -75,7 +75,7 @@ test('of three members that all have --bootstrap, only the first creates a file 
     return namenode;
   };
   const first = start(namenodes[0]!, ...LONG_WAIT);
-  await until('the first listens', () => first.log.includes('signs of an earlier file system'));
+  await until('the first listens', () => first.log.includes('members of an existing file system'));
   const others = namenodes.slice(1).map((each) => start(each, '-D', 'rfs.namenode.format.wait=0'));
   await until('the others wait', () => others.every(({ log }) => log.includes('so this node waits for it')));
 });
@@ -104,7 +104,7 @@ test('a namenode refuses the store of another cluster beside its journal', async
     [0, 1].map(async () => (await clusterOf(t, '--datanodes', '0')).namenodes[0]!),
   );
   for (const { pid } of [ours!, other!]) {
-    askToStop(pid);
+    requestStop(pid);
     await until('it has ended', () => !isAlive(pid));
   }
   cpSync(join(other!.dir, 'name', 'store'), join(ours!.dir, 'name', 'store'), { recursive: true });

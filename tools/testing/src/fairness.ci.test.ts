@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { ProcessCluster, rpcOf, runRfs, until } from './cluster/index.js';
+import { ProcessCluster, rpcOf, runRfs, STABLE_LEADER, until } from './cluster/index.js';
 
 describe('three namenodes that several users share', () => {
   let cluster: ProcessCluster;
   before(async () => {
-    const patient = ['-D', 'rfs.namenode.held-call.timeout=30s'];
+    const patient = [...STABLE_LEADER, '-D', 'rfs.namenode.held-call.timeout=30s'];
     const oneFile = ['-D', 'rfs.namenode.open-files.max-per-user=1'];
     const oneCall = ['-D', 'rfs.rpc.connection.calls.max=1'];
     cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...patient, ...oneFile, ...oneCall);
@@ -27,7 +27,7 @@ describe('three namenodes that several users share', () => {
     Number(new RegExp(`^${name} (.*)`, 'm').exec(await (await fetch(`http://${http}/metrics`)).text())?.[1]);
   /** Throttles etl, and leaves a minute's calls in the queue of a namenode. Resolves to their answers. */
   const flood = async (namenode = first()) => {
-    assert.equal((await rfs('throttle', 'etl', '1')).out, 'etl may make 1 calls per second at each namenode.\n');
+    assert.equal((await rfs('throttle', 'etl', '1')).out, 'etl is limited to 1 calls per second on each namenode.\n');
     await until('the throttle applies', async () => (await metric('rfs_throttled_users', namenode)) === 1);
     const calls = Array.from({ length: 60 }, () => {
       const client = rpcOf(cluster, namenode.rpc, 'etl');
@@ -60,9 +60,9 @@ describe('three namenodes that several users share', () => {
     const status = (user: string) => fetch(`http://${first().http}/webhdfs/v1/?op=GETFILESTATUS&user.name=${user}`);
     const queued = async () => Number((await bean(`RpcActivityForPort${port()}`)).CallQueueLength);
     assert.ok((await queued()) > 0);
-    let isAnswered = false;
+    let hasResponse = false;
     const slow = status('etl').finally(() => {
-      isAnswered = true;
+      hasResponse = true;
     });
     assert.equal((await status('ann')).status, 200);
     assert.match((await rfs('doctor')).out, /etl is throttled to 1 calls per second/);
@@ -71,8 +71,8 @@ describe('three namenodes that several users share', () => {
       HADOOP_USER_NAME: 'ann',
     });
     assert.match(plain.err, /Only a superuser may/);
-    assert.ok(!isAnswered);
-    assert.equal((await rfs('throttle', 'etl', 'off')).out, 'Nobody is throttled.\n');
+    assert.ok(!hasResponse);
+    assert.equal((await rfs('throttle', 'etl', 'off')).out, 'No user is throttled.\n');
     assert.ok(!(await Promise.all(calls)).some(isFailure));
     assert.deepEqual([(await slow).status, await queued()], [200, 0]);
     assert.ok((await metric('rfs_call_queue_wait_seconds_total')) > 0);
@@ -94,9 +94,9 @@ describe('three namenodes that several users share', () => {
   test('concurrent changes of throttles are all stored', async () => {
     const users = ['a', 'b', 'c', 'd', 'e', 'f'];
     await Promise.all(users.map((user) => rfs('throttle', user, '5')));
-    assert.equal((await rfs('throttle')).out.match(/ may make 5 /g)?.length, users.length);
+    assert.equal((await rfs('throttle')).out.match(/ is limited to 5 /g)?.length, users.length);
     await Promise.all(users.map((user) => rfs('throttle', user, 'off')));
-    assert.equal((await rfs('throttle')).out, 'Nobody is throttled.\n');
+    assert.equal((await rfs('throttle')).out, 'No user is throttled.\n');
   });
 
   test("a change that a standby forwards does not wait behind another user's", async () => {
@@ -141,8 +141,8 @@ describe('three namenodes that several users share', () => {
     assert.equal((await refresh('scheduler.priority.levels', '2')).code, 0);
     assert.deepEqual(await levels(), ['FairCallQueueSize_p0', 'FairCallQueueSize_p1']);
     const { code, out, err } = await refresh('faircallqueue.multiplexer.weights', '3,2,1');
-    assert.ok(code !== 0 && /2 numbers are expected/.test(out + err), out + err);
+    assert.ok(code !== 0 && /expected 2 numbers/.test(out + err), out + err);
     const again = await rfs('dfsadmin', '-reconfig', 'namenode', first().rpc, 'start');
-    assert.match(again.out + again.err, /2 numbers are expected/);
+    assert.match(again.out + again.err, /expected 2 numbers/);
   });
 });

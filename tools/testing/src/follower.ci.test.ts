@@ -5,7 +5,7 @@ import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { ClientIdentity, callAsync, protocols, RpcClient } from '@rfs/protocol/rpc';
-import { clientOf, hang, killHard, ProcessCluster, resume, rpcOf, until } from './cluster/index.js';
+import { clientOf, hang, killHard, ProcessCluster, resume, rpcOf, STABLE_LEADER, until } from './cluster/index.js';
 import { AcknowledgedLoad, NamenodeCaller } from './load/index.js';
 
 const BLOCK_BYTES = 1024 * 1024;
@@ -16,9 +16,10 @@ const PATIENT = ['-D', 'rfs.namenode.held-call.timeout=30s'];
 const SETTINGS = [...PATIENT, '-D', `dfs.blocksize=${BLOCK_BYTES}`, '-D', 'dfs.replication=2'];
 /** Number of acknowledged changes before and after the leader is killed. */
 const PER_ROUND = 1500;
+const FIRST_CALL_ID = 10_000;
 
 async function start(): Promise<ProcessCluster> {
-  return ProcessCluster.start('--namenodes', '3', '--datanodes', '2', ...SETTINGS);
+  return ProcessCluster.start('--namenodes', '3', '--datanodes', '2', ...STABLE_LEADER, ...SETTINGS);
 }
 
 function inState(cluster: ProcessCluster, state: string) {
@@ -134,14 +135,8 @@ test('when answers are lost with the leader, the next leader gives the same answ
       numbers.map((i) => callAsync(makers, protocols.client, 'mkdirs', { src: path(i), masked, createParent: true })),
     );
     makers.close();
-    const remove = (client: RpcClient, i: number, retryCount: number) =>
-      callAsync(
-        client,
-        protocols.client,
-        'delete',
-        { src: path(i), recursive: true },
-        { callId: 10_000 + i, retryCount },
-      );
+    const remove = (client: RpcClient, i: number, retryCount: number, callId = FIRST_CALL_ID + i) =>
+      callAsync(client, protocols.client, 'delete', { src: path(i), recursive: true }, { callId, retryCount });
     let answered = 0;
     const first = numbers.map(async (i) => {
       const answer = await remove(toLeader, i, 0);
@@ -154,7 +149,8 @@ test('when answers are lost with the leader, the next leader gives the same answ
     // A directory can be deleted only once. An answer of false would mean that the change was applied twice.
     const again = await Promise.all(numbers.map((i) => remove(toOther, i, 1)));
     for (const [i, answer] of again.entries()) assert.deepEqual(answer, { result: true }, `delete ${i}: ${known[i]}`);
-    const anew = await callAsync(toOther, protocols.client, 'delete', { src: path(0), recursive: true });
+    // A call with a new id is executed. As a first attempt, it could be refused as a copy of a hedged call.
+    const anew = await remove(toOther, 0, 1, FIRST_CALL_ID + numbers.length);
     assert.deepEqual(anew, { result: false });
     t.diagnostic(`${known.filter((each) => !each).length} of ${known.length} answers were lost`);
   } finally {

@@ -75,5 +75,5 @@ test('rfs fsck says what is wrong with its arguments', async () => {
   assert.match(local.err, /not an HDFS file system/);
   const nobody = await callRfs(['fsck', '-D', 'dfs.namenode.http-address=127.0.0.1:1', 'hdfs://127.0.0.1:1/']);
   assert.equal(nobody.code, 255);
-  assert.match(nobody.err, /fsck: no answer from 127\.0\.0\.1:1.*"rfs doctor" looks for the cause/);
+  assert.match(nobody.err, /fsck: no response from 127\.0\.0\.1:1.*Run "rfs doctor" to find the cause/);
 });

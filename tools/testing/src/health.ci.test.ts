@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { clientOf, ProcessCluster, runRfs, until } from './cluster/index.js';
+import { clientOf, ProcessCluster, runRfs, STABLE_LEADER, until } from './cluster/index.js';
 
 describe('three namenodes and three datanodes', () => {
   let cluster: ProcessCluster;
@@ -8,7 +8,15 @@ describe('three namenodes and three datanodes', () => {
     const settings = ['dfs.replication=2', 'dfs.namenode.decommission.interval=1', 'rfs.delete.retention=1d'].flatMap(
       (each) => ['-D', each],
     );
-    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', '--no-flight', ...settings);
+    cluster = await ProcessCluster.start(
+      '--namenodes',
+      '3',
+      '--datanodes',
+      '3',
+      '--no-flight',
+      ...STABLE_LEADER,
+      ...settings,
+    );
   });
   after(() => cluster.stop());
 
@@ -28,15 +36,15 @@ describe('three namenodes and three datanodes', () => {
     let out = '';
     await until('both replicas are known', async () => {
       out = (await rfs('doctor')).out;
-      return /can survive now: 1 namenode, 1 datanode, 0 racks/.test(out);
+      return /can tolerate now: 1 namenode, 1 datanode, 0 racks/.test(out);
     });
     assert.match(out, /^ok +The namenodes at .* are one Raft group/m);
-    assert.equal(out.match(/A change through the namenode at .* took/g)?.length, 3);
+    assert.equal(out.match(/A write through the namenode at .* took/g)?.length, 3);
     assert.match(out, /^ok +A block was written and read on 3 of 3 datanodes/m);
     assert.doesNotMatch((await rfs('fs', '-ls', '-R', '/')).out, /doctor/);
     assert.match(
       (await rfs('doctor')).out,
-      /can survive now: 1 namenode, 1 datanode/,
+      /can tolerate now: 1 namenode, 1 datanode/,
       'undelete retains none of its blocks',
     );
   });
@@ -63,7 +71,7 @@ describe('three namenodes and three datanodes', () => {
     await rfs('dfsadmin', '-safemode', 'enter');
     const { out } = await rfs('doctor');
     await rfs('dfsadmin', '-safemode', 'leave');
-    assert.match(out, /^unknown +No change was sent and no block was written/m);
-    assert.match(out, /can survive now: 1 namenode/);
+    assert.match(out, /^unknown +The write and block checks were skipped/m);
+    assert.match(out, /can tolerate now: 1 namenode/);
   });
 });

@@ -10,8 +10,8 @@ test('rfs doctor does not call a single replica safe', async (t) => {
   t.after(() => cluster.stop());
   await rfs(cluster, 'fs', '-put', import.meta.filename, '/file');
   const { out } = await rfs(cluster, 'doctor');
-  assert.match(out, /^advice +All data is there, but the failure of one datanode can make some of it unreadable/m);
-  assert.match(out, /can survive now: 0 namenodes, 0 datanodes, 0 racks/);
+  assert.match(out, /^advice +All data is available, but the failure of one datanode can make some of it unreadable/m);
+  assert.match(out, /can tolerate now: 0 namenodes, 0 datanodes, 0 racks/);
 });
 
 test('rfs doctor names a datanode that counts as live but cannot store a block', async (t) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
-import { callRfs, clientOf, killHard, ProcessCluster, until } from './cluster/index.js';
+import { callRfs, clientOf, killHard, ProcessCluster, STABLE_LEADER, until } from './cluster/index.js';
 
 type Attributes = Readonly<Record<string, unknown>>;
 
@@ -57,7 +57,7 @@ describe('what monitoring reads from /jmx', () => {
       'dfs.namenode.heartbeat.recheck-interval=1000',
       'dfs.namenode.delegation.token.always-use=true',
     ];
-    const sizes = ['--namenodes', '3', '--datanodes', '2', '--no-flight', '--no-restart'];
+    const sizes = ['--namenodes', '3', '--datanodes', '2', '--no-flight', '--no-restart', ...STABLE_LEADER];
     cluster = await ProcessCluster.start(...sizes, ...settings.flatMap((setting) => ['-D', setting]));
     client = clientOf(cluster);
   });

@@ -126,7 +126,7 @@ test('directories of another namenode, and those of Apache HDFS, are refused and
   const apache = join(ours.root, 'apache');
   mkdirSync(join(apache, 'current'), { recursive: true });
   writeFileSync(join(apache, 'current', 'VERSION'), 'storageType=NAME_NODE\n');
-  assert.match(await ours.refusal([apache]), /holds a file system of Apache HDFS/);
+  assert.match(await ours.refusal([apache]), /contains a file system of Apache HDFS/);
   assert.deepEqual(readdirSync(apache), ['current']);
 });
 

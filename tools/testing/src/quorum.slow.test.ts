@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
 import {
-  askToStop,
   type ClusterDescription,
   clientOf,
   hang,
@@ -13,6 +12,7 @@ import {
   type MemberStatus,
   membersOf,
   ProcessCluster,
+  requestStop,
   resume,
   runRfs,
   until,
@@ -138,7 +138,7 @@ test('three namenodes are restarted one after another, and no client notices', a
     for (const { id } of cluster.description.namenodes) {
       const pidOf = (): number => cluster.now().namenodes.find((each) => each.id === id)?.pid as number;
       const before = pidOf();
-      askToStop(before);
+      requestStop(before);
       await until(`${id} is back`, () => pidOf() !== before && pidOf() !== 0);
       await whole(cluster, 3);
       await load.goesOn();

@@ -40,7 +40,7 @@ test('with --no-restart, a daemon that dies is not restarted', async () => {
   const cluster = await ProcessCluster.start('--datanodes', '1', '--no-restart');
   const pid = cluster.now().datanodes[0]?.pid as number;
   killHard(pid);
-  await until('rfs up says so', () => cluster.complaints.includes('datanode1 ended by SIGKILL'));
+  await until('rfs up says so', () => cluster.complaints.includes('datanode1 was terminated by SIGKILL'));
   assert.equal((await cluster.stop()).code, 0);
 });
 

@@ -22,12 +22,15 @@ import { readRoles, type WebPort, waitUntilAllVote, waitUntilServing } from './r
 import { ownS3Key, type S3Key } from './s3-key.js';
 import { type ClusterTls, makeCertificates } from './security.js';
 
-/** First the datanodes and then the namenodes are stopped. Together this takes less than the promised 2 s. */
+/**
+ * The stop timeout of datanodes, which are stopped before the namenodes. Both timeouts together stay below the promised
+ * 2 s.
+ */
 const DATANODE_TIMEOUT_MS = 800;
 const NAMENODE_TIMEOUT_MS = 900;
 const LOCK_FILE = 'in_use.lock';
 const PORTS_FILE = 'ports.json';
-/** The present description. Process ids change when a daemon is restarted. */
+/** The file with the cluster's current description. Process ids change when a daemon is restarted. */
 const DESCRIPTION_FILE = 'cluster.json';
 
 type NamenodeState = 'active' | 'standby' | 'journal';
@@ -54,7 +57,7 @@ export interface ClusterDescription {
     readonly state: NamenodeState;
     readonly dir: string;
   }[];
-  /** The controller may have given them to nameservices. */
+  /** The spare namenodes. The controller may have assigned them to nameservices. */
   readonly spares?: readonly {
     readonly id: string;
     readonly pid: number;
@@ -76,13 +79,13 @@ export interface ClusterDescription {
 export interface ClusterEnv {
   readonly clock: Clock;
   readonly random: Random;
-  /** Called when a daemon has ended, with the reason as text for the user. */
+  /** Called when a daemon has exited, with the reason as text for the user. */
   readonly died: (id: string, how: string) => void;
   readonly warn: (text: string) => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** While no namenode says that it leads, they are asked again after this long. */
+/** While no namenode reports that it is the leader, the namenodes are polled at this interval. */
 const NO_LEADER_MS = 1000;
 
 /** A whole cluster of child processes that listen on loopback addresses. */
@@ -103,7 +106,7 @@ export class Cluster {
   private s3Key: S3Key | undefined;
   private readonly states = new Map<Daemon, NamenodeState>();
   private described = '';
-  /** The numbers of the newest reading of the namenodes' roles that has begun, and of the newest that has ended. */
+  /** The sequence numbers of the last started and the last completed poll of the namenodes' roles. */
   private readings = 0;
   private newestRead = 0;
   private nextReading: Timer | undefined;
@@ -276,7 +279,7 @@ export class Cluster {
     if (this.stopping) return;
     this.writeDescription();
     this.nextReading?.cancel();
-    // A leader that was too slow to answer keeps its role, so it will not tell of a change.
+    // A leader that was too slow to respond keeps its role, so it will not report a change.
     if (roles.filter((role) => role === 'active').length < this.groups.length)
       this.nextReading = this.clock.setTimer(NO_LEADER_MS, () => this.lookAgain());
   }
@@ -306,7 +309,7 @@ async function choosePorts(
     if ((await find(NAMENODE_HOST, port)) !== port) throw new Error(`port ${port} is in use. Choose another one`);
     return port;
   };
-  // The port after the one for clients is the member port.
+  // The member port is the client RPC port plus 1.
   const rpcPort = async (named: number | undefined, earlier: number | undefined): Promise<number> => {
     const port = await finder.findPair(NAMENODE_HOST, named ?? earlier);
     if (named !== undefined && port !== named)

@@ -5,9 +5,9 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { DaemonPlan } from './plan.js';
 
 const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
-/** How long to wait before a daemon that has ended is restarted. */
+/** The delay before a daemon that has exited is restarted. */
 const RESTART_AFTER_MS = 1000;
-/** The number of log lines that are shown when a daemon ends before it was ready. */
+/** The number of log lines that are shown when a daemon exits before it was ready. */
 const TAIL_LINES = 15;
 /**
  * Enough threads for the few disks of these datanodes. With the usual number (bin/rfs.js), four datanodes would have more
@@ -15,19 +15,19 @@ const TAIL_LINES = 15;
  */
 const FEWER_THREADS = { UV_THREADPOOL_SIZE: '128' };
 
-/** Is told what happens to a daemon. */
+/** Receives the lifecycle events of a daemon. */
 export interface DaemonWatcher {
   died(daemon: Daemon, how: string): void;
   /** The daemon serves calls, for the first time or after a restart. */
   serves(daemon: Daemon): void;
-  /** A namenode has begun or stopped to lead. */
+  /** A namenode has become the leader or stepped down. */
   changed(): void;
 }
 
 /**
- * One daemon as a child process. It is restarted when it ends. The child has a channel to this process. When this
- * process ends in any way, the channel closes and the child stops. So even kill -9 of rfs up leaves no processes
- * behind.
+ * One daemon as a child process, which is restarted when it exits. The child has an IPC channel to this process. When
+ * this process exits for any reason, the channel closes and the child stops. So even kill -9 of rfs up leaves no
+ * processes behind.
  */
 export class Daemon {
   readonly plan: DaemonPlan;
@@ -61,7 +61,7 @@ export class Daemon {
     return this.child?.pid ?? 0;
   }
 
-  /** Starts the child. Resolves when the child reports that it is ready, and rejects when it ends before that. */
+  /** Starts the child. Resolves when the child reports that it is ready, and rejects when it exits before that. */
   start(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.launch(this.plan.bootstraps, resolve, (how) =>
@@ -70,7 +70,7 @@ export class Daemon {
     });
   }
 
-  /** Asks the child to stop, and kills it after `timeoutMs`. Resolves when it has ended. */
+  /** Asks the child to stop, and kills it after `timeoutMs`. Resolves when it has exited. */
   async stop(timeoutMs: number): Promise<void> {
     this.stopping = true;
     this.restartTimer?.cancel();
@@ -91,7 +91,7 @@ export class Daemon {
       this.plan.command,
       '--conf',
       this.plan.confDirectory,
-      // The directory of the cluster is new, so nobody knows an earlier file system.
+      // The cluster's directory is new, so there is no earlier file system.
       ...(bootstraps ? ['--bootstrap', '-D', 'rfs.namenode.format.wait=0'] : []),
     ];
     // The child gets its own session. So Ctrl-C in the terminal only reaches rfs up, which then stops everything in
@@ -123,7 +123,9 @@ export class Daemon {
         this.afterEnd(how, ready);
       };
       child.once('error', (error) => ended(`could not be started: ${error.message}`));
-      child.once('exit', (code, signal) => ended(signal === null ? `ended with code ${code}` : `ended by ${signal}`));
+      child.once('exit', (code, signal) =>
+        ended(signal === null ? `exited with code ${code}` : `was terminated by ${signal}`),
+      );
     });
   }
 

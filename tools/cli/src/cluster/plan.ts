@@ -20,7 +20,7 @@ export interface ClusterOptions {
   readonly ownHosts: boolean;
   /** Serve Arrow Flight. */
   readonly flight: boolean;
-  /** Refuse everybody who has neither a token nor the cluster's certificate, and encrypt all connections. */
+  /** Require a token or the cluster's certificate from every client, and encrypt all connections. */
   readonly secure: boolean;
   /** Run a KMS for encryption zones. */
   readonly kms: boolean;
@@ -41,7 +41,7 @@ export interface ClusterPorts {
   readonly kms?: number | undefined;
   readonly s3?: { readonly api: number; readonly admin: number } | undefined;
   readonly namenodes: GroupPorts;
-  /** Those of the nameservices after the first. */
+  /** The ports of the additional nameservices. */
   readonly furtherGroups: readonly GroupPorts[];
   readonly spares: GroupPorts;
   readonly datanodes: readonly {
@@ -63,7 +63,7 @@ export interface DaemonPlan {
   readonly bootstraps: boolean;
   /** True for a journal node, which only votes. */
   readonly isJournal: boolean;
-  /** Only the namenodes and journal nodes of a federation have one. */
+  /** Set only for the namenodes and journal nodes of a federation. */
   readonly nameservice?: string | undefined;
   readonly addresses: Readonly<Record<string, string>>;
   readonly properties: Readonly<Record<string, string>>;
@@ -92,16 +92,19 @@ export const NAMENODE_HOST = '127.0.0.1';
 const NAMESERVICE = 'rfs';
 /** HDFS keeps three replicas if there are enough datanodes. */
 const FULL_REPLICATION = 3;
-/** The default of a datanode with one disk. */
+/** The default number of workers of a datanode with one disk. */
 const MAX_WORKERS = 4;
 
 /**
- * A datanode counts as dead after 2 x recheck + 10 x heartbeat (`DatanodeManager.heartbeatExpireInterval`). Here this
- * is 15 s, because HDFS's default of 10.5 minutes is too long for trying things out.
+ * A datanode counts as dead after 2 x recheck + 10 x heartbeat (`DatanodeManager.heartbeatExpireInterval`). These
+ * settings make that 15 s, because HDFS's default of 10.5 minutes is too long for trying things out.
  */
 const QUICK_DEATH = { 'dfs.heartbeat.interval': '1', 'dfs.namenode.heartbeat.recheck-interval': '2500' };
 
-/** Who starts spares wants to see them used, and not after ten minutes. */
+/**
+ * Settings that make spares replace dead members quickly. Users who start spares do not want to wait ten minutes to see
+ * them used.
+ */
 const QUICK_REPLACEMENT = {
   'rfs.federation.controller.acts': 'members',
   'rfs.federation.controller.dead-member': '15s',
@@ -118,8 +121,8 @@ export function datanodeHost(index: number, ownHosts: boolean): string {
 }
 
 /**
- * Plans the directories, addresses and configuration of a cluster. The first namenode of a group creates it only if
- * `isNew` says so of their ids. A namenode that has lost its directory joins the others.
+ * Plans the directories, addresses and configuration of a cluster. The first namenode of a group bootstraps the group
+ * only if `isNew` is true for its members' ids. A namenode that has lost its directory joins the others.
  */
 export function planCluster(
   options: ClusterOptions,

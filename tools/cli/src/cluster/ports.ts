@@ -31,7 +31,7 @@ export class PortFinder {
     throw noneFree(host);
   }
 
-  /** The same for a port whose next port must be free too. */
+  /** Like `find`, for two consecutive free ports. */
   async findPair(host: string, preferred?: number): Promise<number> {
     const isPair = async (port: number): Promise<boolean> =>
       (await this.take(host, port)) && (await this.take(host, port + 1));
@@ -55,9 +55,9 @@ function noneFree(host: string): Error {
 }
 
 /**
- * Returns false when another running process has given out this port: its daemon may be about to listen. This uses an
- * abstract socket, which has no file. It belongs to the same network namespace as the port, and disappears with this
- * process. Only Linux has such sockets.
+ * Reserves a port among concurrent searches. Returns false if another running process has reserved it, whose daemon may
+ * be about to listen. The lock is an abstract socket (Linux only): it has no file, belongs to the same network
+ * namespace as the port, and disappears with this process.
  */
 function claim(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {

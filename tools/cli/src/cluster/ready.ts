@@ -2,7 +2,7 @@ import type { SecureContextOptions } from 'node:tls';
 import type { Clock } from '@rfs/base/env';
 import { httpRequest, httpsAgent } from '@rfs/base/network';
 
-/** The HTTP port of a namenode. With `tls` it speaks HTTPS, and this is the certificate to show. */
+/** The HTTP port of a namenode. With `tls`, the port uses HTTPS, and `tls` holds the client certificate. */
 export interface WebPort {
   readonly address: string;
   readonly tls?: SecureContextOptions | undefined;
@@ -12,26 +12,29 @@ const POLL_MS = 25;
 const GIVE_UP_MS = 60_000;
 /** Safe mode that lasts this long after the last datanode has registered is explained to the user. */
 const EXPLAIN_SAFE_MODE_MS = 5000;
-/** A stopped namenode does not answer, so the wait is limited. */
+/** A stopped namenode does not respond, so the wait is limited. */
 const ANSWER_MS = 2000;
-/** A member may need a while to catch up with a long log. The cluster also works without it. */
+/**
+ * How long to wait until all members vote. A member may need a while to catch up with a long log, and the cluster also
+ * works without that member.
+ */
 const VOTES_MS = 20_000;
 
 const BLOCKS_IN_FUTURE =
-  'Safe mode stays on, because the datanodes have blocks that are newer than the namespace. Start again with the right ' +
-  'name directory, or give up these blocks: rfs dfsadmin -safemode forceExit';
+  'Safe mode stays on because the datanodes have blocks that are newer than the namespace. Restart with the ' +
+  'correct name directory, or discard these blocks: rfs dfsadmin -safemode forceExit';
 const TURNED_ON =
-  'Safe mode was turned on by a command or by a restore. After a restore, "rfs restore --report" shows what is lost. To end it: ' +
-  'rfs dfsadmin -safemode forceExit';
+  'Safe mode was turned on by a command or by a restore. After a restore, "rfs restore --report" shows what is ' +
+  'lost. To leave safe mode: rfs dfsadmin -safemode forceExit';
 const BLOCKS_MISSING =
-  'Waiting for safe mode to end. If it does not, blocks are missing: start again with as many --datanodes as before, ' +
-  'or bring back deleted replicas (rfs dfsadmin -replicaTrash restore), or go on without them (rfs dfsadmin -safemode leave). ' +
-  'If a nameservice was restored from a backup, run rfs federation recover';
-const STILL_SAFE_MODE = 'Safe mode is still on, so nothing can be changed. To see why: rfs doctor';
+  'Waiting for safe mode to end. If it does not end, blocks are missing: restart with as many --datanodes as ' +
+  'before, restore deleted replicas (rfs dfsadmin -replicaTrash restore), or continue without the blocks (rfs ' +
+  'dfsadmin -safemode leave). If a nameservice was restored from a backup, run rfs federation recover';
+const STILL_SAFE_MODE = 'Safe mode is still on, so the file system is read-only. To find the cause, run: rfs doctor';
 
 /**
  * Resolves when one of the namenodes is active, and all of them know `datanodes` live datanodes and are out of safe
- * mode. Also resolves when the caller no longer needs the answer. Reads /jmx of the namenodes.
+ * mode. Also resolves when the caller no longer needs the response. Reads /jmx of the namenodes.
  *
  * Safe mode that does not end is a warning and no error: the operator needs a running cluster to end it. Rejects when
  * anything else is not ready within a minute.
@@ -44,7 +47,7 @@ export async function waitUntilServing(
   warn: (text: string) => void,
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + GIVE_UP_MS;
-  let last = 'no answer';
+  let last = 'no response';
   let safeModeSinceMs: number | undefined;
   let explained = false;
   while (clock.monotonicMs() < deadlineMs) {
@@ -79,7 +82,7 @@ async function isTurnedOn(ports: readonly WebPort[]): Promise<boolean> {
   return all.some((info) => info?.Safemode?.includes('turned on manually'));
 }
 
-/** The role of each namenode, as it reports it; undefined for a namenode that does not answer. */
+/** The role of each namenode, as it reports it; undefined for a namenode that does not respond. */
 export function readRoles(ports: readonly WebPort[]): Promise<(string | undefined)[]> {
   return Promise.all(ports.map(async (port) => (await readBean<NamenodeStatus>(port, 'NameNodeStatus'))?.State));
 }
@@ -117,7 +120,7 @@ function readState(port: WebPort): Promise<NamesystemState | undefined> {
   return readBean<NamesystemState>(port, 'FSNamesystemState');
 }
 
-/** Reads a bean of the namenode; undefined while the namenode does not answer. */
+/** Reads a bean of the namenode; undefined while the namenode does not respond. */
 async function readBean<Bean>(port: WebPort, name: string): Promise<Bean | undefined> {
   const path = `/jmx?qry=Hadoop:service=NameNode,name=${name}`;
   return (await readJson<{ readonly beans?: readonly Bean[] }>(port, path))?.beans?.[0];

@@ -14,7 +14,10 @@ export function clusterTlsIn(directory: string): ClusterTls {
   return { ca: join(directory, 'tls', 'ca', 'ca.crt'), directory: join(directory, 'tls', 'member') };
 }
 
-/** True when the cluster in `directory` was closed. It stays so, even if somebody forgets the option. */
+/**
+ * True if the cluster in `directory` was created as a secure cluster. It stays secure even if the option is omitted
+ * later.
+ */
 export function wasSecure(directory: string): boolean {
   return existsSync(join(directory, 'tls'));
 }
@@ -26,7 +29,10 @@ export async function makeCertificates(directory: string, hosts: readonly string
   await authority.issue(clusterTlsIn(directory).directory, hosts);
 }
 
-/** What clients need. They keep hadoop.security.authentication=simple, because Hadoop then needs no Kerberos ticket. */
+/**
+ * The client properties of a secure cluster. They keep hadoop.security.authentication=simple, so that Hadoop needs no
+ * Kerberos ticket.
+ */
 export function secureClientProperties(directory: string): Record<string, string> {
   return {
     'hadoop.rpc.protection': 'privacy',
@@ -36,7 +42,7 @@ export function secureClientProperties(directory: string): Record<string, string
   };
 }
 
-/** What daemons need in addition. */
+/** The additional properties that the daemons of a secure cluster need. */
 export function secureDaemonProperties(directory: string): Record<string, string> {
   return {
     'hadoop.security.authentication': 'token',

@@ -4,7 +4,7 @@ import type { Command } from '../contract/index.js';
 import { configure, DATANODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 
 const TABLE = DATANODE.table;
-/** The default of libuv, when bin/rfs.js has not started this process. */
+/** libuv's default thread pool size, which applies if bin/rfs.js has not started this process. */
 const USUAL_THREADS = 4;
 
 /** `rfs datanode`: runs one datanode in the foreground. */

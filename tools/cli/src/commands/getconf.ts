@@ -11,7 +11,7 @@ const EXIT_REFUSED = 255;
 interface Question {
   readonly usage: string;
   readonly help: string;
-  /** Returns the lines of the answer. Throws UsageError when there is none. */
+  /** Returns the lines of the response. Throws UsageError when there is none. */
   answer(config: ClientConfig): readonly string[];
 }
 
@@ -25,8 +25,8 @@ const QUESTIONS: readonly Question[] = [
         .join(' '),
     ],
   },
-  { usage: '-secondaryNameNodes', help: 'an empty list: rfs needs none.', answer: () => [''] },
-  { usage: '-backupNodes', help: 'an empty list: rfs needs none.', answer: () => [''] },
+  { usage: '-secondaryNameNodes', help: 'prints an empty list: rfs does not use these nodes.', answer: () => [''] },
+  { usage: '-backupNodes', help: 'prints an empty list: rfs does not use these nodes.', answer: () => [''] },
   {
     usage: '-journalNodes',
     help: 'gets list of journal nodes in the cluster, as dfs.namenode.shared.edits.dir names them.',
@@ -59,7 +59,7 @@ const QUESTIONS: readonly Question[] = [
 
 const CONF_KEY = '-confKey';
 
-/** `rfs getconf`: HDFS's questions about the configuration, with HDFS's output and exit codes. */
+/** `rfs getconf`: prints configuration values, with HDFS's options, output and exit codes. */
 export const getconf: Command = {
   async run(args, context) {
     const { terminal } = context;

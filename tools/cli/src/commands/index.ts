@@ -1,156 +1,197 @@
 import type { CommandEntry, Feature } from '../contract/index.js';
 
-/** The subcommands of the core, in the order of the overview, with HDFS's spelling. */
+/** The subcommands of the core, with HDFS's spelling. */
 const CORE_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   up: {
-    summary: 'run a whole cluster on this machine',
+    group: 'daemon',
+    summary: 'run a complete cluster on this machine',
     load: async () => (await import('./up.js')).up,
   },
   namenode: {
-    summary: 'run a namenode in the foreground',
+    group: 'daemon',
+    summary: 'run a namenode',
     load: async () => (await import('./namenode.js')).namenode,
   },
   journalnode: {
-    summary: 'run a journal node in the foreground: it votes but has no namespace',
+    group: 'daemon',
+    summary: 'run a journal node, a Raft voter that stores the log but no namespace',
     load: async () => (await import('./namenode.js')).journalnode,
   },
   datanode: {
-    summary: 'run a datanode in the foreground',
+    group: 'daemon',
+    summary: 'run a datanode',
     load: async () => (await import('./datanode.js')).datanode,
   },
   kms: {
-    summary: 'run a key management server for encryption zones in the foreground',
+    group: 'daemon',
+    summary: 'run a key management server (KMS) for encryption zones',
     load: async () => (await import('./kms.js')).kms,
   },
   s3: {
-    summary: 'run an S3 gateway in the foreground, or manage its keys and tenants',
+    group: 'daemon',
+    summary: 'run an S3 gateway, or manage its access keys and tenants',
     load: async () => (await import('./s3/index.js')).s3,
   },
   fs: {
-    summary: "HDFS's shell: ls, put, get, cat, mkdir, rm, mv, ...",
+    group: 'client',
+    summary: 'run a file system command: -ls, -put, -get, -cat, -mkdir, -rm, -mv, ...',
+    load: async () => (await import('./fs/index.js')).fs,
+  },
+  dfs: {
+    group: 'client',
+    summary: 'the same as fs, for users of "hdfs dfs"',
     load: async () => (await import('./fs/index.js')).fs,
   },
   mount: {
-    summary: 'show a directory of the cluster as a local directory, with FUSE',
+    group: 'client',
+    summary: 'mount a directory of the cluster with FUSE',
     load: async () => (await import('./mount/index.js')).mount,
   },
   dfsadmin: {
-    summary: "the operator's commands: -report, -safemode, quotas, -refreshNodes, ...",
+    group: 'admin',
+    summary: 'administer the cluster: -report, -safemode, -setQuota, -refreshNodes, ...',
     load: async () => (await import('./dfsadmin/index.js')).dfsadmin,
   },
   balancer: {
-    summary: 'move replicas from full datanodes to emptier ones',
+    group: 'daemon',
+    summary: 'balance disk usage across datanodes',
     load: async () => (await import('./balancer/index.js')).balancer,
   },
   placement: {
-    summary: 'compare the policies that place replicas, on a simulated cluster',
+    group: 'admin',
+    summary: 'compare block placement policies on a simulated cluster',
     load: async () => (await import('./placement.js')).placement,
   },
   haadmin: {
-    summary: 'manage the group of namenodes: states, failover, status, members',
+    group: 'admin',
+    summary: 'manage namenode high availability: status, failover, membership',
     load: async () => (await import('./haadmin/index.js')).haadmin,
   },
   federation: {
-    summary: 'divide the namespace among several groups of namenodes: status, add, move, merge, spread',
+    group: 'admin',
+    summary: 'partition the namespace across nameservices: status, add, move, merge, spread',
     load: async () => (await import('./federation/index.js')).federation,
   },
   fsck: {
-    summary: 'check the files under a path and list those that lost blocks',
+    group: 'admin',
+    summary: 'check files for missing, corrupt and under-replicated blocks',
     load: async () => (await import('./fsck/index.js')).fsck,
   },
   doctor: {
-    summary: 'look for problems in the settings, on this machine and in the cluster, and say what to do',
+    group: 'admin',
+    summary: 'diagnose problems in the configuration, this host and the cluster',
     load: async () => (await import('./doctor/index.js')).doctor,
   },
   'ok-to-stop': {
-    summary: 'check that daemons can stop now without making data unreadable or losing the quorum',
+    group: 'admin',
+    summary: 'check whether daemons can be stopped without losing data availability or quorum',
     load: async () => (await import('./ok-to-stop.js')).okToStop,
   },
   top: {
+    group: 'admin',
     summary: 'show the busiest users, jobs, operations and directories',
     load: async () => (await import('./top.js')).top,
   },
   throttle: {
-    summary: 'limit the calls per second of one user, or end that',
+    group: 'admin',
+    summary: "set or remove a user's request rate limit",
     load: async () => (await import('./throttle.js')).throttle,
   },
   bench: {
-    summary: 'measure your cluster in a minute, and compare it with what is usual',
+    group: 'admin',
+    summary: 'run a one-minute benchmark and compare the results with typical values',
     load: async () => (await import('./bench/index.js')).bench,
   },
   events: {
-    summary: 'show the changes of the namespace, and follow them',
+    group: 'client',
+    summary: 'list or follow namespace change events',
     load: async () => (await import('./events/index.js')).events,
   },
   token: {
-    summary: 'make, show and cancel the tokens with which users get into a secure cluster',
+    group: 'client',
+    summary: 'create, inspect and cancel delegation tokens',
     load: async () => (await import('./security/token.js')).token,
   },
   cert: {
-    summary: 'make a CA and the certificates of a secure cluster',
+    group: 'admin',
+    summary: 'create a CA and issue certificates for a secure cluster',
     load: async () => (await import('./security/cert.js')).cert,
   },
   getconf: {
-    summary: 'show the configuration: namenodes, the value of a key',
+    group: 'client',
+    summary: 'print configuration values and namenode addresses',
     load: async () => (await import('./getconf.js')).getconf,
   },
   access: {
-    summary: 'say what a user may do at a path, and which policy, ACL or mode decides',
+    group: 'client',
+    summary: "show a user's permissions on a path, and the policy, ACL or mode that decides them",
     load: async () => (await import('./security/access.js')).access,
   },
   groups: {
-    summary: 'show the groups of users, as the namenode sees them',
+    group: 'client',
+    summary: 'show the groups of users, as resolved by the namenode',
     load: async () => (await import('./security/groups.js')).groups,
   },
   ec: {
-    summary: 'erasure coding: show and set policies, convert files in place',
+    group: 'admin',
+    summary: 'manage erasure coding policies and convert files in place',
     load: async () => (await import('./ec/index.js')).ec,
   },
   cacheadmin: {
-    summary: 'keep files in the memory of datanodes: cache pools and directives',
+    group: 'admin',
+    summary: 'manage cache pools and cache directives',
     load: async () => (await import('./caching/index.js')).cacheadmin,
   },
   crypto: {
+    group: 'admin',
     summary: 'create, list and re-encrypt encryption zones',
     load: async () => (await import('./security/crypto.js')).crypto,
   },
   key: {
-    summary: 'create, roll, list and delete the keys of encryption zones',
+    group: 'admin',
+    summary: 'create, roll, list and delete encryption zone keys',
     load: async () => (await import('./security/key.js')).key,
   },
   debug: {
-    summary: 'repair files manually: verifyMeta, computeMeta, recoverLease',
+    group: 'admin',
+    summary: 'run low-level repair commands: verifyMeta, computeMeta, recoverLease',
     load: async () => (await import('./debug/index.js')).debug,
   },
   snapshotDiff: {
-    summary: 'show the changes between two snapshots of a directory',
+    group: 'client',
+    summary: 'show the differences between two snapshots of a directory',
     load: async () => (await import('./snapshots.js')).snapshotDiff,
   },
   lsSnapshottableDir: {
-    summary: 'list the directories that may have snapshots',
+    group: 'client',
+    summary: 'list snapshottable directories',
     load: async () => (await import('./snapshots.js')).lsSnapshottableDir,
   },
   lsSnapshot: {
+    group: 'client',
     summary: 'list the snapshots of a directory',
     load: async () => (await import('./snapshots.js')).lsSnapshot,
   },
   login: {
-    summary: 'log in at the OIDC provider of a secure cluster, and save a delegation token',
+    group: 'client',
+    summary: 'log in with OIDC and save a delegation token',
     load: async () => (await import('./security/login.js')).login,
   },
 };
 
-/** All subcommands of a build with these features, in the order of the overview. */
+/** All subcommands of a build with these features. */
 export function commandsOf(features: readonly Feature[]): Readonly<Record<string, CommandEntry>> {
   const all: Readonly<Record<string, CommandEntry>> = {
     ...CORE_COMMANDS,
     ...Object.fromEntries(features.flatMap(({ commands = {} }) => Object.entries(commands))),
     completion: {
-      summary: 'print a script that completes commands and paths in bash, zsh or fish',
+      group: 'client',
+      summary: 'print a completion script for bash, zsh or fish',
       load: async () => (await import('./completion/index.js')).completionOf(all),
     },
     version: {
-      summary: 'print the version of rfs and of the HDFS that it is compatible with',
+      group: 'client',
+      summary: 'print the rfs version and the compatible HDFS version',
       load: async () => (await import('./version.js')).version,
     },
   };

@@ -8,7 +8,7 @@ import { refuse, UsageError } from '../options/index.js';
 
 const CORE_FLAGS: Readonly<Record<string, NamenodeFlag>> = {
   bootstrap: {
-    help: 'create a new filesystem in an empty directory; a single namenode does this unless datanodes have one',
+    help: 'create a new file system in an empty directory; a single namenode does this automatically unless the datanodes already store one',
   },
 };
 
@@ -16,8 +16,8 @@ type Flags = readonly (readonly [name: string, flag: NamenodeFlag])[];
 
 /** `hdfs namenode -format` is the first command that an operator of HDFS tries. */
 const NO_FORMAT =
-  'There is no -format. A single namenode creates a new filesystem when it starts with an empty directory. ' +
-  'Of several namenodes, start one with --bootstrap the first time.';
+  'There is no -format. A single namenode creates a new file system when it starts with an empty directory. ' +
+  'With several namenodes, start one of them with --bootstrap the first time.';
 
 /** `rfs namenode`: runs one namenode in the foreground. */
 export const namenode: Command = {

@@ -6,10 +6,10 @@ import { Admin, reasonsText, stopVerdictOf, waitUntilSafe } from './dfsadmin/ind
 
 const USAGE = `$0 [--datanode NAME...] [--namenode NAME...] [options]
 
-Checks that these daemons can stop now, all together: no block would become unreadable, and a quorum of each Raft group would
-remain. It stops and reserves nothing, so check and stop one set of daemons at a time. Only for superusers.
+Checks that these daemons can be stopped now, all at once: no block would become unreadable, and each Raft group would keep
+its quorum. The command stops and reserves nothing, so check and stop one set of daemons at a time. Requires superuser privileges.
 
-The exit code is 0 if it is safe, 1 if it is not safe or not known, and 2 if a name belongs to no daemon and the others may stop.`;
+The exit code is 0 if it is safe, 1 if it is unsafe or unknown, and 2 if a name matches no daemon and the others can be stopped.`;
 
 /** `rfs ok-to-stop`: the check before each step of a rolling restart. */
 export const okToStop: Command = {
@@ -31,10 +31,11 @@ export const okToStop: Command = {
         })
         .option('permanently', {
           type: 'boolean',
-          describe: 'They will not return, so they must be decommissioned or removed from their Raft group',
+          describe:
+            'The daemons will not return, so they must already be decommissioned or removed from their Raft group',
         })
         .option('wait', { type: 'boolean', conflicts: 'force', describe: 'Wait until it is safe' })
-        .option('force', { type: 'boolean', describe: 'Print the reasons against it, but exit with 0' })
+        .option('force', { type: 'boolean', describe: 'Print the reasons why it is unsafe, but exit with 0' })
         .option('json', { type: 'boolean', describe: 'Print JSON' })
         .strict()
         .wrap(100);
@@ -43,7 +44,7 @@ export const okToStop: Command = {
       const { datanode: datanodes = [], namenode: namenodes = [], permanently = false } = found;
       const names = [...datanodes, ...namenodes];
       if (names.length === 0 || names.some((name) => !/^[^,]+$/.test(name))) {
-        throw new UsageError('--datanode or --namenode is required, with names that are separated by spaces');
+        throw new UsageError('--datanode or --namenode is required, with space-separated names');
       }
       const { web } = new Admin(generic, context);
       const request = { datanodes, namenodes, permanently };

@@ -6,13 +6,13 @@ import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.j
 
 const HELP = `rfs placement simulate [options]
 
-Compares the values of rfs.namenode.placement.policy, with the code that a namenode runs. It places blocks of three
-replicas on a simulated cluster, and shows how evenly they fill it, what is moved when a datanode joins or is lost, and the
-chance to lose a block when three datanodes die at once. It needs no cluster.`;
+Compares the values of rfs.namenode.placement.policy, using the namenode's placement code. It places blocks with three
+replicas on a simulated cluster, and shows how evenly the datanodes fill, how much data moves when a datanode joins or
+fails, and the probability of losing a block when three datanodes fail at once. No cluster is required.`;
 
 const NOTES = `
-Usage is relative to that of the cluster. Moves and copies are shares of all replicas.
-The default policy asks for no moves: there, "rfs balancer" fills a new datanode up to its threshold.
+Usage is relative to the cluster average. Moves and copies are fractions of all replicas.
+The default policy moves no replicas by itself: "rfs balancer" fills a new datanode up to its threshold.
 `;
 
 const POLICIES = ['default', 'ring'] as const;
@@ -22,12 +22,12 @@ const MAX_BLOCKS = 1_000_000;
 const ROWS: Readonly<Record<string, (outcome: PlacementOutcome) => string>> = {
   'usage of the emptiest datanode': ({ fill }) => percent(fill.min),
   'usage of the fullest datanode': ({ fill }) => percent(fill.max),
-  'one joins: its share of the capacity': ({ join }) => percent(join.capacityShare),
+  'a datanode joins: its share of the capacity': ({ join }) => percent(join.capacityShare),
   '  replicas that move': ({ join }) => percent(join.movedShare),
   '  replicas that move to other datanodes': ({ join }) => percent(join.movedElsewhereShare),
-  'one is lost: replicas that are copied': ({ loss }) => percent(loss.copiedShare),
-  '  datanodes that get them': ({ loss }) => String(loss.targets),
-  'three die: chance to lose a block': ({ lossProbability }) => percent(lossProbability),
+  'a datanode fails: replicas that are copied': ({ loss }) => percent(loss.copiedShare),
+  '  datanodes that receive them': ({ loss }) => String(loss.targets),
+  'three fail: probability of block loss': ({ lossProbability }) => percent(lossProbability),
 };
 
 /** `rfs placement simulate`: compares the placement policies. */
@@ -36,7 +36,7 @@ export const placement: Command = {
     const parser = yargs([])
       .usage(paragraphs(HELP))
       .option('datanodes', { type: 'number', default: 30, describe: `from 4 to ${MAX_DATANODES}` })
-      .option('racks', { type: 'number', default: 3, describe: 'the datanodes are spread evenly over them' })
+      .option('racks', { type: 'number', default: 3, describe: 'number of racks; datanodes are distributed evenly' })
       .option('capacities', {
         type: 'string',
         default: '1',
@@ -78,7 +78,7 @@ export const placement: Command = {
 
 function within(name: string, value: number, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
-  throw new UsageError(`--${name} needs a whole number from ${min} to ${max}`);
+  throw new UsageError(`--${name} must be an integer from ${min} to ${max}`);
 }
 
 function line(title: string, cells: readonly string[]): string {

@@ -47,7 +47,7 @@ export const snapshotDiff = command({
   arity: 3,
   usage:
     'rfs snapshotDiff <snapshotDir> <from> <to>\n' +
-    'Shows the changes between two snapshots of a directory. A dot means the present state.',
+    'Shows the changes between two snapshots of a directory. A dot means the current state.',
   async run([directory = '', from = '', to = ''], admin, terminal) {
     const { path, calls } = admin.at(directory);
     const [fromSnapshot, toSnapshot] = [nameOf(from), nameOf(to)];
@@ -77,7 +77,7 @@ const below = (path: Uint8Array): string => (path.length === 0 ? '.' : `./${Buff
 export const lsSnapshottableDir = command({
   name: 'lsSnapshottableDir',
   arity: 0,
-  usage: 'rfs lsSnapshottableDir\nLists your directories that may have snapshots. A superuser sees all of them.',
+  usage: 'rfs lsSnapshottableDir\nLists the snapshottable directories that you own. A superuser sees all of them.',
   async run(_words, admin, terminal) {
     const { snapshottableDirList } = await admin.namenodes.call('getSnapshottableDirListing', {});
     const list = snapshottableDirList?.snapshottableDirListing ?? [];

@@ -6,8 +6,8 @@ import { Admin } from './dfsadmin/index.js';
 
 const USAGE = `Usage: rfs throttle [--json] [USER CALLS_PER_SECOND | USER off]
 
-Limits the calls of a user at each namenode, or ends that. Further calls wait. Without arguments it lists the
-throttled users. Only for superusers.
+Sets or removes a user's request rate limit on each namenode. Requests above the limit are delayed. Without arguments,
+lists the throttled users. Requires superuser privileges.
 `;
 
 /** `rfs throttle`: limits the rate of one user's calls. */
@@ -24,9 +24,7 @@ export const throttle: Command = {
         return 0;
       }
       if (user !== undefined && (words.length !== 2 || !/^(?:off|[1-9]\d{0,8})$/.test(rate))) {
-        throw new UsageError(
-          'a user and a number of calls per second, or "off", are expected; see rfs throttle --help',
-        );
+        throw new UsageError('expected a user and a number of calls per second, or "off"; see rfs throttle --help');
       }
       admin = new Admin(generic, context);
       const rates = await getThrottles(admin.namenodes);
@@ -35,9 +33,11 @@ export const throttle: Command = {
         else if (!rates.delete(user)) throw new UsageError(`${user} is not throttled`);
         await setThrottle(admin.namenodes, user, rates.get(user));
       }
-      const lines = [...rates].map(([name, calls]) => `${name} may make ${calls} calls per second at each namenode.\n`);
+      const lines = [...rates].map(
+        ([name, calls]) => `${name} is limited to ${calls} calls per second on each namenode.\n`,
+      );
       if (generic.json || args.includes('--json')) terminal.out(`${JSON.stringify(Object.fromEntries(rates))}\n`);
-      else terminal.out(lines.join('') || 'Nobody is throttled.\n');
+      else terminal.out(lines.join('') || 'No user is throttled.\n');
       return 0;
     } catch (error) {
       return refuse('rfs throttle', error, terminal);

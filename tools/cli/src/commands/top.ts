@@ -8,15 +8,15 @@ import { Admin } from './dfsadmin/index.js';
 
 const USAGE = `$0 [options]
 
-Shows the busiest users, jobs, operations and directories of all namenodes. Under load the numbers come from samples.
-"rfs throttle" slows a user down.`;
+Shows the busiest users, jobs, operations and directories of all namenodes. Under load the numbers are sampled.
+"rfs throttle" limits a user's request rate.`;
 
 interface Counted {
   readonly name: string;
   readonly count: number;
 }
 
-/** The answer of `GET /api/v1/busiest`. */
+/** The response of `GET /api/v1/busiest`. */
 interface Busiest {
   readonly users: readonly (Counted & { readonly operations: readonly Counted[] })[];
   readonly jobs: readonly Counted[];
@@ -26,7 +26,7 @@ interface Busiest {
   readonly unreachable: readonly string[];
 }
 
-/** `rfs top`: who and what the namenodes have worked for in the last minutes. */
+/** `rfs top`: shows the busiest users, operations, jobs and directories of the last minutes. */
 export const top: Command = {
   async run(args, context) {
     const { terminal } = context;
@@ -34,18 +34,22 @@ export const top: Command = {
       const generic = takeGeneric(args);
       const parser = yargs([])
         .usage(paragraphs(USAGE))
-        .option('minutes', { type: 'number', default: 5, describe: 'How far to look back, from 1 to 25' })
+        .option('minutes', {
+          type: 'number',
+          default: 5,
+          describe: 'Length of the time window in minutes, from 1 to 25',
+        })
         .option('json', { type: 'boolean', describe: 'Print JSON' })
         .strict()
         .wrap(100);
       const found = await parseOptions('rfs top', parser, generic.rest, terminal);
       if (typeof found === 'number') return found;
-      if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be a whole number');
+      if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
       const { web } = new Admin(generic, context);
       const busiest = (await fetchJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as Busiest;
       terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : textOf(busiest));
       for (const address of busiest.unreachable) {
-        terminal.err(`rfs top: the namenode at ${address} does not answer, so its calls are not counted\n`);
+        terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
       }
       return 0;
     } catch (error) {
@@ -69,7 +73,10 @@ function textOf({ users, jobs, operations, directories, throttles }: Busiest): s
   return texts.join('\n') || 'No calls.\n';
 }
 
-/** Any client chooses these names, and must not control an operator's terminal with them. */
+/**
+ * Sanitizes a name for the terminal. Any client can choose these names, and must not be able to inject control
+ * sequences.
+ */
 function printable(name: string): string {
   return name.replace(/\p{Cc}/gu, '?');
 }

@@ -50,7 +50,7 @@ const NAMENODES = {
 
 const USAGE = `$0 [options] [-- command...]
 
-Runs a whole cluster on this machine until Ctrl-C, or until the command ends.`;
+Runs a complete cluster on this machine until Ctrl-C, or until the command exits.`;
 
 /** `rfs up`: runs a whole cluster of child processes on loopback addresses. */
 export const up: Command = {
@@ -66,7 +66,7 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
     .usage(paragraphs(USAGE))
     .option('dir', {
       type: 'string',
-      describe: 'Directory for the data; by default a temporary directory that is removed at the end',
+      describe: 'Data directory (default: a temporary directory that is removed on exit)',
     })
     .option('namenodes', {
       type: 'string',
@@ -77,40 +77,40 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
     .option('nameservices', {
       type: 'number',
       default: 1,
-      describe: 'Number of such groups, which divide the namespace; a --dir keeps them',
+      describe: 'Number of nameservices that partition the namespace; remembered in --dir',
     })
     .option('spares', { type: 'number', default: 0, describe: 'Number of spare namenodes, which replace dead ones' })
     .option('datanodes', { type: 'number', default: 1, describe: 'Number of datanodes' })
     .option('store', {
       type: 'string',
-      describe: 'Keep the namespace at this postgres:// or (experimental) tikv:// URL; give it at every start',
+      describe: 'Store the namespace at this postgres:// or (experimental) tikv:// URL; required at every start',
     })
     .option('hosts', { type: 'boolean', default: false, describe: 'Give each datanode its own loopback address' })
-    .option('flight', { type: 'boolean', default: true, describe: 'Serve Arrow Flight; --no-flight switches it off' })
+    .option('flight', { type: 'boolean', default: true, describe: 'Serve Arrow Flight; disable with --no-flight' })
     .option('secure', {
       type: 'boolean',
       default: false,
-      describe: 'Refuse strangers and encrypt all connections; a --dir stays so',
+      describe: 'Require authentication and encrypt all connections; remembered in --dir',
     })
     .option('archive', {
       type: 'boolean',
       default: false,
-      describe: 'Give each datanode an ARCHIVE disk too; a --dir keeps them',
+      describe: 'Add an ARCHIVE disk to each datanode; remembered in --dir',
     })
-    .option('kms', { type: 'boolean', default: false, describe: 'Run a KMS for encryption zones; a --dir keeps it' })
+    .option('kms', { type: 'boolean', default: false, describe: 'Run a KMS for encryption zones; remembered in --dir' })
     .option('s3', {
       type: 'boolean',
       default: false,
-      describe: 'Run an S3 gateway, and make a key; a --dir keeps both',
+      describe: 'Run an S3 gateway and create an access key; remembered in --dir',
     })
     .option('short-circuit', {
       type: 'boolean',
       default: false,
-      describe: "Let Hadoop's clients read block files directly; they need libhadoop.so",
+      describe: "Enable short-circuit reads for Hadoop's clients, which need libhadoop.so",
     })
-    .option('port', { type: 'number', describe: "The namenode's RPC port; by default a free one" })
-    .option('http-port', { type: 'number', describe: "The namenode's web port; by default a free one" })
-    .option('restart', { type: 'boolean', default: true, describe: 'Restart a daemon one second after it has ended' })
+    .option('port', { type: 'number', describe: "The namenode's RPC port (default: any free port)" })
+    .option('http-port', { type: 'number', describe: "The namenode's HTTP port (default: any free port)" })
+    .option('restart', { type: 'boolean', default: true, describe: 'Restart a daemon one second after it exits' })
     .option('json', { type: 'boolean', default: false, describe: 'Print one line of JSON when ready' })
     .option('D', { type: 'string', array: true, nargs: 1, describe: 'Set a property for all daemons: -D name=value' })
     .parserConfiguration({ 'populate--': true });
@@ -190,7 +190,7 @@ function prepareCluster(
     {
       clock: systemClock,
       random: systemRandom(),
-      // Not in the configuration files, because it may have a password.
+      // The store URL is passed in the environment, not in the configuration files, because it may contain a password.
       environment: { ...environment, ...(options.store && { RFS_STORE: options.store }) },
       died: (id, how) => terminal.err(`${id} ${how}\n`),
       warn: (text) => terminal.err(`rfs up: ${text}\n`),
@@ -211,7 +211,7 @@ function chooseDirectory(options: UpOptions, context: CommandContext): string {
 }
 
 /**
- * Resolves at the first SIGINT or SIGTERM, or when a parent with a channel to this process ends. Later signals have no
+ * Resolves at the first SIGINT or SIGTERM, or when a parent with a channel to this process exits. Later signals have no
  * effect, because the cluster is already stopping.
  */
 function stopSignal(): Promise<void> {
@@ -219,7 +219,7 @@ function stopSignal(): Promise<void> {
     process.on('SIGINT', resolve);
     process.on('SIGTERM', resolve);
     process.on('disconnect', resolve);
-    // The parent may have ended while this program was loaded.
+    // The parent may have exited while this program was loading.
     if (process.connected === false) resolve();
   });
 }
@@ -284,7 +284,7 @@ function welcome(description: ClusterDescription, tookMs: number, rfs: string): 
   const administrator = tls ? `  export RFS_TLS_DIRECTORY=${tls.directory}\n` : '';
   const users = tls
     ? `
-The certificate in RFS_TLS_DIRECTORY makes you the administrator. Everybody else needs a token:
+The certificate in RFS_TLS_DIRECTORY authenticates you as the administrator. Other users need a token:
 
   ${rfs} token create alice
   ${rfs} token show alice.token --url     # for the console, and for curl --cacert ${tls.ca}
@@ -303,7 +303,7 @@ ${administrator}  ${rfs} fs -put /etc/hosts /
   ${rfs} fs -ls /
   ${rfs} dfsadmin -report
 ${move}${overS3}${users}
-Ctrl-C ends it.
+Press Ctrl-C to stop the cluster.
 `;
 }
 

@@ -38,6 +38,8 @@ export async function helpOf(
 
 /** A subcommand in the overview, and how to load its code. */
 export interface CommandEntry {
+  /** The section of `rfs --help` that lists the command. A command that `hdfs` also has is in the same section. */
+  readonly group: 'admin' | 'client' | 'daemon';
   readonly summary: string;
   readonly load: () => Promise<Command>;
 }

@@ -38,7 +38,7 @@ export interface DaemonCommand {
   readonly scope?: (config: Config) => Promise<ConfigSources['scope']>;
   /** The flags of the command itself, with their help texts. */
   readonly switches: Readonly<Record<string, string>>;
-  /** The same for flags that take a value. */
+  /** The command's own flags that take a value, with their help texts. */
   readonly parameters?: Readonly<Record<string, string>>;
   /** Whether it accepts arguments that are not options. */
   readonly takesWords?: boolean;
@@ -51,11 +51,11 @@ export interface DaemonCommand {
 const USAGE = `$0 [options]
 
 Runs one daemon in the foreground until SIGTERM. Settings come from flags, -D, environment variables, and the
-core-site.xml and hdfs-site.xml of the configuration directory, the first that has one.`;
+core-site.xml and hdfs-site.xml of the configuration directory, in that order of precedence.`;
 
 /**
  * Reads the flags, the environment and the XML files of `--conf` or HADOOP_CONF_DIR. The result is an exit code when
- * nothing must be started: the user has asked for help, or has been told about an error.
+ * nothing must be started: help or an error has been printed.
  */
 export async function configure(
   { name, table, rules, switches, parameters = {}, takesWords, scope, usage = USAGE, epilogue }: DaemonCommand,

@@ -11,7 +11,7 @@ import type { Feature } from '../contract/index.js';
 import { settingsOfFeatures } from '../contract/index.js';
 import { warnAboutSettings } from './setting-warnings.js';
 
-/** The parts of the outside world that every daemon needs. */
+/** The environment that every daemon needs. */
 export interface Env {
   readonly clock: Clock;
   readonly random: Random;
@@ -20,21 +20,22 @@ export interface Env {
   readonly log: Logger;
   /** Undefined when traces are off. */
   readonly tracer: Tracer | undefined;
-  /** Calls the action when this turn of the event loop has ended. */
+  /** Calls the action when this event-loop iteration has ended. */
   readonly defer: (action: () => void) => void;
   /** The user that runs this process. */
   readonly user: string;
-  /** The daemon cannot continue. Logs the reason and ends the process at once; only synced data is kept. */
+  /** Called when the daemon cannot continue. Logs the reason and exits at once; only synced data is kept. */
   readonly fatal: (error: Error) => void;
   /** Writes the buffered log. */
   readonly flush: () => void;
   /**
-   * Registers a check whether a thread is blocked by a disk that does not respond. Then only a signal can end this
-   * process.
+   * Registers a check for a thread that is blocked on an unresponsive disk. Such a process can only be terminated by a
+   * signal.
    */
   readonly mayHang: (isHeld: () => boolean) => void;
   /**
-   * The daemon is closed. The process ends by itself, unless a disk blocks one of its threads; then this call ends it.
+   * Called after the daemon is closed. Terminates the process if a thread is blocked on a disk; otherwise the process
+   * exits by itself.
    */
   readonly endIfHeld: () => void;
 }
@@ -51,13 +52,13 @@ function openLogFile(config: Config, file: string | undefined, tracer: Tracer | 
   } catch (error) {
     const { key } = namenodeOptions.logFile;
     const source = config.sourceOf(namenodeOptions.logFile);
-    const expected = `a file that this user may write is expected: ${(error as Error).message}`;
+    const expected = `expected a file that this user can write: ${(error as Error).message}`;
     throw new ConfigError([{ key, value: file ?? '', source, expected }]);
   }
 }
 
 /**
- * The real outside world: clock, disk, random numbers, and the log and the traces from the configuration.
+ * The production environment: clock, disk, random numbers, and the log and the traces from the configuration.
  * @param name the name of the daemon
  */
 export async function systemEnv(config: Config, name: string, features: readonly Feature[]): Promise<Env> {
@@ -72,13 +73,13 @@ export async function systemEnv(config: Config, name: string, features: readonly
   const { logger: log, flush, hangs } = openLogFile(config, file, tracer);
   warnAboutSettings(config, settingsOfFeatures(features), log);
   const fatal = (error: Error): void => {
-    log.error('the daemon cannot go on', { error });
+    log.error('fatal error; the daemon is exiting', { error });
     flush();
     process.exit(1);
   };
   process.on('uncaughtException', fatal);
   let isHeld = (): boolean => false;
-  // A normal exit waits for all threads, and the blocked one would never end.
+  // A normal exit waits for all threads, and a blocked thread would never finish.
   process.on('exit', () => {
     if (isHeld() || hangs()) process.kill(process.pid, 'SIGKILL');
   });

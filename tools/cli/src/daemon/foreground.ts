@@ -8,15 +8,16 @@ export interface Running {
   close(): Promise<void>;
 }
 
-/** After a signal, a daemon may take this long to stop. Then the process is ended; only synced data is kept. */
+/** After a signal, a daemon may take this long to stop. Then the process is terminated; only synced data is kept. */
 const TIMEOUT_MS = 8000;
 /** A daemon that could not start has this long to write its log. */
 const LAST_WORDS_MS = 200;
 
 /**
- * Runs a daemon in the foreground until it gets SIGINT, SIGTERM or an operator's order to stop. A child of `rfs up`
- * also stops when its parent has ended in any way. Returns the exit code.
- * @param start starts the daemon; calling `end` stops it like a signal, and `changed` tells `rfs up` to look at it
+ * Runs a daemon in the foreground until it gets SIGINT, SIGTERM or an operator's shutdown command. A child of `rfs up`
+ * also stops when its parent exits for any reason. Returns the exit code.
+ * @param start starts the daemon; calling `end` stops it like a signal, and `changed` tells `rfs up` that its role has
+ * changed
  * @param reasonOf describes for the operator why the daemon could not start
  */
 export async function runInForeground(
@@ -34,7 +35,7 @@ export async function runInForeground(
   });
   let running: Running | undefined;
   const changed = (): void => {
-    // If the parent ends at this moment, nobody needs the message.
+    // If the parent exits at this moment, the message is no longer needed.
     if (running !== undefined && process.connected) process.send?.({ changed: true }, () => undefined);
   };
   try {

@@ -20,13 +20,13 @@ test('an operator reads what is wrong, which setting it is about, and what to do
       server.listen(at, host);
     });
   const taken = await listen('127.0.0.1', port);
-  assert.match(taken, new RegExp(`^cannot listen on 127.0.0.1:${port} \\(dfs.datanode.address\\): another program`));
+  assert.match(taken, new RegExp(`^cannot listen on 127.0.0.1:${port} \\(dfs.datanode.address\\): the port is in use`));
   assert.match(await listen('192.0.2.1', 1), /this machine does not have this address$/);
 
   const unknown = Object.assign(new Error('not found'), { syscall: 'getaddrinfo', hostname: 'nowhere.invalid' });
   assert.match(reasonOf(unknown, datanodeOptions, config), /nowhere.invalid .*\(dfs.datanode.ipc.address\)/);
   const closed = Object.assign(new Error('EACCES: mkdir'), { code: 'EACCES', syscall: 'mkdir', path: '/data' });
-  assert.match(reasonOf(closed, datanodeOptions, config), /^the user \S+ may not use \/data .*chown/);
+  assert.match(reasonOf(closed, datanodeOptions, config), /^the user \S+ cannot access \/data .*chown/);
 });
 
 test('only errors that nobody has expected show a stack', () => {

@@ -11,8 +11,8 @@ const FOR_OPERATORS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Why a daemon could not start, for the operator: what is wrong and what to do about it. For an error that nobody has
- * expected, this is the stack, because developers need it.
+ * Why a daemon could not start, for the operator: what is wrong and what to do about it. For an unexpected error, this
+ * is the stack, because developers need it.
  * @param table the settings of the daemon, to name the one with the address or the directory
  */
 export function reasonOf(error: unknown, table: OptionTable, config: Config): string {
@@ -23,13 +23,14 @@ export function reasonOf(error: unknown, table: OptionTable, config: Config): st
   if (syscall === 'getaddrinfo') {
     const { hostname } = error as { hostname?: string };
     return (
-      `the host name ${hostname} leads to no address${settingsWith((word) => parseAuthority(word)?.host === hostname, table, config)}. ` +
-      'Correct the name, or add it to the DNS or to /etc/hosts'
+      `the host name ${hostname} cannot be ` +
+      `resolved${settingsWith((word) => parseAuthority(word)?.host === hostname, table, config)}. Correct the ` +
+      'name, or add it to DNS or to /etc/hosts'
     );
   }
   if (path === undefined) return error.stack ?? error.message;
   if (code === 'EACCES' || code === 'EPERM') {
-    return `the user ${userInfo().username} may not use ${path} (${error.message}). Give it to this user: chown`;
+    return `the user ${userInfo().username} cannot access ${path} (${error.message}). Change its owner to this user with chown`;
   }
   return error.message;
 }
@@ -38,10 +39,10 @@ function listenReason(error: Error, table: OptionTable, config: Config): string 
   const { code, address, port } = error as Error & { code?: string; address?: string; port?: number };
   const where = `cannot listen on ${address}:${port}${settingsWith((word) => word.endsWith(`:${port}`), table, config)}`;
   if (code === 'EADDRINUSE') {
-    return `${where}: another program uses this port. "ss -ltnp sport = :${port}" shows which one`;
+    return `${where}: the port is in use. "ss -ltnp sport = :${port}" shows the process that uses it`;
   }
   if (code === 'EADDRNOTAVAIL') return `${where}: this machine does not have this address`;
-  if (code === 'EACCES') return `${where}: only root may use ports below 1024`;
+  if (code === 'EACCES') return `${where}: only root can bind ports below 1024`;
   return `${where}: ${error.message}`;
 }
 

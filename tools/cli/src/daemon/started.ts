@@ -1,8 +1,8 @@
 import { channel } from 'node:diagnostics_channel';
 
 /**
- * Tells bin/rfs.js that a program that runs for a long time has started. It then keeps the compiled code for the next
- * start, and changes settings of V8.
+ * Notifies bin/rfs.js that a long-running program has started. The launcher then caches the compiled code for the next
+ * start, and changes V8 settings.
  */
 export function notifyStarted(): void {
   channel('rfs.started').publish(undefined);

@@ -20,7 +20,7 @@ export function paragraphs(text: string): string {
 
 /**
  * Parses the arguments of a command with a prepared parser. The result is an exit code when there is nothing to do:
- * help was requested and printed, or an argument is wrong and the user was told.
+ * help was requested and printed, or an argument is invalid and the error was printed.
  */
 export async function parseOptions<T>(
   name: string,
@@ -85,12 +85,12 @@ export function messageOf(error: Error): string {
   if (!(error instanceof FailureError) || error.failure.code !== 'ConnectException') return line;
   return line.startsWith(`${DEFAULT_NAMENODE}:`)
     ? `${line}. If your cluster is elsewhere, set HADOOP_CONF_DIR to the directory with its configuration`
-    : `${line}. "rfs doctor" looks for the cause`;
+    : `${line}. Run "rfs doctor" to find the cause`;
 }
 
 /** The line for the user while a command waits for the namenodes of `authority`. */
 export function waitingFor(authority: string): string {
-  return `Still waiting for a namenode of ${authority}. "rfs doctor" looks for the cause.\n`;
+  return `Still waiting for a namenode of ${authority}. Run "rfs doctor" to find the cause.\n`;
 }
 
 /** Converts `name=value` arguments to settings. Throws UsageError. */
@@ -98,7 +98,7 @@ export function propertiesOf(words: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     words.map((word) => {
       const equals = word.indexOf('=');
-      if (equals < 1) throw new UsageError(`-D ${word}: name=value is expected`);
+      if (equals < 1) throw new UsageError(`-D ${word}: expected name=value`);
       return [word.slice(0, equals), word.slice(equals + 1)];
     }),
   );

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
-/** Runs `work` with a signal that SIGINT and SIGTERM abort. The result is undefined if it ends for that reason. */
+/** Runs `work` with a signal that SIGINT and SIGTERM abort. The result is undefined if `work` was aborted that way. */
 export async function interruptible<T>(work: (stop: AbortSignal) => Promise<T>): Promise<T | undefined> {
   const interrupt = new AbortController();
   // Every running move adds a listener, and there may be a thousand.

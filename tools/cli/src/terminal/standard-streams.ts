@@ -13,7 +13,7 @@ export class StandardInput implements AsyncIterable<Uint8Array> {
     return this.stream[Symbol.asyncIterator]();
   }
 
-  /** Stops reading, so that the process can end. */
+  /** Stops reading, so that the process can exit. */
   close(): void {
     this.stream?.destroy();
   }
@@ -58,7 +58,7 @@ function openedAnew(descriptor: number, access: number): Socket | undefined {
   }
 }
 
-/** If standard output is a file, only its owner may read it from now on. The shell has made it with the usual permissions. */
+/** If standard output is a file, restricts it to its owner. The shell has created it with the default permissions. */
 export function closeOutputToOthers(): void {
   if (fstatSync(1).isFile()) fchmodSync(1, 0o600);
 }

@@ -92,7 +92,8 @@ async function manualPages(): Promise<Page[]> {
   ];
   for (const [name, { summary, load }] of Object.entries(COMMANDS)) {
     // Hadoop's shell describes its verbs only with -help, and writes to the standard output itself.
-    const text = name === 'fs' ? rfs('fs', '-help') : await helpOf((await load()).run, MANUAL_COLUMNS, FEATURES);
+    const isShell = name === 'fs' || name === 'dfs';
+    const text = isShell ? rfs(name, '-help') : await helpOf((await load()).run, MANUAL_COLUMNS, FEATURES);
     pages.push({ command: `rfs ${name}`, summary, text, seeAlso: ['rfs'] });
   }
   return pages;

@@ -1,12 +1,18 @@
 import { maxOf } from '@rfs/base/collections';
 import { commandNamed, commandsOf } from '@rfs/cli/commands';
-import type { CommandContext, Feature } from '@rfs/cli/contract';
+import type { CommandContext, CommandEntry, Feature } from '@rfs/cli/contract';
 import * as list from '../features.js';
 
 export const FEATURES: readonly Feature[] = Object.values(list);
 
 /** The subcommands of the core and of the features. */
 export const COMMANDS = commandsOf(FEATURES);
+
+const SECTIONS: Readonly<Record<CommandEntry['group'], string>> = {
+  admin: 'Admin Commands',
+  client: 'Client Commands',
+  daemon: 'Daemon Commands',
+};
 
 /** Finds the command and loads only its code, so that a daemon's start does not have to load the other commands. */
 export async function dispatch(words: readonly string[], outside: Omit<CommandContext, 'features'>): Promise<number> {
@@ -18,7 +24,10 @@ export async function dispatch(words: readonly string[], outside: Omit<CommandCo
   }
   const entry = commandNamed(['--version', '-v'].includes(name) ? 'version' : name, FEATURES);
   if (entry === undefined) {
-    terminal.err(`rfs: there is no command "${name}".\n${overview()}`);
+    const { nearestCommand } = await import('./nearest-command.js');
+    const nearest = nearestCommand(name, Object.keys(COMMANDS));
+    const suggestion = nearest === undefined ? '' : ` Did you mean "rfs ${nearest}"?`;
+    terminal.err(`rfs: unknown command "${name}".${suggestion}\nRun "rfs --help" for the list of commands.\n`);
     return 2;
   }
   const command = await entry.load();
@@ -31,10 +40,19 @@ export async function dispatch(words: readonly string[], outside: Omit<CommandCo
   }
 }
 
-/** The overview of rfs, with one line per command. */
+/** The text of `rfs --help`, with the sections of `hdfs --help`. */
 function overview(): string {
-  const names = Object.entries(COMMANDS);
-  const width = maxOf(names.map(([name]) => name.length));
-  const lines = names.map(([name, { summary }]) => `  rfs ${name.padEnd(width)}  ${summary}`);
-  return `rfs, a distributed filesystem that is compatible with HDFS\n\n${lines.join('\n')}\n\nrfs COMMAND --help describes one of them.\n`;
+  const names = Object.keys(COMMANDS).sort((a, b) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1));
+  const width = maxOf(names.map((name) => name.length));
+  const sections = Object.entries(SECTIONS).map(([group, heading]) => {
+    const members = names.filter((name) => COMMANDS[name]!.group === group);
+    return `${heading}:\n${members.map((name) => `  ${name.padEnd(width)}  ${COMMANDS[name]!.summary}\n`).join('')}`;
+  });
+  return `Usage: rfs COMMAND [OPTIONS]
+
+rfs is a distributed file system that is compatible with Apache HDFS.
+
+${sections.join('\n')}
+Daemons run in the foreground. Run "rfs COMMAND --help" for the options of a command.
+`;
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands at the top of docs/guides/clusters/moving-in.md, and those of its rollback, on one namenode and one
+# Runs the commands at the top of docs/guides/clusters/migration.md, and those of its rollback, on one namenode and one
 # datanode of Apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/daemons_lib.sh"
@@ -15,8 +15,8 @@ hadoop_xml "fs.defaultFS=hdfs://127.0.0.1:$(free_port)" "dfs.namenode.http-addre
   dfs.namenode.safemode.extension=0 dfs.namenode.safemode.threshold-pct=1 "dfs.datanode.address=127.0.0.1:$(free_port)" "dfs.datanode.http.address=127.0.0.1:$(free_port)" \
   "dfs.datanode.ipc.address=127.0.0.1:$(free_port)" | tee conf/core-site.xml > conf/hdfs-site.xml
 
-# commands HEADING: the first block of commands below that heading. The further namenodes are left out.
-commands() { awk -v heading="$1" 'index($0, heading) == 1 { on = 1 } on && /further namenode/ { exit } on && /^    / { found = 1; print; next } found { exit }' "$project/docs/guides/clusters/moving-in.md"; }
+# commands HEADING: the first block of commands below that heading. The additional namenodes are left out.
+commands() { awk -v heading="$1" 'index($0, heading) == 1 { on = 1 } on && /additional namenode/ { exit } on && /^    / { found = 1; print; next } found { exit }' "$project/docs/guides/clusters/migration.md"; }
 
 # follow HEADING: daemons run in the background, and the next command waits until they serve
 follow() {
@@ -38,8 +38,8 @@ start nn apache "$CONF" $NAMENODE
 start dn apache "$CONF" server.datanode.DataNode
 wait_for while_running serves 1
 echo apache | "$rfs" fs -put - /file
-follow '# Moving in'
+follow '# Migrate from'
 same "$("$rfs" adopt --json | grep -c finalized)" 1 "the cluster has moved in"
 echo rfs | "$rfs" fs -appendToFile - /file
-follow '## The way back'
+follow '## Roll back'
 same "$(fs -cat /file | paste -sd' ') $(grep -c 'storageType=NAME_NODE$' name/current/VERSION)" "apache rfs 1" "Apache has all changes again"

@@ -16,7 +16,7 @@ ok "the import is prepared from the journal nodes while Apache runs"
 start nn2 apache "$nn2" $NAMENODE
 wait_for while_running listens "$service2"
 stop KILL nn1
-refused "the switch waits for the standby to stop" "Apache's namenode nn2 .* runs" once ours "$nn1" namenode --adopt
+refused "the switch waits for the standby to stop" "Apache's namenode nn2 .* is running" once ours "$nn1" namenode --adopt
 stop KILL nn2
 
 start nn1 ours "$nn1" namenode --adopt
@@ -70,4 +70,4 @@ has_obeyed() { [ "$(in_trash "$secure/data1")" = 2 ]; }
 wait_for while_running has_obeyed
 ok "the datanode of rfs obeys Apache's namenode"
 once apache "$nn1" $NAMENODE -bootstrapStandby -force > bootstrap.log 2>&1 || wrong "-bootstrapStandby: $(tail bootstrap.log)"
-refused "the other namenode of rfs does not start on its stale state" 'has gone back to Apache HDFS' once ours "$nn1" namenode
+refused "the other namenode of rfs does not start on its stale state" 'was rolled back to Apache HDFS' once ours "$nn1" namenode

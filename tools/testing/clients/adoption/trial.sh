@@ -48,16 +48,20 @@ wait_for while_running serves 2
 wait_for while_running trash_is '2 2'
 holds() { "$rfs" adopt | grep 'about 4 MB'; }
 wait_for while_running holds
-{ "$rfs" doctor || true; } | grep 'is on trial since.*about 4 MB' > /dev/null || wrong "doctor does not show the trial"
-curl -sf "http://127.0.0.1:$http/metrics" | grep '^rfs_trial_held_bytes.* 4194304' > /dev/null || wrong "the metrics do not show the trial"
+metric=$(curl -sf "http://127.0.0.1:$http/metrics" | grep "^rfs_trial_held_bytes") || true
+[ "${metric##* }" = 4194304 ] || wrong "the metrics do not show the trial: $metric"
+# This comes last, because the trash also keeps the files that rfs doctor writes and deletes.
+{ "$rfs" doctor || true; } | grep 'in its trial period since.*about 4 MB' > /dev/null || wrong "doctor does not show the trial"
 ok "rfs's datanode runs on Apache's disk and keeps deleted replicas too; adopt, doctor and the metrics count them"
 
 "$rfs" fs -appendToFile data /kept
 "$rfs" fs -put data /new
 cat data data > twice
 stop TERM dn2
+kept=$(in_trash data2)
+[ "$kept" -ge 2 ] || wrong "the stopped datanode has only $kept replicas in its trash"
 "$rfs" adopt --finalize > /dev/null
-wait_for while_running trash_is '0 2'
+wait_for while_running trash_is "0 $kept"
 start dn2 apache "$work/conf2" $DATANODE
 wait_for while_running trash_is '0 0'
 ok "the end of the trial frees the trash of both, also on a datanode that was down"

@@ -44,8 +44,8 @@ shown > after
 diff before after >&2 || wrong "rfs shows something else"
 ok "rfs shows the same $(wc -l < after) facts as Hadoop $version"
 
-[[ $version != 2.* ]] || refused "the trial refuses erasure coding" 'on trial.*Hadoop 2' "$rfs" ec -setPolicy -path /w -policy RS-6-3-1024k
-[ -z "$dialect" ] || refused "the trial refuses NVDIMM" 'on trial' "$rfs" storagepolicies -setStoragePolicy -path /w -policy ALL_NVDIMM
+[[ $version != 2.* ]] || refused "the trial refuses erasure coding" 'trial period.*Hadoop 2' "$rfs" ec -setPolicy -path /w -policy RS-6-3-1024k
+[ -z "$dialect" ] || refused "the trial refuses NVDIMM" 'trial period' "$rfs" storagepolicies -setStoragePolicy -path /w -policy ALL_NVDIMM
 workload $((seed + 2000)) 150 "${left_out[@]}" >> steps
 shown > before
 stop TERM nn

@@ -188,7 +188,7 @@ crashed_node() {
   "$bed" crash "$cluster" 2
   sleep 60
   "$bed" boot "$cluster" 2
-  wait_for slowly says 'survive now: 1 namenode' admin doctor || wrong "the crashed node: $(cat "$work/says")"
+  wait_for slowly says 'tolerate now: 1 namenode' admin doctor || wrong "the crashed node: $(cat "$work/says")"
   settle "the crashed node"
   clients_unharmed "a crashed node" 200000
 }

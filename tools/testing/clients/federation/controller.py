@@ -112,7 +112,7 @@ def outlasts_the_root(prometheus, moved):
         nodes[name].signal(signal.SIGSTOP)
     try:
         until("without the root group, the overview of ns2 says so",
-              lambda: "root nameservice ns1 does not answer" in ask("spare1", "/api/v1/overview")["state"]["text"])
+              lambda: "root nameservice ns1 does not respond" in ask("spare1", "/api/v1/overview")["state"]["text"])
         check("its console still has the mount points", ask("spare1", "/api/v1/federation")["mountPoints"][1]["path"], moved)
         check("ns2 goes on", ask("spare1", f"/webhdfs/v1{moved}/alone?op=MKDIRS", "PUT"), {"boolean": True})
         until("the alert fires", lambda: "RfsFederationNameserviceSilent" in prometheus.firing())

@@ -24,7 +24,7 @@ cleanup() { kill -9 ${third_pid:-} ${moving:-} 2> /dev/null; }
 if [ -n "$whole" ]; then
   refused "a new group needs a name" "Set dfs.nameservice.id" "${third_command[@]}" "${secret[@]}"
   refused "and the secret" "secret of its root group" "${third_command[@]}" -D dfs.nameservice.id=ns3
-  refused "an empty group does not replace another" "nameservice ns2 already" "${third_command[@]}" "${secret[@]}" -D dfs.nameservice.id=ns2
+  refused "an empty group does not replace another" "has or had a nameservice ns2" "${third_command[@]}" "${secret[@]}" -D dfs.nameservice.id=ns2
 fi
 start_third
 wait_for grep -qs "namenode serves" "$work/ns3.log"
@@ -35,14 +35,14 @@ ok "a new nameservice gets a part of the spread directory"
 
 kill_third
 id=$("$rfs" federation move /data ns3 --no-wait --json | tr -dc 0-9)
-[ -z "$whole" ] || refused "rfs doctor names a nameservice that is down" "directories of ns3 cannot be used" "$rfs" doctor
+[ -z "$whole" ] || refused "rfs doctor names a nameservice that is down" "directories of ns3 are unavailable" "$rfs" doctor
 "$rfs" federation cancel "$id" > /dev/null
 same "$(status "d['moves'][-1]['state']") $(owners /data)" "cancelled ns2:100" "a move that waits is cancelled"
 
 # The move cannot end while ns3 is down.
 "$rfs" federation move /many ns2 --json > "$work/moved" 2> "$work/waited" &
 moving=$!
-wait_for grep -qs waits "$work/waited"
+wait_for grep -qs 'is waiting' "$work/waited"
 leaders=$(status "[n['leader'] for n in d['nameservices'][:2]]")
 kill -9 $(describe "*(n['pid'] for n in d['namenodes'] if n['id'] in $leaders)")
 start_third

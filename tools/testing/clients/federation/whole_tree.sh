@@ -49,7 +49,7 @@ diff before after >&2 || wrong "the answers about a divided tree differ"
 ok "fsck, exports, SQL, space, quotas, rights and zones are the same for the divided tree ($(wc -l < after) lines)"
 { for target in ns1 ns2 ns1 ns2; do admin federation move /t/deep/mount $target > /dev/null; done; touch moved; } &
 until [ -e moved ]; do
-  get "$root" '/fsck?path=/t' | grep -E 'Total files:.26$|have changed their nameservice' > /dev/null || wrong "fsck during a move"
+  get "$root" '/fsck?path=/t' | grep -E 'Total files:.26$|moved to another nameservice' > /dev/null || wrong "fsck during a move"
   same "$(get "$root" '/api/v1/export?path=/t&format=jsonl' | wc -l)" 26 "an export during a move" > /dev/null
   kill -0 $! 2> /dev/null || [ -e moved ] || wrong "a move has failed"
 done
@@ -104,7 +104,7 @@ same "$(admin fs -cat /t/wide/f{1..12} | digest)" "$(cat local/wide/f{1..12} | d
 admin fs -rm -r /t/deep/mount/b > /dev/null 2>&1
 has_checkpoint() { admin fs -ls "/user/$root/.Trash" | grep -E '/[0-9]{12}$' > /dev/null; }
 wait_for has_checkpoint
-same "$(cat "$CLUSTER"/logs/ns2-*.log | grep -c 'checkpoint of a trash')" 0 "the trash takes a directory of the second nameservice, and only the root group empties it"
+same "$(cat "$CLUSTER"/logs/ns2-*.log | grep -c 'trash checkpoint')" 0 "the trash takes a directory of the second nameservice, and only the root group empties it"
 
 # One file of each nameservice loses all its replicas.
 admin fs -put data /t/deep/lost

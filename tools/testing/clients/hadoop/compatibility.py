@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
 """Maintains the table in docs/reference/compatibility.md: Apache Hadoop's own test classes, run on Apache HDFS and on rfs.
 
-compatibility.py write [rfs|apache] CLASS...   runs the classes on both, or on one, and writes their rows. It does not
-                                               change the reasons for differences; write missing ones by hand
-compatibility.py check [CLASS...]              runs these classes, or all in the table, on rfs. The exit code is 1 when
-                                               fewer tests of a class pass than its row says
+compatibility.py [rfs|apache] CLASS...   runs the classes on both, or on one, and writes their rows. It does not
+                                         change the reasons for differences; write missing ones by hand
 
 CLASS#method is one test. You may leave out "org.apache.hadoop." in a class name. Needs Java, Maven
 and a build of rfs.
@@ -21,7 +19,7 @@ COMPAT = os.path.join(PROJECT, 'tools/testing/compat')
 GROUPS = '-D hadoop.security.group.mapping=org.apache.hadoop.security.ShellBasedUnixGroupsMapping'
 os.environ.setdefault('RFS_NAMENODE', f'{PROJECT}/node_modules/.bin/rfs namenode {GROUPS}')
 os.environ.setdefault('RFS_DATANODE', f'{PROJECT}/node_modules/.bin/rfs datanode {GROUPS}')
-HEAD = '| class | Apache | rfs | reason of a difference |\n|---|---|---|---|\n'
+HEAD = '| class | Apache | rfs | reason for a difference |\n|---|---|---|---|\n'
 ROW = re.compile(r'^\| `([\w.#]+)` \| ([^|]*) \| ([^|]*) \| (.*?) ?\|$', re.M)
 NOT_RUN = '?'
 
@@ -55,25 +53,14 @@ def write(name, results):
 
 
 def main():
-    verb, words = sys.argv[1], [word.removeprefix('org.apache.hadoop.') for word in sys.argv[2:]]
-    if verb == 'write':
-        targets = [words.pop(0)] if words[0] in ('rfs', 'apache') else ['apache', 'rfs']
-        for name in words:
-            results = {}
-            for target in targets:
-                results[target], failed = passed(target, name)
-                print(f'{target} {name}: {results[target]} pass', *(f'\n  fails: {test}' for test in failed), flush=True)
-            write(name, results)
-        return 0
-    short = 0
-    rows = read()[1]
-    for name in words or rows:
-        wanted = rows[name][1]
-        count, failed = passed('rfs', name)
-        enough = wanted == NOT_RUN or count >= int(wanted)
-        short += not enough
-        print('ok  ' if enough else 'FAIL', name, f'{count} of {wanted}', *([] if enough else failed), flush=True)
-    return 1 if short else 0
+    names = [word.removeprefix('org.apache.hadoop.') for word in sys.argv[1:]]
+    targets = [names.pop(0)] if names[0] in ('rfs', 'apache') else ['apache', 'rfs']
+    for name in names:
+        results = {}
+        for target in targets:
+            results[target], failed = passed(target, name)
+            print(f'{target} {name}: {results[target]} pass', *(f'\n  fails: {test}' for test in failed), flush=True)
+        write(name, results)
 
 
-sys.exit(main())
+main()

@@ -54,7 +54,7 @@ same "$(of)" "journalnode2 $follower namenode3" "a journal node takes the place 
 same "$(of active)" "namenode3" "the one that was added leads"
 ours -transfer "$follower"
 if ours -transfer journalnode2 2> "$work/refused"; then wrong "a journal node leads"; fi
-grep -q "cannot lead" "$work/refused" || wrong "$(cat "$work/refused")"
+grep -q "cannot become the leader" "$work/refused" || wrong "$(cat "$work/refused")"
 ok "leadership goes to namenodes only"
 touch "$work/stop"
 wait "$writer" || wrong "a write failed: $(cat "$work/writer.log")"

@@ -86,7 +86,7 @@ dual_stack() {
   round_trips "IPv4 and IPv6" --ipv4 --ipv6
   hadoop_round_trip "IPv4 and IPv6" hdfs -Djava.net.preferIPv4Stack=true
   hosts drop client node2 ether type ip6
-  diagnosed 'Its daemon does not answer at \[2001:db8::2\]:8020' "the address at which a namenode cannot be reached"
+  diagnosed 'The daemon does not respond at \[2001:db8::2\]:8020' "the address at which a namenode cannot be reached"
   hosts heal
   hosts drop client node1,node2,node3 ether type ip
   client fs -mkdir /over-ipv6
@@ -126,7 +126,7 @@ firewall() {
   diagnosed '^ERROR +A block could not be written and read on the datanode 10.77.0.1:9866' "a closed data port"
   hosts heal
   hosts cut node2 node1,node3 tcp dport 8021
-  diagnosed '^ERROR +A change through the namenode at node2:8020 failed' "a follower that cannot reach the leader"
+  diagnosed '^ERROR +A write through the namenode at node2:8020 failed' "a follower that cannot reach the leader"
 }
 
 slow_follower() {
@@ -147,7 +147,7 @@ slow_follower() {
   start_program only "for (let call = 0; call < 15; call++) await fs.stat('/'); console.log('served');"
   await_log client only served
   ok "a client that knows only the slow follower is served"
-  diagnosed '^advice +A change through the namenode at node1:8020 took' "the slow namenode"
+  diagnosed '^advice +A write through the namenode at node1:8020 took' "the slow namenode"
 }
 
 # connections_to HOST: the established connections between node1 and that host, each as its port on node1
@@ -188,7 +188,7 @@ dead_peers() {
   WAIT_S=10 wait_for are_open /own
   ok "the daemons have released the files of their uploads, and a client's own lease remains"
   await_log node1 namenode '"cause":"node3:8021: [^"]+","msg":"a member of the group cannot be reached'
-  await_log node1 datanode '"level":"warn".*node3:8020.*(not connect|not responded|no answer|EHOSTUNREACH)'
+  await_log node1 datanode '"level":"warn".*node3:8020.*(not connect|not responded|no response|EHOSTUNREACH)'
   ok "a namenode and a datanode log which daemon they cannot reach, and why"
   hosts signal paused download CONT
   wait_for has_ended paused download

@@ -5,6 +5,7 @@ import signal
 import subprocess
 import threading
 import time
+from contextlib import suppress
 
 from prometheus import timed_out
 
@@ -141,10 +142,12 @@ class Faults:
         self.cluster.web("PUT", "/three", "CREATE&replication=3", b"z")
         replicas = [file for each in self.cluster.datanodes for file in each.directory.rglob("blk_*")]
         for file in replicas:
-            if file.suffix != ".meta" and file.stat().st_size == 300_000:
-                with open(file, "r+b") as replica:
-                    replica.seek(150_000)
-                    replica.write(b"!")
+            # The datanodes may still be deleting replicas of the earlier faults.
+            with suppress(FileNotFoundError):
+                if file.suffix != ".meta" and file.stat().st_size == 300_000:
+                    with open(file, "r+b") as replica:
+                        replica.seek(150_000)
+                        replica.write(b"!")
         for number in range(12):
             self.cluster.web("GET", f"/one/{number}", "OPEN")
         self.fires("damaged replicas", "RfsReplicasDamaged", "RfsBlocksCorrupt")

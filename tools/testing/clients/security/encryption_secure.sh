@@ -35,7 +35,7 @@ admin token revoke alice > /dev/null
 is_revoked() { [ "$(status "$kms/keys/names?delegation=$token")" = 403 ]; }
 wait_for is_revoked
 ok "a revoked token stops working at the KMS"
-refused "an open KMS does not start beside this cluster" 'is closed' timeout 60 "$rfs" kms --dir open --secret-file open-secret --host 127.0.0.1 --port 0 \
+refused "an open KMS does not start beside this cluster" 'is secure' timeout 60 "$rfs" kms --dir open --secret-file open-secret --host 127.0.0.1 --port 0 \
   -D dfs.http.policy=HTTP_ONLY
 grep -q 'OK\[op=DECRYPT_EEK, key=sales@0, user=alice, auth=TOKEN' "$CLUSTER/kms/kms-audit.log" || wrong "the audit log of the KMS"
 if grep -rlF -e "$token" -e "$(cat "$CLUSTER/kms-secret")" "$CLUSTER/kms/kms-audit.log" "$CLUSTER/logs"; then wrong "a secret is in a log"; fi

@@ -49,7 +49,7 @@ refused "doctor finds a wrong principal" 'ERROR .*Cannot read the key of nn/loca
 refused "doctor finds a clock that is wrong" 'ERROR .*run NTP' env FAKETIME_DONT_FAKE_MONOTONIC=1 faketime -f +10m "$rfs" doctor
 kadmin.local -q 'cpw -randkey hdfs/localhost' > /dev/null
 login hdfs
-refused "doctor finds a keytab with old keys" 'ERROR .*keytab has old keys' "$rfs" doctor
+refused "doctor finds a keytab with outdated keys" 'ERROR .*keytab has outdated keys' "$rfs" doctor
 refused "so does a client" 'different versions of the key' "$rfs" fs -ls /
 kadmin.local -q "ktadd -norandkey -k $secure/service.keytab hdfs/localhost" > /dev/null
 "$rfs" fs -ls / > /dev/null

@@ -92,7 +92,7 @@ writeFileSync(`${directory}/jwt`, id_token);
 
 process.kill(first.pid, 'SIGSTOP');
 try {
-  await page.getByText('This page goes on with').waitFor();
+  await page.getByText('This page now uses').waitFor();
   await page.getByRole('link', { name: 'Files' }).click();
   await page.getByRole('link', { name: 'team' }).click();
   await page.getByRole('link', { name: 'new.txt' }).click();

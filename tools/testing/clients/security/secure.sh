@@ -19,7 +19,7 @@ same "$(as alice "$rfs" fs -cat /user/alice/data | digest)" "$(digest < data)" "
 refused "a token is no key to the files of others" 'Permission denied: user=bob' as bob "$rfs" fs -cat /user/alice/data
 refused "the certificate does not override a token" 'Permission denied: user=bob' as bob admin fs -cat /user/alice/data
 same "$(admin token list | awk '{ print $2 }' | xargs)" "OWNER alice bob" "a superuser lists all tokens"
-refused "a token makes no further token" 'nobody gets a token with a token' as bob "$rfs" token create
+refused "a token makes no further token" 'with a token cannot obtain another token' as bob "$rfs" token create
 refused "Hadoop without a token is refused" 'SIMPLE authentication is not enabled' fs -ls /
 refused "rfs without a token is told what to do" 'token' "$rfs" fs -ls /
 "$rfs" cert other intruder > /dev/null

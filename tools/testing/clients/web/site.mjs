@@ -2,8 +2,28 @@
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
 
-/** Questions of a new operator. One of the first three results must be on this page below /docs. */
+/** Searches of an HDFS user and of a new operator. One of the first three results must be on this page below /docs. */
 const QUESTIONS = {
+  'migrate from HDFS': 'guides/clusters/migration',
+  'rollback to HDFS': 'guides/clusters/migration',
+  'change replication factor': 'guides/data/common-tasks',
+  'create snapshot': 'guides/data/common-tasks',
+  distcp: 'guides/data/common-tasks',
+  'hardware requirements': 'guides/operations/hardware',
+  install: 'tutorials/three-machines',
+  pyarrow: 'guides/clients/python',
+  'Hive metastore': 'guides/clients/hive-and-trino',
+  Trino: 'guides/clients/hive-and-trino',
+  'report a bug': 'guides/emergencies/reporting-bugs',
+  'decommission datanode': 'guides/operations/datanodes',
+  'namenode high availability': 'guides/operations/namenodes',
+  'rolling upgrade': 'guides/operations/upgrade',
+  'missing blocks': 'guides/emergencies/symptoms',
+  'rack awareness': 'guides/data/placement',
+  'set quota': 'guides/security/users',
+  'Kerberos keytab': 'guides/security/kerberos',
+  'recover deleted files': 'guides/data/undelete',
+  'FUSE mount': 'guides/clients/mount',
   'Which ports do I open in the firewall?': 'reference/ports',
   'How do I replace a failed disk?': 'guides/operations/disks',
   'Why does safe mode stay on?': 'guides/emergencies/symptoms',

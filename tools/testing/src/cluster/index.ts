@@ -1,7 +1,6 @@
 export { clientOf, type MemberStatus, membersOf, rpcOf } from './access.js';
 export { DaemonProcess, NamenodeProcess } from './daemon-process.js';
 export {
-  askToStop,
   type ClusterDescription,
   type Ending,
   hang,
@@ -9,7 +8,9 @@ export {
   killHard,
   openFiles,
   ProcessCluster,
+  requestStop,
   resume,
+  STABLE_LEADER,
   until,
 } from './process-cluster.js';
 export { callRfs, PROGRAM, runRfs } from './run-rfs.js';

@@ -5,10 +5,16 @@ import { PROGRAM } from './run-rfs.js';
 
 const POLL_MS = 20;
 /** What rfs up says about a daemon that has ended in a way that no test asks for. */
-const CRASH = /^(\S+) ended (?!by SIGKILL|by SIGTERM|with code 0).*/m;
+const CRASH = /^(\S+) (?:was terminated by (?!SIGKILL|SIGTERM)|exited with code (?!0)).*/m;
 const CRASH_LOG_LINES = 10;
 /** EX_SOFTWARE of sysexits.h. */
 const CRASH_EXIT_CODE = 70;
+
+/**
+ * Arguments of `rfs up` for a test that relies on knowing the leader. With the default timeouts, a busy machine or a
+ * slow disk can cause an election that the test did not ask for.
+ */
+export const STABLE_LEADER = ['-D', 'rfs.raft.election-timeout=3s', '-D', 'rfs.raft.disk-timeout=10s'];
 
 /** The test runner tries a test again only after an error of this name. */
 function timeoutError(message: string): Error {
@@ -159,7 +165,7 @@ export function killHard(pid: number): void {
 }
 
 /** Asks a process to shut down. */
-export function askToStop(pid: number): void {
+export function requestStop(pid: number): void {
   process.kill(pid, 'SIGTERM');
 }
 

@@ -124,7 +124,7 @@ describe('daemons are reconfigured while they run', () => {
     const ipc = `ipc.${cluster.rpc.split(':')[1]}`;
     assert.match(await reconfigure('namenode', { [`${ipc}.backoff.enable`]: 'true' }), /SUCCESS: .*backoff.enable/);
     const weights = `${ipc}.faircallqueue.multiplexer.weights`;
-    await assert.rejects(reconfigure('namenode', { [weights]: '2,1' }), /4 numbers are expected/);
+    await assert.rejects(reconfigure('namenode', { [weights]: '2,1' }), /expected 4 numbers/);
     assert.match(await reconfigure('namenode', { [weights]: '9,4,2,1' }), /SUCCESS: .*weights/);
   });
 

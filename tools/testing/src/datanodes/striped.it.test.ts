@@ -30,7 +30,7 @@ test('a datanode dies while an erasure-coded file is written; its internal block
     return cluster.stop();
   });
   const bytes = seededRandom('striped').bytes(5 * MB + 100);
-  const unitsOf = async () => (await client.blockLocations('/file', 0, 1)).blocks[0]!;
+  const internalBlocksOf = async () => (await client.blockLocations('/file', 0, 1)).blocks[0]!;
   const out = await client.create('/file', { ecPolicyName: POLICY });
   await out.write(bytes.subarray(0, 2 * MB));
   const { lastBlock } = await client.blockLocations('/file', 0, 1);
@@ -47,7 +47,7 @@ test('a datanode dies while an erasure-coded file is written; its internal block
   const checksum = await client.fileChecksum('/file', { mode: 'COMPOSITE_CRC' });
   assert.equal(Buffer.from(checksum.bytes).readUInt32BE(), crc32c(bytes));
 
-  await until('the group has all its internal blocks', async () => (await unitsOf()).locs.length === 3);
+  await until('the group has all its internal blocks', async () => (await internalBlocksOf()).locs.length === 3);
   const { code, out: said } = await runRfs(['debug', 'verifyEC', '-file', `hdfs://${cluster.rpc}/file`]);
   assert.deepEqual([code, said.trim().split('\n').at(-1)], [0, 'All EC block group status: OK']);
   const survivors = cluster.description.datanodes.filter((datanode) => datanode !== victim);

@@ -72,7 +72,8 @@ function byName(a: HdfsFileStatusProto, b: HdfsFileStatusProto): number {
 /** An answer as JSON, without ids and without the times at which something happened. */
 function comparable(reply: object): string {
   return JSON.stringify(reply, (name, value: unknown) => {
-    if (/^fileId$|^rfsFileId$|^dirId$|^parentFullPath$|^snapshotID$/.test(name)) return undefined;
+    // Ids differ between clusters, and Hadoop's client ignores the fields that only rfs sends.
+    if (/^fileId$|^rfs[A-Z]|^dirId$|^parentFullPath$|^snapshotID$/.test(name)) return undefined;
     if (/[tT]ime$/.test(name) && typeof value === 'number') return value > SET_TIMES_END ? 'now' : value;
     if (name === 'partialListing') return [...(value as HdfsFileStatusProto[])].sort(byName);
     return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : value;

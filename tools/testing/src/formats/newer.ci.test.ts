@@ -84,7 +84,7 @@ for (const [name, { raise, command }] of Object.entries(FORMATS)) {
     await raise(directory);
     const before = checksumsIn(directory);
     const { code, err } = await runRfs(command(directory), {}, KILL_AFTER_MS);
-    assert.match(err, new RegExp(` ${NEWER}, and the release of rfs that is installed here knows only version`));
+    assert.match(err, new RegExp(` ${NEWER}, but the installed release of rfs supports only version`));
     assert.equal(code, 1);
     assert.deepEqual(checksumsIn(directory), before);
   });

@@ -41,6 +41,6 @@ test('a table of a newer release is refused, and does not change', async () => {
   postgres.execute(`UPDATE rfs_namespace SET value = convert_to('{"version":99}', 'UTF8') WHERE key = ''`);
   const rows = () => postgres.dump().match(/^COPY public\.rfs_namespace .*?^\\\.$/ms)?.[0] ?? assert.fail('no table');
   const before = rows();
-  await assert.rejects(start(), / 99, and the release of rfs that is installed here knows only version/);
+  await assert.rejects(start(), / 99, but the installed release of rfs supports only version/);
   assert.equal(rows(), before);
 });

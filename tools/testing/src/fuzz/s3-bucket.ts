@@ -4,7 +4,7 @@ import { type Port, talk } from './talk.js';
 import { httpRequest } from './web-frames.js';
 
 const UPLOADS = 20;
-const ANSWER_MS = 30_000;
+const RESPONSE_TIMEOUT_MS = 30_000;
 const IDLE_MS = 120_000;
 const POLL_MS = 100;
 
@@ -13,7 +13,7 @@ export async function fillBucket(port: Port, frames: S3Frames): Promise<void> {
   const ask = async (call: S3Call, content: Uint8Array = new Uint8Array(0)): Promise<string> => {
     const request = httpRequest([...frames.signed(call), 'connection: close'], 'sized', content);
     let answer = '';
-    await talk(port, { pieces: [request], frames: 1, quietMs: ANSWER_MS }, (bytes) => {
+    await talk(port, { pieces: [request], frames: 1, quietMs: RESPONSE_TIMEOUT_MS }, (bytes) => {
       answer += bytes.toString();
     });
     if (/^HTTP\/1.1 200|BucketAlreadyOwnedByYou/.test(answer)) return answer;

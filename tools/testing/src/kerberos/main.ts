@@ -55,7 +55,7 @@ refused(await acceptor.accept().step(token), /replay/);
 refused(await acceptor.accept().step(Buffer.from('nonsense')), /GSS initiate failed/);
 
 const web = 'HTTP/localhost@EXAMPLE.TEST';
-refused(await acceptor.accept().step(await firstToken(bob, web)), /another principal/);
+refused(await acceptor.accept().step(await firstToken(bob, web)), /a principal that differs/);
 const any = acceptorFromKeytab('*', `${directory}/service.keytab`).accept();
 await establish(bob.initiate(web, 'spnego'), any);
 assert.equal(any.service, web);
@@ -69,6 +69,6 @@ refused(
     .step(await firstToken(bob, stale)),
   /versions of the key/,
 );
-refused(await loginFromKeytab(stale, staleKeytab).initiate(SERVICE, 'kerberos').step(), /old keys/);
+refused(await loginFromKeytab(stale, staleKeytab).initiate(SERVICE, 'kerberos').step(), /outdated keys/);
 assert.throws(() => acceptorFromKeytab(SERVICE, staleKeytab), /Cannot read the key of .*klist -k/);
 assert.throws(() => loginFromKeytab(SERVICE, `${directory}/missing`), /Cannot read the key of/);

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
 import type { Random } from '@rfs/base/env';
-import { policyFromMessage, storedBytes, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { policyFromMessage, storedBytes, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import { runRfs } from '../cluster/index.js';
 import { replicaFiles } from './faults.js';
@@ -74,7 +74,7 @@ async function placementProblem(run: Run): Promise<string | undefined> {
     for (const block of blocks) {
       const { b, locs, blockIndices, corrupt } = block;
       const datanodes = new Set(locs.map(({ id }) => id.xferPort)).size;
-      const parts = policy && usedDataUnits(policy, b.numBytes ?? 0) + policy.parityUnits;
+      const parts = policy && usedDataBlocks(policy, b.numBytes ?? 0) + policy.parityUnits;
       // A snapshot shows the replication of its time, but its blocks have that of the present file
       // (docs/reference/compatibility.md).
       const isEnough = parts

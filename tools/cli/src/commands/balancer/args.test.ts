@@ -32,7 +32,7 @@ test('arguments that HDFS refuses', () => {
     '-policy rack': /Illegal policy name: rack/,
     '-include a -exclude b': /cannot be specified together/,
     '-exclude -f': /needs a value/,
-    '-idleiterations 1.5': /whole number/,
+    '-idleiterations 1.5': /an integer/,
     everything: /not an option/,
   };
   for (const [args, reason] of Object.entries(refused)) {

@@ -132,7 +132,7 @@ function policyOf(word: string): Policy {
 
 function wholeOf(name: string, word: string): number {
   if (/^[+-]?[0-9]{1,15}$/.test(word)) return Number(word);
-  throw new ArgumentError(`${name} needs a whole number, not ${word}`);
+  throw new ArgumentError(`${name} must be an integer, not ${word}`);
 }
 
 function listOf(word: string): string[] {

@@ -21,7 +21,7 @@ import {
 const REST_MS = 10_000;
 /** How long to wait for the end of a move before checking again. */
 const LOOK_AGAIN_MS = 1000;
-/** The most calls of getBlocks per second (dfs.namenode.get-blocks.max-qps). */
+/** The maximum number of calls of getBlocks per second (dfs.namenode.get-blocks.max-qps). */
 const BLOCK_LISTS_PER_SECOND = 20;
 
 export interface IterationOptions {
@@ -82,7 +82,7 @@ export function plan(
   return { bytesLeft: classes.bytesLeft, bytesPlanned, sourceNodes, nodes };
 }
 
-/** Plans an iteration under a ring: the misplaced replicas move, up to `maxMovedBytes` from each datanode. */
+/** Plans an iteration for ring placement: moves misplaced replicas, up to `maxMovedBytes` from each datanode. */
 export async function planByRing(
   reports: readonly DatanodeStorageReportProto[],
   { takesPart, isSource, maxMovedBytes }: IterationOptions,
@@ -103,8 +103,8 @@ function nodeOf({ datanodeInfo: info }: DatanodeStorageReportProto): Node {
 }
 
 /**
- * Carries out the plan of an iteration. Every giver chooses blocks, and as many blocks move at once as the datanodes
- * allow.
+ * Executes the plan of one balancer iteration. Each source datanode selects blocks to move, and moves run concurrently
+ * up to the per-datanode and total limits.
  */
 export class Iteration {
   private readonly options: IterationOptions;
@@ -152,7 +152,7 @@ export class Iteration {
     }
   }
 
-  /** Fetches more blocks of the giver. Returns false when there are none. */
+  /** Fetches more candidate blocks of the source datanode. Returns false if there are none. */
   private async fetch(sourceNode: SourceNode): Promise<boolean> {
     const { source, wantedBytes } = sourceNode;
     await this.turnToList();

@@ -23,7 +23,7 @@ export class BalancerLock {
 
   /**
    * Takes the lock (NameNodeConnector.checkAndMarkRunning). A file that is being written cannot be opened for
-   * appending. If an old balancer has left the file behind, this is possible once its lease has expired and its last
+   * appending. If an old balancer has left the file behind, appending succeeds once its lease has expired and its last
    * block is recovered, so this method waits for it. HDFS's balancer exits instead. Throws FailureError.
    */
   static async take(files: DfsClient, hostName: string, clock: Clock): Promise<BalancerLock> {
@@ -44,8 +44,8 @@ export class BalancerLock {
   }
 
   /**
-   * Releases the lock. Returns the reason if that fails, otherwise undefined. Without it, the next balancer must wait
-   * until the lease has expired.
+   * Releases the lock. Returns the reason if that fails, otherwise undefined. If the lock is not released, the next
+   * balancer must wait until the lease has expired.
    */
   async release(): Promise<string | undefined> {
     this.stream.abort();
@@ -76,5 +76,5 @@ async function closeLeftover(files: DfsClient, clock: Clock): Promise<void> {
   }
 }
 
-/** The codes when another balancer has the lock. The second one means that the other one was slightly faster. */
+/** The error codes that mean another balancer holds the lock. The second one means that it won a race for the lock. */
 const TAKEN: ReadonlySet<string> = new Set(['AlreadyBeingCreatedException', 'FileAlreadyExistsException']);

@@ -146,7 +146,7 @@ export class Balancer {
       return await new Iteration(planned, this.options, env).run(planned.sourceNodes);
     } finally {
       progress.end();
-      if (failures > 0 && !stop.aborted) terminal.err(`${failures} moves failed, the last one: ${lastFailure}\n`);
+      if (failures > 0 && !stop.aborted) terminal.err(`${failures} moves failed. Last error: ${lastFailure}\n`);
     }
   }
 
@@ -175,7 +175,7 @@ export class Balancer {
   }
 }
 
-/** The message of HDFS's balancer about an exception that ends it. */
+/** The message of HDFS's balancer about a fatal exception. */
 export function exitText({ failure, message }: FailureError): string {
   return `${rowOf(failure.code).javaClass}: ${message}.  Exiting ...`;
 }

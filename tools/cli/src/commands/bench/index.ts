@@ -15,19 +15,19 @@ import { MEASURES, type Measure, type Result } from './measures.js';
 
 const HELP = `rfs bench [PATH]
 
-Measures your cluster from this machine, in about a minute: calls to the namenodes, one large file, and many small
-ones. Everything is written to a new directory in PATH (your home directory if it is not given), which is deleted at
-the end. The column USUAL shows what a healthy cluster of ordinary servers reaches at least.
+Benchmarks the cluster from this machine in about a minute: namenode requests, one large file, and many small files.
+All data is written to a new directory under PATH (default: your home directory), which is deleted afterwards.
+The USUAL column shows the minimum that a healthy cluster of commodity servers achieves.
 
-Below each result is its limit: the resource that was saturated, by the metrics of the daemons and of this machine. If
-none was, the limit is latency, or unknown if something could not be measured.`;
+Each result is followed by its limit: the resource that was saturated, according to the metrics of the daemons and of
+this machine. If no resource was saturated, the limit is latency, or unknown if a resource could not be measured.`;
 
 const SECONDS = 8;
 const MAX_SECONDS = 600;
 const INTERRUPTED = 130;
 const NAME_WIDTH = maxOf(MEASURES.map(({ name }) => name.length));
 
-/** `rfs bench`: measures the user's own cluster, compares it with what is usual, and names the limit. */
+/** `rfs bench`: benchmarks the user's cluster, compares the results with typical values, and names the bottleneck. */
 export const bench: Command = {
   async run(args, context) {
     const { terminal } = context;
@@ -39,13 +39,13 @@ export const bench: Command = {
       const parser = yargs([])
         .parserConfiguration({ 'parse-positional-numbers': false })
         .usage(paragraphs(HELP))
-        .option('seconds', { type: 'number', default: SECONDS, describe: 'how long each of the six measures takes' })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'one line of JSON for each measure' });
+        .option('seconds', { type: 'number', default: SECONDS, describe: 'duration of each of the six benchmarks' })
+        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON per benchmark' });
       const parsed = await parseOptions('rfs bench', parser, generic.rest, terminal);
       if (typeof parsed === 'number') return parsed;
       const { seconds, json } = parsed;
       const paths = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
-      if (paths.length > 1) throw new UsageError(`only one path is expected, not ${paths.join(' ')}`);
+      if (paths.length > 1) throw new UsageError(`expected one path, but got ${paths.join(' ')}`);
       if (!(seconds > 0 && seconds <= MAX_SECONDS)) {
         throw new UsageError(`--seconds must be above 0 and at most ${MAX_SECONDS}`);
       }

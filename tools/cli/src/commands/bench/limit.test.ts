@@ -38,8 +38,8 @@ test('a saturated resource is the limit, also if others are not measured', () =>
 test('latency is the limit only if everything was measured', () => {
   assert.equal(limitOf({}).resource, 'latency');
   for (const [{ resource, reason }, expected] of [
-    [limitOf({}, ['a gap']), /^a gap, and nothing/],
-    [limitOf({ datanode: { network: undefined } }), /^datanode has no figure for its network/],
+    [limitOf({}, ['a gap']), /^a gap, and no measured resource/],
+    [limitOf({ datanode: { network: undefined } }), /^datanode reports no metric for its network/],
     [limitOf({ datanode: { 'main thread': -1 } }), /^datanode has restarted/],
     [limitOf({}, [], 5000), /too short/],
   ] as const) {

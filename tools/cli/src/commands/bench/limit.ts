@@ -1,23 +1,24 @@
 import type { Load, Reading } from './load.js';
 
-/** What each answer of `findLimit` suggests. */
+/** The advice for each result of `findLimit`. */
 const NEXT_STEPS = {
-  'client CPU': 'The cluster may do more than one client can ask for. Run rfs bench several times at once.',
+  'client CPU': 'The client is the bottleneck, not the cluster. Run several instances of rfs bench concurrently.',
   cores: 'Stop other work on that machine, give it more cores, or spread the daemons over more machines.',
   'namenode main thread':
-    'See who keeps it busy with "rfs top". Faster cores help, and more nameservices do (rfs federation).',
-  'datanode main thread': 'Its work grows with the number of blocks. Write larger files, or add datanodes.',
+    'Run "rfs top" to see which users cause the load. Use faster cores, or add nameservices (rfs federation).',
+  'datanode main thread':
+    'The load on this thread grows with the number of blocks. Write larger files, or add datanodes.',
   'datanode workers':
     'One stream uses one worker. Use more streams, and raise rfs.datanode.workers if that machine has idle cores.',
-  disk: 'Use faster disks, or more of them. A name directory should have an SSD of its own.',
+  disk: 'Use faster disks, or more disks. A name directory should be on a dedicated SSD.',
   network: 'Use a faster link, or spread the work over more machines.',
-  latency: 'The work waits for answers. Use more streams at a time, or shorten the round trips.',
-  unknown: 'Make that measurable, or watch it with the tools of the system, and run rfs bench again.',
+  latency: 'The workload is latency-bound. Use more concurrent streams, or reduce the round-trip time.',
+  unknown: 'Make the missing metrics available, or monitor the resource with system tools, and run rfs bench again.',
 } as const;
 
 type Resource = keyof typeof NEXT_STEPS;
 
-/** How busy one resource was during a measure. */
+/** The utilization of one resource during a benchmark. */
 interface Use {
   readonly resource: Resource;
   /** Such as `disk sda of datanode 10.0.0.7:9864`. */
@@ -26,7 +27,7 @@ interface Use {
   readonly busy: number;
 }
 
-/** Why a measure was not faster. */
+/** The bottleneck of a benchmark. */
 export interface Limit {
   readonly resource: Resource;
   readonly reason: string;
@@ -37,12 +38,17 @@ export interface Limit {
   readonly gaps: readonly string[];
 }
 
-/** A resource that is busy for this share of the time has a queue. */
+/** The utilization from which a resource counts as saturated. */
 const SATURATED = 0.85;
-/** If the readings are further apart than this many times the measure, the pauses around it hide a saturation. */
+/**
+ * If the readings are further apart than this multiple of the measurement's duration, the surrounding pauses hide a
+ * saturation.
+ */
 const MAX_STRETCH = 1.1;
 
-/** Names the resource that was saturated between two readings. It says `latency` only if all were measured. */
+/**
+ * Names the resource that was saturated between two readings. Reports `latency` only if all resources were measured.
+ */
 export function findLimit(before: Load, after: Load, tookMs: number): Limit {
   const gaps = [...before.gaps, ...after.gaps];
   const uses: Use[] = [];
@@ -53,10 +59,10 @@ export function findLimit(before: Load, after: Load, tookMs: number): Limit {
     const own = usesOf(first, last);
     for (const use of own) uses.push(use);
     if (own.some(({ busy }) => busy < 0)) gaps.push(`${last.name} has restarted`);
-    if (last.atMs - first.atMs > tookMs * MAX_STRETCH) gaps.push('the measure was too short; raise --seconds');
+    if (last.atMs - first.atMs > tookMs * MAX_STRETCH) gaps.push('the run was too short; increase --seconds');
     const needed = ['main thread', 'cores', last.role !== 'client' && 'disk', hasNetwork && 'network'];
     const missing = needed.filter((kind) => kind && !first.times.some(({ resource }) => resource === kind));
-    if (missing.length > 0) gaps.push(`${last.name} has no figure for its ${missing.join(', ')}`);
+    if (missing.length > 0) gaps.push(`${last.name} reports no metric for its ${missing.join(', ')}`);
   }
   uses.sort((a, b) => b.busy - a.busy);
   const measured = uses.filter((use) => uses.find(({ resource }) => resource === use.resource) === use);
@@ -71,7 +77,7 @@ export function findLimit(before: Load, after: Load, tookMs: number): Limit {
   // A thread that waits for a core looks busy too.
   const found = saturated.find(({ resource }) => resource === 'cores') ?? saturated[0];
   if (found !== undefined) return limit(found.resource, textOf(found));
-  const idle = `nothing that was measured was saturated${measured[0] ? ` (at most ${textOf(measured[0])})` : ''}`;
+  const idle = `no measured resource was saturated${measured[0] ? ` (at most ${textOf(measured[0])})` : ''}`;
   return gaps.length === 0 ? limit('latency', idle) : limit('unknown', `${gaps[0]}, and ${idle}`);
 }
 

@@ -8,13 +8,13 @@ export interface Reading {
   readonly role: 'client' | 'namenode' | 'datanode';
   /** For people, such as `datanode 10.0.0.7:9864`. */
   readonly name: string;
-  /** True when it is reached without a network. */
+  /** True if the process is on this machine. */
   readonly isLocal: boolean;
   readonly atMs: number;
   readonly times: readonly (BusyTime | { resource: 'main thread' | 'worker'; device: string; seconds: number })[];
 }
 
-/** What the processes that take part in a measure have told. */
+/** What the processes that take part in a measurement have reported. */
 export interface Load {
   readonly readings: readonly Reading[];
   /** What could not be measured, and why. */
@@ -26,7 +26,7 @@ interface Daemon {
   readonly url: URL;
 }
 
-/** What is read of the console's API. */
+/** The fields that are read from the console's API. */
 interface Api {
   overview: { namenodes: { url: string }[]; nameservice: string | null; store?: object | null };
   federation: { nameservices: { members: { url: string | null }[] }[] };
@@ -50,7 +50,7 @@ export class LoadReader {
     this.clock = clock;
   }
 
-  /** Asks a namenode which daemons there are. If none tells, that is a gap of every `Load`. */
+  /** Fetches the list of daemons from a namenode. If none responds, every `Load` records that as a gap. */
   async findDaemons(authority: string): Promise<void> {
     let reason = '';
     for (const address of everyHttpAddress(authority, this.http.options.config)) {
@@ -83,11 +83,11 @@ export class LoadReader {
     }
     for (const datanode of live.slice(0, MAX_DATANODES)) {
       const url = new URL('/metrics', datanode.url);
-      // A certificate has the name of a machine.
+      // Certificates are issued for host names, not for IP addresses.
       if (url.protocol === 'https:' && !isLocal(url)) url.hostname = datanode.hostName;
       this.daemons.push({ role: 'datanode', url });
     }
-    if (live.length > MAX_DATANODES) this.gaps.push(`only ${MAX_DATANODES} of ${live.length} datanodes are asked`);
+    if (live.length > MAX_DATANODES) this.gaps.push(`only ${MAX_DATANODES} of ${live.length} datanodes are sampled`);
     if (store) this.gaps.push('the remote store of the namespace is not measured');
   }
 
@@ -102,7 +102,7 @@ export class LoadReader {
       const times = busyTimesIn(await this.get(url));
       return { role, name, isLocal: isLocal(url), atMs: this.clock.monotonicMs(), times };
     } catch (error) {
-      return `${name} does not show its metrics (${reasonOf(error as Error)})`;
+      return `the metrics of ${name} are unavailable (${reasonOf(error as Error)})`;
     }
   }
 
@@ -110,7 +110,7 @@ export class LoadReader {
     const response = await this.http.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     const text = await response.text();
     if (response.ok) return text;
-    throw new Error(refusalIn(text, `${url.host} answers ${response.status}`).message);
+    throw new Error(refusalIn(text, `${url.host} responded with status ${response.status}`).message);
   }
 }
 

@@ -10,22 +10,22 @@ export interface Bench {
   readonly clock: Clock;
   /** An empty directory. */
   readonly directory: string;
-  /** The time for each measure. */
+  /** The duration of each benchmark. */
   readonly lastsMs: number;
-  /** Ends the measures early. */
+  /** Aborts the benchmarks. */
   readonly signal: AbortSignal;
 }
 
-/** What one measure has found. */
+/** The result of one benchmark. */
 export interface Result {
-  /** Calls, files or megabytes a second, as the measure says. */
+  /** The throughput in calls/s, files/s or MB/s, depending on the benchmark. */
   readonly perSecond: number;
-  /** How long one call or file took: half of them, and all but one in a hundred. Not known for large files. */
+  /** The median and 99th percentile of the latency per call or file. Undefined for large files. */
   readonly p50Ms?: number;
   readonly p99Ms?: number;
 }
 
-/** One line of the table. */
+/** One benchmark, shown as one line of the table. */
 export interface Measure {
   readonly name: string;
   readonly unit: 'calls/s' | 'files/s' | 'MB/s';
@@ -39,23 +39,23 @@ const CALLERS = 32;
 const WRITERS = 16;
 const SMALL_BYTES = 10_000;
 const PIECE_BYTES = 1024 * 1024;
-/** A large file ends here even if there is time left, so that a fast cluster does not fill up. */
+/** The maximum size of a large file, even if time remains, so that a fast cluster does not fill up. */
 const MAX_BYTES = 4096 * PIECE_BYTES;
 const DIRECTORIES = 100;
-/** In the mix, one call of this many is a change. Clusters for analytics read far more than they write. */
+/** In the mixed workload, one in this many calls is a change. Analytics clusters read far more than they write. */
 const CHANGE_EVERY = 20;
 
-/** All measures, in the order in which they run. Some read what an earlier one has written. */
+/** All benchmarks in the order in which they run. Some read what an earlier one has written. */
 export const MEASURES: readonly Measure[] = [
   {
-    name: 'one change after the other',
+    name: 'sequential metadata writes',
     unit: 'calls/s',
     usual: 100,
     usesDatanodes: false,
     run: (bench) => repeat(bench, 1, (number) => bench.client.mkdirs(`${bench.directory}/one/${number}`)),
   },
   {
-    name: `${CALLERS} clients, 95 % reads of metadata`,
+    name: `${CALLERS} clients, 95 % metadata reads`,
     unit: 'calls/s',
     usual: 5000,
     usesDatanodes: false,

@@ -10,7 +10,7 @@ const NO_PATH = 'You must specify a path with -path.';
 export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
   '-addDirective': {
     usage: '-path <path> -pool <pool-name> [-force] [-replication <n>] [-ttl <time>]',
-    help: 'Has datanodes keep a file, or the files directly in a directory, in memory. -force skips the check of the limit.',
+    help: 'Caches a file, or the files directly in a directory, in datanode memory. -force skips the check of the pool limit.',
     parse(words) {
       const request = popDirective(words);
       if (request.info.path === undefined) throw new Mistake(NO_PATH);
@@ -40,7 +40,7 @@ export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
   },
   '-listDirectives': {
     usage: '[-stats] [-path <path>] [-pool <pool>] [-id <id>]',
-    help: 'Lists the directives of the pools that you may read. With -stats also what they need, and what is cached.',
+    help: 'Lists the directives of the pools that you can read. -stats adds the bytes and files needed and cached.',
     parse(words) {
       const filter = { path: popValue(words, '-path'), pool: popValue(words, '-pool'), id: popNumber(words, '-id') };
       const withStats = popFlag(words, '-stats');
@@ -106,7 +106,7 @@ async function matching(admin: Admin, wanted: CacheDirectiveInfoProto): Promise<
 
 const HEADERS = ['ID', 'POOL', 'REPL', 'EXPIRY', 'PATH'];
 const STATS_HEADERS = ['BYTES_NEEDED', 'BYTES_CACHED', 'FILES_NEEDED', 'FILES_CACHED'];
-/** A Date has no later time. */
+/** A bound on the times that a Date can represent. */
 const LAST_DATE_MS = 8e15;
 
 function directiveList(entries: readonly CacheDirectiveEntryProto[], withStats: boolean): Output {

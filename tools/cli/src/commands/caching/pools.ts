@@ -12,7 +12,7 @@ const POOL_USAGE =
 export const POOL_VERBS: Readonly<Record<string, Verb>> = {
   '-addPool': {
     usage: POOL_USAGE,
-    help: 'Adds a cache pool. Who may write to it may add directives. A time is like 30m, 4h or 2d, or "never".',
+    help: 'Adds a cache pool. Users with write permission on the pool can add directives. Times are like 30m, 4h, 2d or "never".',
     parse(words) {
       const info = popPool(words);
       return async ({ namenodes }) => {
@@ -37,7 +37,7 @@ export const POOL_VERBS: Readonly<Record<string, Verb>> = {
   },
   '-removePool': {
     usage: '<name>',
-    help: 'Removes a cache pool with its directives. Their files are uncached.',
+    help: 'Removes a cache pool and its directives, and uncaches their files.',
     parse(words) {
       const poolName = requiredName(words);
       return async ({ namenodes }) => {
@@ -48,7 +48,7 @@ export const POOL_VERBS: Readonly<Record<string, Verb>> = {
   },
   '-listPools': {
     usage: '[-stats] [<name>]',
-    help: 'Lists the cache pools. With -stats also what they need, and what is cached.',
+    help: 'Lists the cache pools. -stats adds the bytes and files needed and cached.',
     parse(words) {
       const [withStats, name] = [popFlag(words, '-stats'), popName(words)];
       return async (admin) => {

@@ -44,7 +44,9 @@ async function allCompletions(commands: Commands, features: readonly Feature[]):
   const options = new Map<string, readonly string[]>();
   for (const [name, { load }] of Object.entries(commands)) {
     if (name === 'completion') options.set(name, Object.keys(SCRIPTS));
-    else if (name !== 'fs') options.set(name, await optionsOf((await load()).run, features));
+    else if (name !== 'fs' && name !== 'dfs') options.set(name, await optionsOf((await load()).run, features));
   }
   return { summaries, options, verbs: verbsOfShell() };
 }
+
+export { verbsOfShell };

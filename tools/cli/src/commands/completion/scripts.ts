@@ -2,7 +2,7 @@
 export interface Completions {
   /** The commands with their summaries. */
   readonly summaries: ReadonlyMap<string, string>;
-  /** The options and verbs of each command except `fs`. */
+  /** The options and verbs of each command except `fs` and `dfs`. */
   readonly options: ReadonlyMap<string, readonly string[]>;
   /** The options of each verb of `fs`. */
   readonly verbs: ReadonlyMap<string, readonly string[]>;
@@ -34,7 +34,7 @@ _rfs() {
     COMPREPLY=($(compgen -W '${[...summaries.keys()].join(' ')}' -- "$word"))
     return
   fi
-  if [ "\${COMP_WORDS[1]}" != fs ]; then
+  if [ "\${COMP_WORDS[1]}" != fs ] && [ "\${COMP_WORDS[1]}" != dfs ]; then
     case \${COMP_WORDS[1]} in
 ${cases(options)}
     esac
@@ -89,7 +89,7 @@ export function fishScript({ summaries, options, verbs }: Completions): string {
       lines.push(`complete -c rfs -F -n '__fish_seen_subcommand_from ${name}' -a ${quoted(words.join(' '))}`);
     }
   }
-  const inShell = (condition: string): string => `-n '__fish_seen_subcommand_from fs; and ${condition}'`;
+  const inShell = (condition: string): string => `-n '__fish_seen_subcommand_from fs dfs; and ${condition}'`;
   const all = [...verbs.keys()].join(' ');
   lines.push(`complete -c rfs ${inShell(`not __fish_seen_subcommand_from ${all}`)} -a ${quoted(all)}`);
   lines.push(`complete -c rfs ${inShell(`__fish_seen_subcommand_from ${all}`)} -a '(__rfs_paths)'`);

@@ -68,8 +68,11 @@ async function compare(block: FileHandle, meta: FileHandle, chunkBytes: number):
 export const computeMeta: DebugCommand = {
   usage: 'computeMeta -block <block-file> -out <output-metadata-file>',
   help:
-    '  Compute HDFS metadata from the specified block file, and save it to\n  the specified output metadata file.\n\n' +
-    '**NOTE: Use at your own risk!\n If the block file is corrupt, the new file says that it is good.',
+    '  Compute HDFS metadata from the specified block file, and save it to\n' +
+    '  the specified output metadata file.\n' +
+    '\n' +
+    '**NOTE: Use at your own risk!\n' +
+    ' If the block file is corrupt, the new checksums will hide the corruption.',
   async run(given, context) {
     const { terminal, workingDirectory, generic } = context;
     const args = [...given];

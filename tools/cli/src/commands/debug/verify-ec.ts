@@ -21,7 +21,7 @@ export const verifyEC: DebugCommand = {
   help:
     '  Read all internal blocks of an erasure coded file, and check that the parity matches the data.\n' +
     '  -blockId checks only this block group.\n' +
-    '  -skipFailureBlocks goes on after a block group with a problem.',
+    '  -skipFailureBlocks continues after a block group fails the check.',
   async run(given, context) {
     const args = [...given];
     const file = popValue(args, '-file');
@@ -52,7 +52,10 @@ async function whyNotCheckable(client: DfsClient, path: string): Promise<string 
   return status.isErasureCoded ? undefined : 'is not erasure coded';
 }
 
-/** True when all are healthy. Each group is located just before it is read, so that its tokens are fresh. */
+/**
+ * Verifies the block groups of a file, and returns true if all are healthy. Each group is located just before it is
+ * read, so that its tokens are fresh.
+ */
 async function checkGroups(
   client: DfsClient,
   path: string,
@@ -81,7 +84,10 @@ async function checkGroups(
 
 function explain(result: Exclude<ParityResult, { kind: 'consistent' }>): string {
   if (result.kind === 'incomplete')
-    return `Block group is under-erasure-coded. Internal blocks that cannot be read: ${result.units.join(', ')}.`;
-  const suspect = result.suspect === undefined ? '' : ` Without internal block ${result.suspect}, the others agree.`;
+    return `Block group is under-erasure-coded. Internal blocks that cannot be read: ${result.blockIndices.join(', ')}.`;
+  const suspect =
+    result.suspect === undefined
+      ? ''
+      : ` The internal blocks are consistent if internal block ${result.suspect} is excluded.`;
   return `EC compute result not match. The internal blocks differ after their byte ${result.offset}.${suspect}`;
 }

@@ -4,7 +4,7 @@ import { takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
 import { Admin } from './connection.js';
 
-/** What a command has to say: as JSON, and as text. */
+/** The output of a command, as JSON and as text. */
 export type Outcome = readonly [json: object, text: string];
 
 export interface AdminCommand<Options> {
@@ -12,7 +12,7 @@ export interface AdminCommand<Options> {
   readonly name: string;
   /** The start of the line that reports a refusal. By default the name. */
   readonly refusalPrefix?: string;
-  /** Its first line is the usage. */
+  /** The help text. Its first line is the usage. */
   readonly help: string;
   /** Adds the options besides --json. */
   options(parser: Argv): Argv<Options>;
@@ -23,7 +23,7 @@ export interface AdminCommand<Options> {
   ): ((admin: Admin, context: CommandContext) => Promise<Outcome>) | undefined;
 }
 
-/** A command of the form `rfs NAME WORD... [--json]` that asks the namenodes, and prints one outcome. */
+/** A command of the form `rfs NAME WORD... [--json]` that queries the namenodes, and prints one outcome. */
 export function adminCommand<Options>(command: AdminCommand<Options>): Command {
   const { name, refusalPrefix = name, help } = command;
   return {

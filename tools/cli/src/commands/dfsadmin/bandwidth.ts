@@ -5,7 +5,7 @@ import { longWithPrefix, NotANumber } from './text/args.js';
 
 export const setBalancerBandwidth: Subcommand = {
   usage: '-setBalancerBandwidth <bandwidth in bytes per second>',
-  help: 'Limits the bandwidth that each datanode uses for balancing, until it is restarted.',
+  help: 'Limits the bandwidth that each datanode uses for balancing, until the datanode restarts.',
   arity: [1, 1],
   async run([word = ''], { namenodes }, terminal, json) {
     const bandwidth = bandwidthOf(word, terminal);
@@ -20,7 +20,7 @@ export const setBalancerBandwidth: Subcommand = {
   },
 };
 
-/** Bytes per second; undefined when the argument is invalid. Then the user was already told. */
+/** Bytes per second; undefined when the argument is invalid. The error has then been printed. */
 function bandwidthOf(word: string, terminal: Terminal): number | undefined {
   try {
     const bandwidth = longWithPrefix(word);

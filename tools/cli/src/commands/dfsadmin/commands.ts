@@ -91,7 +91,7 @@ export function commandNamed(name: string): Subcommand | undefined {
 export function helpText(name?: string): string {
   const one = name === undefined ? undefined : commandNamed(name.startsWith('-') ? name : `-${name}`);
   if (one !== undefined) return entry(one);
-  return `${HEAD}\n${COMMANDS.map(entry).join('')}  -help [cmd]\n        Prints this, or the help of one command.\n`;
+  return `${HEAD}\n${COMMANDS.map(entry).join('')}  -help [cmd]\n        Prints help for all commands, or for one command.\n`;
 }
 
 function entry({ usage, help }: Subcommand): string {

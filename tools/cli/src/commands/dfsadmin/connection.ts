@@ -35,7 +35,7 @@ type DatanodeMethods = typeof protocols.clientDatanode.methods;
 
 /** The cluster that the configuration or `-fs` names, with the calls of an operator. */
 export class Admin {
-  /** All namenodes together: the active one answers. */
+  /** All namenodes as a group. Calls go to the active one. */
   readonly namenodes: NamenodeGroup;
   /** The individual namenodes. */
   readonly members: readonly Namenode[];
@@ -111,7 +111,7 @@ export class Admin {
     return { path: absolute(path, `/user/${this.user}`), calls };
   }
 
-  /** For moving the data below a path that the user has typed. Throws UsageError. */
+  /** The connector for moving the data below a path that the user has typed. Throws UsageError. */
   connector(word: string): NamenodeConnector {
     const { config, user, credentials } = this;
     const authority = parseName(word).authority || this.authority;

@@ -3,7 +3,7 @@ import { type Subcommand, show } from './subcommand.js';
 
 export const listDeleted: Subcommand = {
   usage: '-listDeleted <path>',
-  help: 'Lists what was deleted at or below a path and can be undeleted, the newest first. The path need not exist.',
+  help: 'Lists the deleted entries at or below a path that can be undeleted, newest first. The path need not exist.',
   arity: [1, 1],
   async run([word], admin, terminal, json) {
     const { calls, path } = admin.at(word as string);
@@ -11,7 +11,7 @@ export const listDeleted: Subcommand = {
     const lines = [
       DELETED_HEADER,
       ...entries.map(deletedLine),
-      ...(hasMore ? ['There are more. Give a longer path.'] : []),
+      ...(hasMore ? ['The list is truncated. Specify a longer path.'] : []),
     ];
     return show(terminal, json, { entries, hasMore }, `${lines.join('\n')}\n`);
   },
@@ -19,7 +19,7 @@ export const listDeleted: Subcommand = {
 
 export const purgeDeleted: Subcommand = {
   usage: '-purgeDeleted <path>',
-  help: 'Removes for good what was deleted at or below a path, so that its space is freed and nobody can undelete it.',
+  help: 'Permanently removes the deleted entries at or below a path and frees their space. They can no longer be undeleted.',
   arity: [1, 1],
   async run([word], admin, terminal, json) {
     const { calls, path } = admin.at(word as string);

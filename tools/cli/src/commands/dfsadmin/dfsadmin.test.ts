@@ -145,7 +145,7 @@ describe('errors that need no cluster', () => {
     [['-frob'], 255, /^frob: Unknown command\nUsage: rfs dfsadmin /],
     [['-printTopology', 'x'], 255, /^Usage: rfs dfsadmin \[-printTopology\]\n$/],
     [['-safemode', 'bogus'], 255, /^Usage: rfs dfsadmin \[-safemode enter \|/],
-    [['-report', '-alive'], 255, /^report: -alive is none of -live, -dead/],
+    [['-report', '-alive'], 255, /^report: -alive is not one of -live, -dead/],
     [
       ['-getDatanodeInfo', 'bogus'],
       255,
@@ -168,7 +168,7 @@ describe('errors that need no cluster', () => {
     [['-shutdownDatanode', 'a:1', 'now'], 255, /^Usage: rfs dfsadmin \[-shutdownDatanode /],
     [['-upgrade', 'bogus'], 255, /^Usage: rfs dfsadmin \[-upgrade /],
     [['-fs', 'file:///', '-rollEdits'], 255, /^rollEdits: FileSystem file:\/\/\/ is not an HDFS file system\nUsage: /],
-    [['-D', 'x', '-rollEdits'], 2, /^dfsadmin: -D x: name=value is expected\n$/],
+    [['-D', 'x', '-rollEdits'], 2, /^dfsadmin: -D x: expected name=value\n$/],
   ];
   for (const [args, code, err] of refusals) {
     test(args.join(' ') || 'no arguments', async () => {
@@ -187,7 +187,7 @@ describe('errors that need no cluster', () => {
     }
     assert.equal(
       (await run('-help', 'rollEdits')).out,
-      '  -rollEdits\n        Starts a new segment of the edit log of an Apache namenode. rfs refuses it.\n',
+      '  -rollEdits\n        Rolls the edit log of an Apache namenode. Not supported by rfs namenodes.\n',
     );
   });
 });

@@ -11,13 +11,13 @@ const OWNER_ONLY = 0o600;
 
 export const fetchImage: Subcommand = {
   usage: '-fetchImage <local directory>',
-  help: 'Saves the present namespace as an image of Apache HDFS, which "hdfs oiv" reads. It is no backup: use "rfs backup FILE".',
+  help: 'Saves the current namespace as an Apache HDFS fsimage, which "hdfs oiv" can read. For a backup, use "rfs backup FILE".',
   arity: [1, 1],
   async run([wanted = ''], admin, terminal, json) {
     const place = admin.localPath(wanted);
     const isDirectory = (await unlessAbsent(stat(place), undefined))?.isDirectory() === true;
     const { name, md5, bytes } = await openImage(admin.web);
-    if (!/^fsimage_\d+$/.test(name)) throw new FailureError(failure('IOException', 'The answer is not an image'));
+    if (!/^fsimage_\d+$/.test(name)) throw new FailureError(failure('IOException', 'The response is not an fsimage'));
     const path = isDirectory ? join(place, name) : place;
     const unfinished = `${path}.part`;
     const file = await open(unfinished, 'w', OWNER_ONLY);
@@ -28,7 +28,7 @@ export const fetchImage: Subcommand = {
         await file.appendFile(piece);
       }
       if (hash.digest('hex') !== md5)
-        throw new FailureError(failure('IOException', 'The image was damaged on its way'));
+        throw new FailureError(failure('IOException', 'The image was corrupted in transit'));
       await rename(unfinished, path);
     } finally {
       await file.close();

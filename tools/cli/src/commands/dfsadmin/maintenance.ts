@@ -10,7 +10,7 @@ const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400 } as const;
 
 export const saveNamespace: Subcommand = {
   usage: '-saveNamespace [-beforeShutdown]',
-  help: 'Makes the namenode save its namespace. Only possible in safe mode.',
+  help: 'Saves the namespace. Requires safe mode.',
   arity: [0, 1],
   async run([word], admin, terminal) {
     if (word !== undefined && word !== '-beforeShutdown') throw new ArgumentError();
@@ -33,7 +33,7 @@ export const saveNamespace: Subcommand = {
 
 export const rollEdits: Subcommand = {
   usage: '-rollEdits',
-  help: 'Starts a new segment of the edit log of an Apache namenode. rfs refuses it.',
+  help: 'Rolls the edit log of an Apache namenode. Not supported by rfs namenodes.',
   arity: [0, 0],
   async run(_words, { namenodes }, terminal, json) {
     const { newSegmentTxId } = await namenodes.call('rollEdits', {});
@@ -44,7 +44,7 @@ export const rollEdits: Subcommand = {
 
 export const finalizeUpgrade: Subcommand = {
   usage: '-finalizeUpgrade',
-  help: 'Makes an Apache namenode delete what it has kept for undoing an upgrade. rfs refuses it, because its upgrades end by themselves.',
+  help: 'Deletes the rollback state of an Apache namenode. Not supported by rfs namenodes, which finalize upgrades automatically.',
   arity: [0, 0],
   run: (_words, admin, terminal) =>
     everyNamenode(admin, terminal, {
@@ -58,7 +58,7 @@ export const finalizeUpgrade: Subcommand = {
 
 export const metasave: Subcommand = {
   usage: '-metasave filename',
-  help: "Has the namenode save what waits in it (blocks to be copied, to be deleted, missing) in its log's directory.",
+  help: "Writes the namenode's lists of under-replicated, pending-deletion and missing blocks to a file in its log directory.",
   arity: [1, 1],
   async run([filename = ''], admin, terminal) {
     const created = `Created metasave file ${filename} in the log directory of namenode`;
@@ -95,7 +95,7 @@ export const upgrade: Subcommand = {
 
 export const restoreFailedStorage: Subcommand = {
   usage: '-restoreFailedStorage true|false|check',
-  help: 'Always false: a failed disk is used again after a restart of the namenode.',
+  help: 'Always false: the namenode uses a failed disk again only after a restart.',
   arity: [1, 1],
   async run([arg = ''], admin, terminal) {
     if (!['true', 'false', 'check'].includes(arg)) {

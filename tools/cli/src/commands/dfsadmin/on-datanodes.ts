@@ -10,7 +10,7 @@ const NO_TARGET = 1;
 
 export const getDatanodeInfo: Subcommand = {
   usage: '-getDatanodeInfo <datanode_host:ipc_port>',
-  help: "Prints a datanode's uptime and versions; tells whether it is alive.",
+  help: 'Prints the uptime and versions of a datanode. Use it to check that the datanode is alive.',
   arity: [1, 1],
   async run([address = ''], admin, terminal, json) {
     const { localInfo } = await reached(admin.datanode(address, 'getDatanodeInfo', {}));
@@ -33,7 +33,7 @@ export const getVolumeReport: Subcommand = {
 
 export const getBalancerBandwidth: Subcommand = {
   usage: '-getBalancerBandwidth <datanode_host:ipc_port>',
-  help: 'Prints how many bytes per second a datanode may use for balancing.',
+  help: 'Prints the balancer bandwidth limit of a datanode, in bytes per second.',
   arity: [1, 1],
   async run([address = ''], admin, terminal, json) {
     const { bandwidth } = await reached(admin.datanode(address, 'getBalancerBandwidth', {}));
@@ -43,7 +43,7 @@ export const getBalancerBandwidth: Subcommand = {
 
 export const triggerBlockReport: Subcommand = {
   usage: '-triggerBlockReport [-incremental] <datanode_host:ipc_port> [-namenode <namenode_host:ipc_port>]',
-  help: 'Makes a datanode report its blocks now: all of them, or only the changes (-incremental).',
+  help: 'Triggers a full or incremental (-incremental) block report on a datanode.',
   arity: [1, 4],
   async run(given, admin, terminal) {
     const args = [...given];
@@ -79,7 +79,7 @@ export const evictWriters: Subcommand = {
 
 export const shutdownDatanode: Subcommand = {
   usage: '-shutdownDatanode <datanode_host:ipc_port> [upgrade]',
-  help: 'Stops a datanode. With upgrade, its writers wait until it is back.',
+  help: 'Stops a datanode. With upgrade, clients that are writing to it wait for its restart.',
   arity: [1, 2],
   async run([address = '', word], admin, terminal) {
     if (word !== undefined && word.toLowerCase() !== 'upgrade') throw new ArgumentError();
@@ -91,7 +91,7 @@ export const shutdownDatanode: Subcommand = {
 
 export const refreshNamenodes: Subcommand = {
   usage: '-refreshNamenodes datanode-host:ipc_port',
-  help: "Has a datanode of Hadoop read its namenodes again; one of rfs learns of its group's members by itself.",
+  help: 'Makes an Apache datanode reload its list of namenodes. An rfs datanode discovers namenodes automatically.',
   arity: [1, 1],
   async run([address = ''], admin) {
     await admin.datanode(address, 'refreshNamenodes', {});
@@ -101,7 +101,7 @@ export const refreshNamenodes: Subcommand = {
 
 export const deleteBlockPool: Subcommand = {
   usage: '-deleteBlockPool datanode-host:ipc_port blockpoolId [force]',
-  help: 'Makes a datanode delete its data of a filesystem that it no longer serves.',
+  help: 'Deletes from a datanode a block pool that it no longer serves.',
   arity: [2, 3],
   async run([address = '', blockPool = '', word], admin) {
     if (word !== undefined && word !== 'force') throw new ArgumentError();

@@ -25,7 +25,7 @@ interface Quota {
 
 export const setQuota: Subcommand = {
   usage: '-setQuota <quota> <dirname>...<dirname>',
-  help: 'Limits the number of names in the tree of each directory, including the directory itself.',
+  help: 'Sets the name quota of each directory: the maximum number of files and directories in its tree, including itself.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];
@@ -37,7 +37,7 @@ export const setQuota: Subcommand = {
 
 export const clrQuota: Subcommand = {
   usage: '-clrQuota <dirname>...<dirname>',
-  help: 'Removes the limit on names from each directory.',
+  help: 'Clears the name quota of each directory.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];
@@ -48,7 +48,7 @@ export const clrQuota: Subcommand = {
 
 export const setSpaceQuota: Subcommand = {
   usage: '-setSpaceQuota <quota> [-storageType <storagetype>] <dirname>...<dirname>',
-  help: 'Limits the bytes of all replicas in the tree of each directory; 50t is 50 TB.',
+  help: 'Sets the space quota of each directory: the maximum size of all replicas in its tree. 50t means 50 TB.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];
@@ -66,7 +66,7 @@ export const setSpaceQuota: Subcommand = {
 
 export const clrSpaceQuota: Subcommand = {
   usage: '-clrSpaceQuota [-storageType <storagetype>] <dirname>...<dirname>',
-  help: 'Removes the limit on bytes from each directory.',
+  help: 'Clears the space quota of each directory.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];

@@ -10,7 +10,7 @@ import { javaText } from './text/java-text.js';
 const PROTOCOLS = { namenode: protocols.reconfiguration, datanode: protocols.clientDatanode } as const;
 type NodeType = keyof typeof PROTOCOLS;
 
-/** The call to a node with its answer as text, and the start of the message when it is refused. */
+/** The call to a node with its response as text, and the start of the message when it is refused. */
 interface Operation {
   readonly ask: (admin: Admin, type: NodeType, address: string) => Promise<string>;
   readonly refused: string;
@@ -47,7 +47,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
 
 export const reconfig: Subcommand = {
   usage: '-reconfig <namenode|datanode> <host:ipc_port|livenodes> <start|status|properties>',
-  help: 'Makes a daemon use changed settings without a restart (start), shows the result (status), or lists the settings that can change (properties).',
+  help: 'Applies changed settings without a restart (start), shows the result (status), or lists the reconfigurable settings (properties).',
   arity: [3, 3],
   async run([type = '', address = '', word = ''], admin, terminal) {
     const operation = OPERATIONS[word];

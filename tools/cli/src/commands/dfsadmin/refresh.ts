@@ -24,42 +24,42 @@ function refresh(usage: string, help: string, what: string, ask: (admin: Admin, 
 
 export const refreshNodes = refresh(
   '-refreshNodes',
-  'Makes the namenode read its lists of datanodes again.',
+  'Reloads the include and exclude lists of datanodes.',
   'Refresh nodes',
   (_admin, { calls }) => calls.call('refreshNodes', {}),
 );
 
 export const refreshUserToGroupsMappings = refresh(
   '-refreshUserToGroupsMappings',
-  "Has the namenode forget users' groups and ask for them again.",
+  "Clears the namenode's cache of user-to-group mappings.",
   'Refresh user to groups mapping',
   (admin, { address }) => admin.ask(protocols.refreshUserMappings, address, 'refreshUserToGroupsMappings', {}),
 );
 
 export const refreshSuperUserGroupsConfiguration = refresh(
   '-refreshSuperUserGroupsConfiguration',
-  'Makes the namenode read the rules for impersonation again.',
+  'Reloads the proxy user (impersonation) rules.',
   'Refresh super user groups configuration',
   (admin, { address }) => admin.ask(protocols.refreshUserMappings, address, 'refreshSuperUserGroupsConfiguration', {}),
 );
 
 export const refreshServiceAcl = refresh(
   '-refreshServiceAcl',
-  'Makes the namenode read hadoop-policy.xml again. It needs hadoop.security.authorization.',
+  'Reloads hadoop-policy.xml. Requires hadoop.security.authorization.',
   'Refresh service acl',
   (admin, { address }) => admin.ask(protocols.refreshAuthorizationPolicy, address, 'refreshServiceAcl', {}),
 );
 
 export const refreshCallQueue = refresh(
   '-refreshCallQueue',
-  'Makes the namenode read the weights, service users and other settings of its call queue again.',
+  "Reloads the weights, service users and other settings of the namenode's call queue.",
   'Refresh call queue',
   (admin, { address }) => admin.ask(protocols.refreshCallQueue, address, 'refreshCallQueue', {}),
 );
 
 export const genericRefresh: Subcommand = {
   usage: '-refresh <hostname:ipc_port> <resource_identifier> [arg1..argn]',
-  help: 'Makes a daemon of Hadoop refresh something that a plug-in has registered with this name. rfs has no plug-ins.',
+  help: 'Refreshes a resource that a plug-in of an Apache daemon has registered under this name. rfs has no plug-ins.',
   arity: [2, Number.POSITIVE_INFINITY],
   async run([address = '', identifier = '', ...args], admin, terminal) {
     let told = 'Failed to get response.\n\n';

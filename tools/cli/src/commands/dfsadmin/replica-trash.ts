@@ -4,7 +4,7 @@ import type { Admin } from './connection.js';
 import { ArgumentError, type Subcommand, show } from './subcommand.js';
 import { bytes } from './text/datanode-text.js';
 
-/** The answer of one datanode, by the `host:port` of its RPC port. */
+/** The response of one datanode, by the `host:port` of its RPC port. */
 export type TrashAnswer = { readonly datanode: string } & (RfsReplicaTrashResponseProto | { readonly error: string });
 
 const METHODS = { status: 'rfsGetReplicaTrash', restore: 'rfsRestoreReplicaTrash' } as const;
@@ -12,9 +12,9 @@ const METHODS = { status: 'rfsGetReplicaTrash', restore: 'rfsRestoreReplicaTrash
 export const replicaTrash: Subcommand = {
   usage: '-replicaTrash <status|restore> [<datanode_host:ipc_port>]',
   help:
-    'Datanodes keep replicas of blocks that the namenode does not know for a day. status counts them; restore brings ' +
-    'them back, after the namenode was started with the right directory. Without an address, all live datanodes are ' +
-    'asked. The exit code is 1 if one of them does not answer.',
+    'Datanodes keep replicas of blocks that are unknown to the namenode for one day. status counts these ' +
+    'replicas. restore reinstates them; first start the namenode with the correct name directory. Without an ' +
+    'address, the command applies to all live datanodes. The exit code is 1 if a datanode does not respond.',
   arity: [1, 2],
   async run([action, address], admin, terminal, json) {
     if (action !== 'status' && action !== 'restore') throw new ArgumentError();
@@ -30,8 +30,8 @@ export const replicaTrash: Subcommand = {
 };
 
 /**
- * Asks the datanode at `address`, or else all live ones except Apache's, which have no such trash. Throws FailureError
- * when the namenode does not list the datanodes.
+ * Queries the replica trash of the datanode at `address`, or else of all live datanodes except Apache's, which have
+ * none. Throws FailureError if the namenode does not list the datanodes.
  */
 export async function askForTrash(
   admin: Admin,

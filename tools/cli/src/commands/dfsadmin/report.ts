@@ -27,7 +27,7 @@ const LISTS = [
 interface Facts {
   readonly stats: GetFsStatsResponseProto;
   readonly safeMode: boolean;
-  /** Both are undefined while a nameservice does not answer, and `problem` says which. */
+  /** Both are undefined while a nameservice does not respond, and `problem` says which. */
   readonly replicated?: GetFsReplicatedBlockStatsResponseProto;
   readonly erasureCoded?: GetFsECBlockGroupStatsResponseProto;
   readonly problem?: string;
@@ -37,12 +37,12 @@ interface Facts {
 /** The space of the filesystem and the state of its datanodes, in HDFS's format (`DFSAdmin.report`). */
 export const report: Subcommand = {
   usage: '-report [-live] [-dead] [-decommissioning] [-enteringmaintenance] [-inmaintenance] [-slownodes]',
-  help: 'Prints the space of the filesystem and the state of its datanodes, or only of the selected ones.',
+  help: 'Prints the capacity and usage of the file system, and the state of all or the selected datanodes.',
   arity: [0, LISTS.length],
   async run(args, { namenodes }, terminal, json) {
     const unknown = args.find((word) => !LISTS.some((list) => list.word === word.toLowerCase()));
     if (unknown !== undefined) {
-      throw new UsageError(`${unknown} is none of ${LISTS.map(({ word }) => word).join(', ')}`);
+      throw new UsageError(`${unknown} is not one of ${LISTS.map(({ word }) => word).join(', ')}`);
     }
     const asked = LISTS.filter(({ word }) => args.some((each) => each.toLowerCase() === word));
     const facts = await collect(namenodes, asked.length === 0 ? LISTS : asked);
@@ -73,8 +73,9 @@ async function collect(namenodes: NamenodeGroup, lists: readonly (typeof LISTS)[
 
 function futureWarning(lengthBytes: number): string {
   return (
-    `\nWARNING: datanodes have ${lengthBytes} byte(s) of blocks with generation stamps in future. Restart the namenode ` +
-    'with the right directory, or have them deleted with -safemode forceExit.\n'
+    '\n' +
+    `WARNING: datanodes have ${lengthBytes} byte(s) of blocks with generation stamps in future. Restart the ` +
+    'namenode with the correct name directory, or delete the blocks with -safemode forceExit.\n'
   );
 }
 

@@ -2,12 +2,12 @@ import { systemClock } from '@rfs/base/system';
 import { SafeModeActionProto as Action } from '@rfs/protocol/messages';
 import { ArgumentError, type Subcommand, show } from './subcommand.js';
 
-/** How often `wait` asks the namenode. HDFS waits 5 s, which is longer than most of our starts. */
+/** The polling interval of `wait`. HDFS uses 5 s, which is longer than most rfs startups. */
 const WAIT_MS = 200;
 
 const STAYS_ON =
-  'Datanodes have blocks that are newer than the namespace. Restart the namenode with the right directory, or give ' +
-  'them up with -safemode forceExit.\n';
+  'Datanodes have blocks that are newer than the namespace. Restart the namenode with the correct name ' +
+  'directory, or discard the blocks with -safemode forceExit.\n';
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   enter: Action.SAFEMODE_ENTER,
@@ -19,7 +19,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
 
 export const safemode: Subcommand = {
   usage: '-safemode enter | leave | get | wait | forceExit',
-  help: 'Switches safe mode on or off, shows its state, or waits until it is over. forceExit also gives up blocks that are newer than the namespace.',
+  help: 'Enters or leaves safe mode, shows its state, or waits until it ends. forceExit also discards blocks that are newer than the namespace.',
   arity: [1, 1],
   async run([given = ''], { namenodes }, terminal, json) {
     const word = given.toLowerCase();

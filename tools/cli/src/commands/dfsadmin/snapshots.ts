@@ -11,7 +11,7 @@ import { UsageError } from '../../options/index.js';
 import type { Admin } from './connection.js';
 import type { Subcommand } from './subcommand.js';
 
-/** All users may put their own files there (HdfsAdmin.TRASH_PERMISSION). */
+/** The mode of a trash directory, in which all users may create entries (HdfsAdmin.TRASH_PERMISSION). */
 const TRASH_MODE = 0o1777;
 
 export const allowSnapshot: Subcommand = {
@@ -30,7 +30,7 @@ export const allowSnapshot: Subcommand = {
 
 export const disallowSnapshot: Subcommand = {
   usage: '-disallowSnapshot <snapshotDir>',
-  help: 'Forbids snapshots of a directory that has none.',
+  help: 'Disallows snapshots of a directory. The directory must have no snapshots.',
   arity: [1, 1],
   async run([word = ''], admin, terminal) {
     const { path, calls } = admin.at(word);

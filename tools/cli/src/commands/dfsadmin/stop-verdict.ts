@@ -1,7 +1,7 @@
 import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { askLeader, type ExportClient } from '@rfs/client/http';
+import { type ExportClient, requestFromLeader } from '@rfs/client/http';
 
 const POLL_MS = 2000;
 
@@ -24,7 +24,10 @@ export interface StopVerdict {
   readonly unknown: readonly string[];
 }
 
-/** Asks the active namenode whether the daemons may stop. No answer is a reason against it. Throws FailureError for a refusal. */
+/**
+ * Asks the active namenode whether the daemons may stop. A missing response counts as unsafe. Throws FailureError for a
+ * refusal.
+ */
 export async function stopVerdictOf(
   web: ExportClient,
   { datanodes, namenodes, permanently }: StopRequest,
@@ -35,7 +38,7 @@ export async function stopVerdictOf(
     permanently: String(permanently),
   });
   try {
-    const { reasons, files, knownDatanodes, knownNamenodes } = (await askLeader(
+    const { reasons, files, knownDatanodes, knownNamenodes } = (await requestFromLeader(
       web,
       `/api/v1/ok-to-stop?${query}`,
     )) as Answer;

@@ -7,13 +7,13 @@ export interface Subcommand {
   readonly usage: string;
   /** The text of `-help`. */
   readonly help: string;
-  /** The fewest and the most arguments after its name. With another number, its usage is printed. */
+  /** The minimum and maximum number of arguments after the command's name. Any other number prints the usage. */
   readonly arity: readonly [min: number, max: number];
   /** Returns the exit code. Throws UsageError for wrong arguments, and FailureError for refusals of the cluster. */
   run(args: readonly string[], admin: Admin, terminal: Terminal, json: boolean): Promise<number>;
 }
 
-/** The arguments make no sense. HDFS then prints only the usage of the command. */
+/** Invalid arguments, for which HDFS prints only the usage of the command. */
 export class ArgumentError extends Error {
   override readonly name = 'ArgumentError';
 }

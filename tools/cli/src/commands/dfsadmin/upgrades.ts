@@ -10,7 +10,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
 
 export const rollingUpgrade: Subcommand = {
   usage: '-rollingUpgrade [<query|prepare|finalize>]',
-  help: 'No preparation or finalization is needed: install the newer version on one node after the other.',
+  help: 'No preparation or finalization is needed: install the newer version on one node at a time.',
   arity: [0, 1],
   async run([word = 'query'], { namenodes }, terminal, json) {
     const name = word.toUpperCase();

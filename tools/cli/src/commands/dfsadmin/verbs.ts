@@ -30,7 +30,7 @@ export interface Verb {
   readonly help: string;
   /** The exit code when the namenode refuses; 2 by default. */
   readonly refused?: number;
-  /** Further refusals that Hadoop's client shows with their own class. */
+  /** Additional refusals that Hadoop's client shows with their own class. */
   readonly unwrapped?: readonly string[];
   /** Takes its options out of `words`, and returns the work. Throws Mistake. */
   parse(words: string[]): (admin: Admin, context: CommandContext) => Promise<Output>;

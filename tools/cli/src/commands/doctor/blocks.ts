@@ -10,10 +10,13 @@ import { firstLine, withinLimit } from './probes.js';
 /** In a larger cluster, a random sample of this size is checked. */
 const SAMPLE_SIZE = 20;
 const BLOCK_BYTES = 4096;
-const NEXT = 'Check that this machine and the other datanodes can reach its data port, and read its log.';
+const NEXT = "Check that this machine and the other datanodes can reach the datanode's data port, and check its log.";
 
 export interface BlockProbeDeps {
-  /** It must not retry a block on other datanodes, because that would hide the failure. It is closed at the end. */
+  /**
+   * The client for the probes. It must not retry a block on other datanodes, which would hide the failure. It is closed
+   * at the end.
+   */
   readonly client: DfsClient;
   readonly clock: Clock;
   readonly random: Random;
@@ -66,7 +69,9 @@ async function makeDirectory({ client, clock, random }: BlockProbeDeps): Promise
       if (error.failure.code === 'SocketTimeoutException') break;
     }
   }
-  return unknown(`No block was written, because no directory can be made in /tmp, the home directory or /: ${reason}`);
+  return unknown(
+    `No block was written, because no directory can be created in /tmp, the home directory or /: ${reason}`,
+  );
 }
 
 async function checkDatanode(
@@ -89,7 +94,7 @@ async function checkPipeline(path: string, replication: number, deps: BlockProbe
   return result instanceof FailureError ? problemOf(where, result) : fine(`A block was written and read ${where}.`);
 }
 
-/** A refusal of this user says nothing about the datanodes. */
+/** The finding for a failed probe. A denial of this user's access says nothing about the datanodes. */
 function problemOf(where: string, error: FailureError): Finding {
   const text = `A block could not be written and read ${where}: ${firstLine(error)}`;
   return /^(AccessControl|SafeMode|.*Quota.*)Exception$/.test(error.failure.code) ? unknown(text) : failed(text, NEXT);
@@ -108,9 +113,11 @@ function roundTrip(
     await file.close();
     const read = Buffer.alloc(BLOCK_BYTES);
     await (await client.open(path)).read(0, read);
-    if (!read.equals(bytes)) throw new FailureError(failure('IOException', 'other bytes were read'));
+    if (!read.equals(bytes))
+      throw new FailureError(failure('IOException', 'the data read differs from the data written'));
     const { blocks } = await client.blockLocations(path, 0, BLOCK_BYTES);
-    // Undelete would retain the block, and its single replica would count against the failures that the cluster can survive.
+    // Truncate before deleting: undelete would retain the block, and its single replica would lower the cluster's
+    // reported fault tolerance.
     await client.truncate(path, 0);
     return blocks.flatMap(({ locs }) => locs.map(({ id }) => formatAddress({ host: id.ipAddr, port: id.xferPort })));
   };

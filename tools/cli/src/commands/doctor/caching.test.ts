@@ -10,5 +10,5 @@ function findingOf(bytesCached: number, bytesOverlimit: number) {
 test('a pool that lacks cached bytes gets advice about its limit, or about the memory of the datanodes', () => {
   assert.equal(findingOf(2048, 0)?.level, 'fine');
   assert.match(findingOf(1024, 1024)?.next ?? '', /-modifyPool p -limit/);
-  assert.match(findingOf(0, 0)?.next ?? '', /may lock 0 B together \(dfs.datanode.max.locked.memory\)/);
+  assert.match(findingOf(0, 0)?.next ?? '', /can lock 0 B in total \(dfs.datanode.max.locked.memory\)/);
 });

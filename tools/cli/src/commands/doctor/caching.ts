@@ -9,7 +9,10 @@ import type { Admin } from '../dfsadmin/index.js';
 const TIMEOUT_MS = 3000;
 const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';
 
-/** Asks whether what the cache directives name is cached, and closes `admin`. Without a pool there is no finding. */
+/**
+ * Checks whether the targets of the cache directives are cached, and closes `admin`. Without a pool there is no
+ * finding.
+ */
 export async function checkCaching(admin: Admin, clock: Clock): Promise<readonly Finding[]> {
   const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   try {
@@ -36,16 +39,17 @@ export function cacheFindings(pools: readonly CachePoolEntryProto[], capacityByt
   const size = (bytes: number): string => binaryPrefix(bytes, 'B', 1);
   const found = pools.flatMap(({ info: { poolName }, stats: { bytesNeeded, bytesCached, bytesOverlimit } }) => {
     if (bytesCached >= bytesNeeded) return [];
-    const text = `The cache pool ${poolName} needs ${size(bytesNeeded)}, and has ${size(bytesCached)} in memory.`;
+    const text = `The cache pool ${poolName} needs ${size(bytesNeeded)}, but only ${size(bytesCached)} is cached.`;
     if (bytesOverlimit > 0) {
       return [
         advice(text, `Remove directives, or raise its limit with rfs cacheadmin -modifyPool ${poolName} -limit.`),
       ];
     }
     const next =
-      `The datanodes may lock ${size(capacityBytes)} together (dfs.datanode.max.locked.memory). Caching takes a moment, and ` +
-      `a file has no more cached replicas than replicas. ${SEE_STATS}, and the logs of the datanodes.`;
+      `The datanodes can lock ${size(capacityBytes)} in total (dfs.datanode.max.locked.memory). Caching is ` +
+      `asynchronous, and cache replication cannot exceed a file's replication. ${SEE_STATS}, and the logs of the ` +
+      'datanodes.';
     return [advice(text, next)];
   });
-  return found.length > 0 ? found : [fine('All that the cache directives name is in memory.')];
+  return found.length > 0 ? found : [fine('All cache directives are fully cached.')];
 }

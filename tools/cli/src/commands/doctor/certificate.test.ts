@@ -41,6 +41,6 @@ test('the certificate that a daemon shows must have its name, and last a month',
     return found.map(({ level, text }) => `${level}: ${text}`).join();
   };
   for (const name of ['node1', '10.0.0.1']) assert.match(await check(name), /^fine/);
-  assert.match(await check('node2'), /^error: .* is for DNS:node1.*but not for node2/);
+  assert.match(await check('node2'), /^error: .* is valid for DNS:node1.*but not for node2/);
   assert.match(await check('node1', 80), /^advice: .* expires/);
 });

@@ -10,7 +10,8 @@ const DAY_MS = 86_400_000;
 const WARN_DAYS = 30;
 const TIMEOUT_MS = 3000;
 const CONCURRENT_CONNECTIONS = 50;
-const RENEW = 'Run "rfs cert" again with all names of that machine, or replace the keystore in its ssl-server.xml.';
+const RENEW =
+  'Run "rfs cert" again with all host names of that machine, or replace the keystore in its ssl-server.xml.';
 
 /** The HTTPS port of a daemon. `name` is the host in the URLs that clients get. */
 export interface HttpsPort extends Address {
@@ -21,14 +22,19 @@ export interface HttpsPort extends Address {
 export function checkCertificate({ files, options }: CertificateWatcher, nowMs: number): Finding[] {
   const [own, authority] = [new X509Certificate(options.cert as Buffer), new X509Certificate(options.ca as Buffer)];
   return [
-    checkExpiry(files.cert as string, own, nowMs, 'Run "rfs cert" again where the CA is, and copy the new files here.'),
-    checkExpiry(files.ca as string, authority, nowMs, 'Make a new CA and new certificates for all members.'),
+    checkExpiry(
+      files.cert as string,
+      own,
+      nowMs,
+      'Run "rfs cert" again on the machine that has the CA, and copy the new files here.',
+    ),
+    checkExpiry(files.ca as string, authority, nowMs, 'Create a new CA and new certificates for all members.'),
   ];
 }
 
 /**
- * Checks the names and dates of the certificates that daemons show. Members accept each other under any name, so only
- * clients would notice a wrong one. Daemons that do not answer are left to the other checks.
+ * Checks the names and dates of the certificates that daemons present. Members accept each other under any name, so
+ * only clients would notice a wrong one. Daemons that do not respond are left to the other checks.
  */
 export async function checkShownCertificates(ports: readonly HttpsPort[], nowMs: number): Promise<Finding[]> {
   const found: Finding[] = [];
@@ -41,7 +47,9 @@ export async function checkShownCertificates(ports: readonly HttpsPort[], nowMs:
   }
   const problems = found.filter(({ level }) => level !== 'fine');
   if (problems.length > 0 || found.length === 0) return problems;
-  return [fine(`The certificates of ${found.length} HTTPS ports have the right names, and are valid for a month.`)];
+  return [
+    fine(`The certificates of ${found.length} HTTPS ports match their host names and are valid for at least a month.`),
+  ];
 }
 
 function checkShown({ name, ...address }: HttpsPort, certificate: X509Certificate, nowMs: number): Finding {
@@ -49,10 +57,10 @@ function checkShown({ name, ...address }: HttpsPort, certificate: X509Certificat
   const match = isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name);
   if (match !== undefined) return checkExpiry(what, certificate, nowMs, RENEW);
   const names = certificate.subjectAltName ?? certificate.subject.replaceAll('\n', ', ');
-  return failed(`${what} is for ${names}, but not for ${name}. HTTPS clients refuse it.`, RENEW);
+  return failed(`${what} is valid for ${names}, but not for ${name}. HTTPS clients will reject it.`, RENEW);
 }
 
-/** Nothing is sent on this connection, so the other side need not be trusted. */
+/** Fetches the certificate that a port presents. Nothing is sent on the connection, so the peer need not be trusted. */
 async function certificateAt({ host, port }: Address): Promise<X509Certificate | undefined> {
   const socket = connectTls({ host, port }, { rejectUnauthorized: false });
   return once(socket, 'secureConnect', { signal: AbortSignal.timeout(TIMEOUT_MS) })
@@ -65,8 +73,8 @@ async function certificateAt({ host, port }: Address): Promise<X509Certificate |
 
 function checkExpiry(file: string, { validFrom, validTo }: X509Certificate, nowMs: number, next: string): Finding {
   if (Date.parse(validFrom) > nowMs)
-    return failed(`${file} is valid only from ${validFrom}.`, "Check this machine's clock.");
+    return failed(`${file} is not valid before ${validFrom}.`, "Check this machine's clock.");
   const days = Math.floor((Date.parse(validTo) - nowMs) / DAY_MS);
-  if (days < 0) return failed(`${file} has expired on ${validTo}.`, next);
+  if (days < 0) return failed(`${file} expired on ${validTo}.`, next);
   return days < WARN_DAYS ? advice(`${file} expires on ${validTo}.`, next) : fine(`${file} is valid for ${days} days.`);
 }

@@ -6,33 +6,36 @@ import { advice, type Finding, failed, fine, unknown } from '../../contract/inde
 import type { ClientConfig } from '../../hadoop/index.js';
 import { firstLine, withinLimit } from './probes.js';
 
-/** On a local network, a change takes a few milliseconds. The first call also connects and logs in. */
+/**
+ * The latency from which a change counts as slow. On a local network a change takes a few ms, but the first call also
+ * connects and logs in.
+ */
 const SLOW_MS = 250;
 
 /**
- * Sends a change through each namenode. It is `mkdirs /`, which any user may make, goes through the Raft log, and has no effect.
- * @param namenodes the RPC addresses of those that answer
+ * Sends a change through each namenode. It is `mkdirs /`, which any user may make, goes through the Raft log, and has
+ * no effect.
+ * @param namenodes the RPC addresses of those that respond
  */
 export function checkChanges(namenodes: readonly Address[], login: ClientConfig, clock: Clock): Promise<Finding[]> {
   return Promise.all(namenodes.map((address) => checkChange(address, login, clock)));
 }
 
 async function checkChange(address: Address, login: ClientConfig, clock: Clock): Promise<Finding> {
-  const subject = `A change through the namenode at ${formatAddress(address)}`;
+  const subject = `A write through the namenode at ${formatAddress(address)}`;
   const client = openClient(login, { namenodes: [address], clock });
   const change = async (): Promise<number> => {
     const startMs = clock.monotonicMs();
     await client.mkdirs('/');
     return Math.round(clock.monotonicMs() - startMs);
   };
-  const next =
-    'Its log says why it cannot reach the active namenode. Check the network and the firewalls between the two.';
+  const next = "Check that namenode's log, and the network and firewalls between it and the active namenode.";
   try {
     const ms = Math.min(await withinLimit(change(), clock), await withinLimit(change(), clock));
     if (ms < SLOW_MS) return fine(`${subject} took ${ms} ms.`);
     return advice(
       `${subject} took ${ms} ms.`,
-      'Check its round-trip time to this machine and to the active namenode, and their disks.',
+      'Check the round-trip time from that namenode to this machine and to the active namenode, and the disks of both namenodes.',
     );
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;

@@ -10,13 +10,19 @@ import type { HttpsPort } from './certificate.js';
 import { REMEDIES } from './remedies.js';
 
 const TIMEOUT_MS = 3000;
-/** Larger differences confuse people who compare logs, and jobs that compare modification times. */
+/**
+ * The clock skew that is reported. Larger skews confuse people who compare logs, and jobs that compare modification
+ * times.
+ */
 const FAR_APART_MS = 1000;
 
-/** The kinds of sentences with which a namenode cannot say that all data is there. Exit code 0 would say so. */
+/**
+ * The kinds of status messages that mean the namenode cannot confirm that all data is available. They rule out exit
+ * code 0.
+ */
 const STATE_UNKNOWN = ['starting', 'blocks-unchecked', 'blocks-stale'];
 
-const NO_LEADER = unknown('Changes, blocks and the other checks that need an active namenode were not tried.');
+const NO_LEADER = unknown('The checks that need an active namenode, such as writes and block I/O, were skipped.');
 
 /** The parts of `GET /api/v1/overview` that are read here. */
 export interface Overview {
@@ -62,13 +68,13 @@ export interface ListedDatanode {
 
 /**
  * Asks each namenode for the state of the cluster, and compares its clock with the one of this machine.
- * @param askLeader the checks that need a leader; called only when there is one
+ * @param requestFromLeader the checks that need a leader; called only when there is one
  */
 export async function checkCluster(
   authority: string,
   client: HttpClient,
   clock: Clock,
-  askLeader: (isInSafeMode: boolean) => Promise<readonly Finding[]>,
+  requestFromLeader: (isInSafeMode: boolean) => Promise<readonly Finding[]>,
 ): Promise<readonly Finding[]> {
   const found: Finding[] = [];
   let overview: Overview | undefined;
@@ -109,11 +115,11 @@ export async function checkCluster(
     ...policiesOf(overview),
     ...retentionOf(overview),
     ...differentStores(answers),
-    ...(overview.leader === null ? [NO_LEADER] : await askLeader(Boolean(overview.safeMode))),
+    ...(overview.leader === null ? [NO_LEADER] : await requestFromLeader(Boolean(overview.safeMode))),
   ];
 }
 
-/** The HTTPS ports of the namenodes, and of the live datanodes if a namenode tells them. */
+/** The HTTPS ports of the namenodes, and of the live datanodes if a namenode lists them. */
 export async function httpsPortsOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
   if (client.scheme !== 'https') return [];
   const namenodes = everyHttpAddress(authority, client.options.config);
@@ -123,7 +129,7 @@ export async function httpsPortsOf(authority: string, client: HttpClient): Promi
   ];
 }
 
-/** All datanodes; none if no namenode tells them. */
+/** All datanodes; empty if no namenode lists them. */
 export async function datanodesOf(authority: string, client: HttpClient): Promise<readonly ListedDatanode[]> {
   const namenodes = everyHttpAddress(authority, client.options.config);
   const answers = await Promise.all(
@@ -132,49 +138,50 @@ export async function datanodesOf(authority: string, client: HttpClient): Promis
   return answers.find((answer) => typeof answer !== 'string')?.datanodes ?? [];
 }
 
-/** The web ports of the live datanodes; none if no namenode tells them. */
+/** The web ports of the live datanodes; empty if no namenode lists them. */
 export async function liveDatanodesOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
   return (await datanodesOf(authority, client)).flatMap(({ state, url, hostName }) => {
     const { host, port } = parseAuthority(new URL(url).host) ?? {};
     if (state !== 'live' || host === undefined || port === undefined) return [];
-    // On one machine, WebHDFS redirects to the address.
+    // On a single machine, WebHDFS redirects to the IP address instead of the host name.
     return [{ host, port, name: isLoopback(host) && hostName !== 'localhost' ? host : hostName }];
   });
 }
 
 /**
- * @param name the origin of a namenode in the settings that does not answer
- * @param members the namenodes that the cluster has; undefined when none answers, and empty when that one has joined no group
+ * @param name the origin of a namenode in the settings that does not respond
+ * @param members the namenodes that the cluster has; undefined when none responds, and empty when the responding one
+ * has joined no group
  */
 export function unreachableFinding(name: string, reason: string, members: Overview['namenodes'] | undefined): Finding {
   if (members === undefined || members.length === 0 || members.some(({ url }) => url === name)) {
-    return failed(`The namenode at ${name} does not answer: ${reason}.`, 'Start it there, or look at its log.');
+    return failed(`The namenode at ${name} does not respond: ${reason}.`, 'Start the namenode, or check its log.');
   }
   const known = members.map((member) => `${member.name} at ${member.rpc}`).join(', ');
   return failed(
-    `The settings name a namenode at ${name}, but the cluster has none there.`,
-    `It has ${known}. Correct the addresses in hdfs-site.xml, here and on the other machines. But if a new namenode is ` +
-      'to join there, start it; its log says why it is not accepted.',
+    `The configuration lists a namenode at ${name}, but the cluster has no member at that address.`,
+    `The cluster has ${known}. Correct the addresses in hdfs-site.xml on all machines. If a new namenode should ` +
+      'join at that address, start it; its log shows why it is rejected.',
   );
 }
 
 /**
- * @param aheadMs how much later it is there than here
- * @param uncertaintyMs how wrong this may be, because the answer took some time
+ * @param aheadMs how far the remote clock is ahead of the local clock
+ * @param uncertaintyMs the possible error of `aheadMs`, due to the response time
  */
 export function clockOf(name: string, aheadMs: number, uncertaintyMs: number): Finding {
   const apart = Math.abs(aheadMs);
   if (apart < FAR_APART_MS + uncertaintyMs)
-    return fine(`The namenode at ${name} answers, and its clock agrees with this machine's.`);
+    return fine(`The namenode at ${name} responds, and its clock agrees with this machine's.`);
   const text = `The clock of ${name} is ${(apart / 1000).toFixed(1)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} this machine's.`;
   return advice(text, 'Run an NTP client such as chrony on both machines.');
 }
 
-/** What the namenode itself says about the cluster. */
+/** The findings for the namenode's own status messages. */
 export function sentencesOf({ state: { sentences } }: Overview): readonly Finding[] {
   return sentences.map(({ kind, level, text, sinceMs, advice: step }) => {
     const said = sinceMs === null ? text : text.replace('{since}', new Date(sinceMs).toLocaleString('sv'));
-    // Blocks that wait while nothing is being copied may wait for ever.
+    // Blocks that are queued while no replication is running may never be repaired.
     if (level === 'ok' || (level === 'healing' && kind !== 'waiting')) return fine(said);
     const next = step
       ? [step.text, ...step.commands].join('\n  ')
@@ -203,17 +210,19 @@ function retentionOf({ deleted }: Overview): readonly Finding[] {
     return [advice(text, 'Free space, add datanodes, or lower rfs.delete.retention.min-free.')];
   }
   const state =
-    deleted.retentionMs === 0 ? 'Undelete is off now' : `Files can be undeleted for ${ageText(deleted.retentionMs)}`;
+    deleted.retentionMs === 0
+      ? 'Undelete is currently disabled'
+      : `Files can be undeleted for ${ageText(deleted.retentionMs)}`;
   return [fine(`${state}. Deleted files take ${sizeText(deleted.spaceBytes)}.`)];
 }
 
-/** A store that is not available has a sentence of the namenode. */
+/** The finding about the remote store. An unavailable store is already covered by a status message of the namenode. */
 function storeOf({ store }: Overview): readonly Finding[] {
   if (!store?.available) return [];
   const { url, checkpointLag, cacheHitPercent, readMs } = store;
   return [
     fine(
-      `The store ${url} answers in ${readMs} ms and is ${checkpointLag} changes behind. The cache serves ${cacheHitPercent}% of the reads.`,
+      `The store ${url} responds in ${readMs} ms and is ${checkpointLag} changes behind. The cache hit rate is ${cacheHitPercent}%.`,
     ),
   ];
 }
@@ -224,20 +233,23 @@ export function experimentalStoreOf({ store }: Pick<Overview, 'store'>): readonl
   return [advice(`${warning}.`, 'Take backups with rfs backup. They can be restored into any store.')];
 }
 
-/** Policies that are missing or old have a sentence of the namenode. */
+/**
+ * The findings about the access policies. Missing or outdated policies are already covered by a status message of the
+ * namenode.
+ */
 function policiesOf({ policies, state }: Overview): readonly Finding[] {
   if (!policies || state.sentences.some(({ kind }) => ['policies-old', 'policies-unmanaged'].includes(kind))) return [];
   const { count, version, ageMs } = policies;
   return [
     fine(
-      `Version ${version} of the access policies is in force (${count}), confirmed ${Math.floor(ageMs / 1000)} s ago.`,
+      `Version ${version} of the access policies is in effect (${count}), confirmed ${Math.floor(ageMs / 1000)} s ago.`,
     ),
   ];
 }
 
 /**
- * A backup that fails or is overdue has a sentence of the namenode. Without a leader there is no finding, because the
- * namenode that has answered may never have led, and knows only its own directory.
+ * The namenode's status already reports a backup that fails or is overdue. Without a leader there is no finding,
+ * because the responding namenode may never have been the leader, and knows only its own directory.
  */
 export function backupsOf({
   backups,
@@ -246,26 +258,32 @@ export function backupsOf({
 }: Pick<Overview, 'backups' | 'leader' | 'state'>): readonly Finding[] {
   if (!backups || leader === null || state.sentences.some(({ kind }) => kind === 'backup-late')) return [];
   const { directory, ageMs } = backups;
-  if (ageMs === null) return [advice(`${directory} has no backup yet.`, 'The leader takes one when safe mode is off.')];
+  if (ageMs === null)
+    return [advice(`${directory} has no backup yet.`, 'The leader takes a backup when safe mode is off.')];
   return [fine(`The last good backup in ${directory} is ${Math.floor(ageMs / 60_000)} min old.`)];
 }
 
-/** Nothing else shows that: such a group works until one of its namenodes is far behind. */
+/**
+ * Reports namenodes of one group that use different stores. Nothing else reveals that: such a group works until one of
+ * its namenodes is far behind.
+ */
 export function differentStores(answers: readonly { name: string; answer: Overview | string }[]): readonly Finding[] {
   const stores = answers.flatMap(({ name, answer }) =>
     typeof answer === 'string' ? [] : [{ name, url: answer.store?.url ?? 'its own directory' }],
   );
   if (stores.every(({ url }) => url === stores[0]?.url)) return [];
   const list = stores.map(({ name, url }) => `${name} uses ${url}`).join(', ');
-  return [advice(`The namenodes do not name the same store: ${list}.`, 'Give all of them the same rfs.store.')];
+  return [
+    advice(`The namenodes are configured with different stores: ${list}.`, 'Set the same rfs.store on all namenodes.'),
+  ];
 }
 
-/** The reason as a text when there is no answer. */
+/** Sends a request. Returns the reason as a string if there is no response. */
 async function ask<Answer>(client: HttpClient, url: URL): Promise<Answer | string> {
   try {
     const response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (response.ok) return (await response.json()) as Answer;
-    return refusalIn(await response.text(), `${url.host} answers ${response.status}`).message;
+    return refusalIn(await response.text(), `${url.host} responded with status ${response.status}`).message;
   } catch (error) {
     return reasonOf(error as Error);
   }

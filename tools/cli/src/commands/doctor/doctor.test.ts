@@ -52,7 +52,7 @@ test('names must resolve quickly, to addresses on which other machines reach the
   assert.deepEqual(levels(found), ['fine', 'error', 'advice', 'advice', 'error']);
   assert.match(found[1]?.next ?? '', /Remove nn2 from the line with 127.0.1.1/);
   assert.match(found[2]?.text ?? '', /in 5000 ms/);
-  assert.match(found[3]?.text ?? '', /does not answer at \[fd00::4\]:8020: ECONNREFUSED/);
+  assert.match(found[3]?.text ?? '', /does not respond at \[fd00::4\]:8020: ECONNREFUSED/);
 });
 
 test('a low limit of open files is named with the way to raise it', () => {
@@ -67,7 +67,7 @@ test('a low limit of open files is named with the way to raise it', () => {
 test('directories that are not on this machine are left out', async () => {
   const properties = { 'dfs.namenode.name.dir': '/none/name', 'dfs.datanode.data.dir': '/none/data' };
   const found = await checkMachine(loadConfig(DIRECTORIES, { properties }), systemClock);
-  assert.match(found.at(-1)?.text ?? '', /^The settings name no directory of a daemon on /);
+  assert.match(found.at(-1)?.text ?? '', /^No daemon directory is configured on /);
 });
 
 test('a name directory that is set for one namenode is checked too', async () => {
@@ -115,12 +115,12 @@ test('a namenode without the store of the others is named', () => {
 
 test('a namenode that has moved is not taken for one that must be started', () => {
   const members = [{ name: 'nn1', rpc: 'node5:8020', url: 'http://node5:9870' }];
-  assert.match(unreachableFinding('http://node5:9870', 'timeout', members).text, /does not answer: timeout/);
-  assert.match(unreachableFinding('http://node3:9870', 'timeout', undefined).text, /does not answer: timeout/);
-  assert.match(unreachableFinding('http://node3:9870', 'timeout', []).text, /does not answer: timeout/);
+  assert.match(unreachableFinding('http://node5:9870', 'timeout', members).text, /does not respond: timeout/);
+  assert.match(unreachableFinding('http://node3:9870', 'timeout', undefined).text, /does not respond: timeout/);
+  assert.match(unreachableFinding('http://node3:9870', 'timeout', []).text, /does not respond: timeout/);
   assert.match(
     unreachableFinding('http://node3:9870', 'timeout', members).next ?? '',
-    /^It has nn1 at node5:8020\. Correct .* start it/,
+    /^The cluster has nn1 at node5:8020\. Correct .* start it/,
   );
 });
 
@@ -128,7 +128,7 @@ test('wrong settings are all named, and nothing else is tried', async () => {
   const { code, out } = await run('-D', 'dfs.blocksize=7');
   assert.equal(code, 1);
   assert.match(out, /^ERROR {4}dfs.blocksize, dfs.bytes-per-checksum = "7, 512"/);
-  assert.doesNotMatch(out, /namenode .* does not answer/);
+  assert.doesNotMatch(out, /namenode .* does not respond/);
 });
 
 test('who has named no configuration is told how to do it', () => {
@@ -155,7 +155,7 @@ test('each namenode of a nameservice needs an address, and fs.defaultFS should n
   assert.match(bad.out, /^ERROR {4}dfs.namenode.rpc-address.ns.nn2 = "nn2:99999"/);
 });
 
-test('a misspelt setting and a namenode that does not answer are errors', async () => {
+test('a misspelt setting and a namenode that does not respond are errors', async () => {
   const { code, out } = await run(
     '-D',
     'dfs.replicaton=2',
@@ -169,10 +169,10 @@ test('a misspelt setting and a namenode that does not answer are errors', async 
   assert.equal(code, 1);
   assert.deepEqual(found[0], {
     level: 'error',
-    text: 'dfs.replicaton is unknown, so it does nothing.',
+    text: 'dfs.replicaton is unknown and has no effect.',
     next: 'Did you mean dfs.replication?',
   });
-  assert.match(found.at(-1)?.text ?? '', /The namenode at http:.* does not answer/);
+  assert.match(found.at(-1)?.text ?? '', /The namenode at http:.* does not respond/);
 });
 
 test('the replica trash is called empty only when all datanodes say so', () => {
@@ -191,7 +191,7 @@ test('a policy that needs more datanodes than there are gets advice, unless nobo
   assert.match(found[1]!.text, /9 DataNodes are required/);
 });
 
-test('mixed releases are named, and a member that does not answer has none', () => {
+test('mixed releases are named, and a member that does not respond has none', () => {
   const members = [
     { name: 'nn1', release: '1.0.0' },
     { name: 'nn2', release: undefined },

@@ -36,13 +36,14 @@ export async function checkErasureCoding(admin: Admin, config: Config, clock: Cl
   }
 }
 
-/** What the namenode's answer about one policy means. */
+/** The finding for the namenode's response about one policy. */
 export function policyFinding(name: string, answer: ECTopologyVerifierResultProto, mayBeUnused: boolean): Finding {
   if (answer.isSupported) return fine(`There are enough datanodes and racks for ${name}.`);
   if (mayBeUnused) return fine(`Before you use the default policy: ${answer.resultMessage}`);
   return advice(
     answer.resultMessage,
-    'With too few datanodes, its files have less protection or cannot be written. With too few racks, they may not ' +
-      `survive the loss of one. Add some, or use another policy and run rfs ec -disablePolicy -policy ${name}.`,
+    'With too few datanodes, erasure-coded files have less redundancy or cannot be written. With too few racks, ' +
+      'they may not survive the loss of a rack. Add datanodes or racks, or use another policy and run rfs ec ' +
+      `-disablePolicy -policy ${name}.`,
   );
 }

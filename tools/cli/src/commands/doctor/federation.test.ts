@@ -9,7 +9,7 @@ function status(epoch: number, second: Partial<RfsNameserviceProto> = {}, moves:
     { ...group, name: 'ns1' },
     { ...group, name: 'ns2', ...second },
   ];
-  return { epoch, nameservices, hasPaths: true, mountPoints: [], givenUp: [], moves: moves as RfsMoveProto[] };
+  return { epoch, nameservices, hasPaths: true, mountPoints: [], abandoned: [], moves: moves as RfsMoveProto[] };
 }
 
 function said(before: ReturnType<typeof status>, now = before): string {
@@ -20,14 +20,14 @@ function said(before: ReturnType<typeof status>, now = before): string {
 
 test('a nameservice that is down or stays behind is an error', () => {
   assert.equal(said(status(0)), '');
-  assert.match(said(status(5, { problem: 'No leader' })), /^error: The directories of ns2 cannot be used. No leader$/);
+  assert.match(said(status(5, { problem: 'No leader' })), /^error: The directories of ns2 are unavailable. No leader$/);
   assert.match(said(status(5, { epoch: 4 })), /^error: .* ns2 still has the mount table of epoch 4/);
   assert.match(said(status(5, { epoch: 4 }), status(7, { epoch: 6 })), /^fine/);
 });
 
 test('a frozen path counts only if one procedure holds it at both looks', () => {
   const frozen = ['/a'];
-  assert.match(said(status(5, { frozen })), /^advice: Calls about \/a /);
+  assert.match(said(status(5, { frozen })), /^advice: Requests for \/a /);
   assert.match(said(status(5, { frozen }), status(6, { frozen })), /^fine/);
 });
 

@@ -5,7 +5,10 @@ import { advice, type Finding, failed, fine, unknown } from '../../contract/inde
 import type { Admin } from '../dfsadmin/index.js';
 
 const TIMEOUT_MS = 6000;
-/** A freeze or an old mount table is usual for a moment. The root group asks the others once a second. */
+/**
+ * The delay before the second status query. A frozen path or an outdated mount table is normal for a moment, because
+ * the root group polls the other groups once per second.
+ */
 const SECOND_LOOK_MS = 2500;
 const SEE_STATUS = 'See rfs federation status.';
 
@@ -27,13 +30,13 @@ export async function checkFederation(admin: Admin, clock: Clock): Promise<reado
   }
 }
 
-/** What two looks at a federation mean. */
+/** The findings from two successive status queries of a federation. */
 export function federationFindings(before: Status, now: Status): readonly Finding[] {
   if (now.epoch === 0) return [];
-  const found = [...nameserviceFindings(before, now), ...moveFindings(now), ...now.givenUp.map(keptBlocks)];
+  const found = [...nameserviceFindings(before, now), ...moveFindings(now), ...now.abandoned.map(keptBlocks)];
   return found.length > 0
     ? found
-    : [fine(`All ${now.nameservices.length} nameservices answer, and have the mount table.`)];
+    : [fine(`All ${now.nameservices.length} nameservices respond and have the current mount table.`)];
 }
 
 function nameserviceFindings(before: Status, { nameservices }: Status): Finding[] {
@@ -42,12 +45,13 @@ function nameserviceFindings(before: Status, { nameservices }: Status): Finding[
     if (problem !== undefined) {
       return [
         failed(
-          `The directories of ${name} cannot be used. ${problem}`,
-          `Start its namenodes (${where}), or look at their logs. If it is lost, restore it, or run: rfs federation remove ${name} --lost`,
+          `The directories of ${name} are unavailable. ${problem}`,
+          `Start the namenodes of the nameservice (${where}), or check their logs. If the nameservice is lost, restore ` +
+            `it, or run: rfs federation remove ${name} --lost`,
         ),
       ];
     }
-    const next = `Look at the log of its leader (one of ${where}), and of the root group's.`;
+    const next = `Check the logs of the nameservice's leader (one of ${where}) and of the root group's leader.`;
     if (epoch < before.epoch) {
       return [
         failed(
@@ -61,8 +65,8 @@ function nameserviceFindings(before: Status, { nameservices }: Status): Finding[
       .filter((path) => earlier?.epoch === epoch && earlier.frozen.includes(path))
       .map((path) =>
         advice(
-          `Calls about ${path} have waited for seconds, for a move or a rename in ${name}.`,
-          `A large rename takes that long. If it stays so: ${next}`,
+          `Requests for ${path} have been blocked for seconds by a move or a rename in ${name}.`,
+          `This is normal for a large rename. If it persists: ${next}`,
         ),
       );
   });
@@ -70,8 +74,8 @@ function nameserviceFindings(before: Status, { nameservices }: Status): Finding[
 
 function keptBlocks(name: string): Finding {
   return advice(
-    `${name} was given up. Its blocks still use space, and no replica of an unknown block is deleted.`,
-    `If no backup shall bring its files back: rfs federation remove ${name} --lost --delete-blocks --yes`,
+    `${name} was removed as lost. Its blocks still use space, and replicas of unknown blocks are not deleted.`,
+    `If you will not restore its files from a backup, run: rfs federation remove ${name} --lost --delete-blocks --yes`,
   );
 }
 
@@ -86,13 +90,13 @@ function moveFindings({ moves }: Status): Finding[] {
       ? [
           advice(
             `Move ${id} of ${path} has failed: ${problem}`,
-            'Nothing is lost. Remove the cause, and ask for the move again.',
+            'No data is lost. Fix the cause, and request the move again.',
           ),
         ]
       : [
           advice(
-            `Move ${id} of ${path} waits: ${problem}`,
-            `It goes on by itself, or ends with: rfs federation cancel ${id}`,
+            `Move ${id} of ${path} is waiting: ${problem}`,
+            `The move resumes automatically. To cancel it, run: rfs federation cancel ${id}`,
           ),
         ];
   });

@@ -32,10 +32,10 @@ import { checkWorkers } from './workers.js';
 
 const USAGE = `Usage: rfs doctor [--conf DIRECTORY] [--json]
 
-Checks the settings, this machine (names, disks, limits), and the cluster if it runs. Each problem comes with
-what to do about it. It sends a change through each namenode, and writes and reads a block on up to 20 datanodes,
-in a temporary directory. A check that cannot be made is shown as unknown.
-The exit code is 1 if something needs attention now, or if it is not known whether all data is there.
+Checks the configuration, this machine (host names, disks, limits) and, if it is running, the cluster. Each problem is
+reported with a remedy. The command sends a write through each namenode, and writes and reads a block on up to 20
+datanodes, in a temporary directory. A check that cannot run is reported as unknown.
+The exit code is 1 if a problem needs immediate attention, or if the availability of the data cannot be determined.
 `;
 
 const MARKS = { fine: 'ok     ', unknown: 'unknown', advice: 'advice ', error: 'ERROR  ' };
@@ -51,7 +51,7 @@ export const doctor: Command = {
         terminal.out(USAGE);
         return 0;
       }
-      if (parsed.length > 0) throw new UsageError(`${parsed[0]} is not expected; see rfs doctor --help`);
+      if (parsed.length > 0) throw new UsageError(`unexpected argument ${parsed[0]}; see rfs doctor --help`);
       const isJson = generic.json || args.includes('--json');
       const all: Finding[] = [];
       const report = (found: readonly Finding[]): void => {
@@ -82,9 +82,9 @@ export const doctor: Command = {
             ...(await checkBlocks(datanodes, { client: writer, clock: systemClock, random: systemRandom() })),
           ];
         };
-        const askLeader = async (isInSafeMode: boolean) => [
+        const requestFromLeader = async (isInSafeMode: boolean) => [
           ...(isInSafeMode
-            ? [unknown('No change was sent and no block was written, because of safe mode.')]
+            ? [unknown('The write and block checks were skipped because of safe mode.')]
             : await checkWrites()),
           ...(await checkReleases(new Admin(generic, context), groupAt, systemClock)),
           ...(await checkFederation(new Admin(generic, context), systemClock)),
@@ -106,7 +106,7 @@ export const doctor: Command = {
           nameservices.map((each) => each.map(formatAddress)),
         );
         report(groups.found);
-        report(await checkCluster(authority, http, systemClock, askLeader));
+        report(await checkCluster(authority, http, systemClock, requestFromLeader));
         report(await checkS3(config, http, systemClock.nowMs()));
         report(await checkShownCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));
       }

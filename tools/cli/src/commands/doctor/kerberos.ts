@@ -29,16 +29,16 @@ export async function checkKerberos(client: ClientConfig, namenodes: readonly Ad
   if (credentials.certificate === undefined && credentials.tokens.length === 0) {
     const login = credentials.kerberos();
     if (isFailure(login)) return [...found, findingOf(login.message)];
-    found.push(fine(`There is a Kerberos ticket of ${login?.principal}.`));
+    found.push(fine(`Found a Kerberos ticket for ${login?.principal}.`));
   }
   const logins = await Promise.all(namenodes.map((address) => checkLogin(client, address)));
   return [...found, ...logins.flat()];
 }
 
 /**
- * Logs in with a daemon's keytab and shows the ticket to the same keytab. That fails with old keys, and when the clock
- * of this machine is too far from the KDC's. A keytab that this user cannot read belongs to somebody else.
- * @param hosts the names that `_HOST` may stand for here
+ * Logs in with a daemon's keytab and verifies the ticket against the same keytab. That fails with outdated keys, or if
+ * this machine's clock is too far from the KDC's. A keytab that this user cannot read belongs to another user.
+ * @param hosts the names that `_HOST` may stand for on this machine
  */
 async function checkKeytab(config: Config, kind: DaemonKind, hosts: readonly string[]): Promise<Finding[]> {
   const path = config.get(kind === 'namenode' ? options.namenodeKeytab : options.datanodeKeytab);
@@ -49,9 +49,7 @@ async function checkKeytab(config: Config, kind: DaemonKind, hosts: readonly str
       const { principal } = daemonKeytab(config, kind, host);
       const problem = await loginToItself(principal, path);
       if (problem !== undefined) return [findingOf(`The ${kind}'s keytab ${path} does not work. ${problem.message}`)];
-      return [
-        fine(`The KDC accepts the ${kind}'s key of ${principal}, and its clock is near enough to this machine's.`),
-      ];
+      return [fine(`The KDC accepts the ${kind}'s key for ${principal}, and the clock skew is within the limit.`)];
     } catch (error) {
       if (!(error instanceof StartRefused)) throw error;
       refusal ||= error.message;
@@ -85,7 +83,7 @@ async function checkLogin({ user, credentials }: ClientConfig, address: Address)
   client.close();
   const name = formatAddress(address);
   if (!isFailure(answer)) return [fine(`The namenode at ${name} accepts the login of ${user}.`)];
-  // The check of the cluster reports a namenode that does not answer.
+  // The check of the cluster reports a namenode that does not respond.
   return answer.code === 'ConnectException' ? [] : [findingOf(`The login at ${name} fails. ${answer.message}`)];
 }
 

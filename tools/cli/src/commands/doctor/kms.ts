@@ -10,7 +10,7 @@ import type { Admin } from '../dfsadmin/index.js';
 const TIMEOUT_MS = 5000;
 const PATH = clientOptions.keyProviderPath.key;
 
-/** Checks that the KMS answers, and that it has the key of each encryption zone. It closes `admin`. */
+/** Checks that the KMS responds, and that it has the key of each encryption zone. It closes `admin`. */
 export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock): Promise<Finding[]> {
   let kms: KmsClient | undefined;
   const zones: EncryptionZoneProto[] = [];
@@ -24,7 +24,7 @@ export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock)
       more = page.hasMore && page.zones.length > 0;
     }
   } catch (error) {
-    // The check of the cluster tells about namenodes that do not answer. Only superusers may list zones.
+    // The cluster check reports namenodes that do not respond. Only superusers may list zones.
     if (!(error instanceof FailureError)) throw error;
   } finally {
     timer.cancel();
@@ -43,8 +43,13 @@ export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock)
     if (!(error instanceof FailureError)) throw error;
     const { code, message } = error.failure;
     if (code === 'AuthorizationException')
-      return [unknown(`The keys of the KMS were not checked: ${message}`, 'Ask as a user who may list them.')];
-    const next = `Files in encryption zones cannot be read without it. Start it ("rfs kms"), or correct ${PATH}.`;
+      return [
+        unknown(
+          `The keys of the KMS were not checked: ${message}`,
+          'Run this command as a user who can list the keys.',
+        ),
+      ];
+    const next = `Files in encryption zones cannot be read without the KMS. Start it ("rfs kms"), or correct ${PATH}.`;
     return [failed(`The KMS ${uri} cannot be used: ${message}`, next)];
   } finally {
     timer.cancel();
@@ -54,11 +59,11 @@ export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock)
 function findingsOf(uri: string, keys: ReadonlySet<string>, zones: readonly EncryptionZoneProto[]): Finding[] {
   const lost = zones.filter(({ keyName }) => !keys.has(keyName));
   return [
-    fine(`The KMS ${uri} answers. Keys: ${keys.size}.`),
+    fine(`The KMS ${uri} responds. Keys: ${keys.size}.`),
     ...lost.map(({ path, keyName }) =>
       failed(
         `The KMS does not have the key ${keyName} of the encryption zone ${path}.`,
-        "Its files cannot be read. Restore the KMS's keys from a backup, or delete the zone.",
+        "The files in the zone cannot be read. Restore the KMS's keys from a backup, or delete the zone.",
       ),
     ),
   ];

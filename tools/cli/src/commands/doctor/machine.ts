@@ -30,7 +30,7 @@ export const DIRECTORIES = {
   editsDirs: namenodeOptions.editsDirs,
 };
 
-/** The limit of open files, and the disks of the daemons' directories that exist here. */
+/** Checks the limit of open files, and the disks of the daemons' directories that exist on this machine. */
 export async function checkMachine(config: Config, clock: Clock): Promise<readonly Finding[]> {
   const limits = await readFile('/proc/self/limits', 'utf8').catch(() => '');
   const found = [...openFiles(limits)];
@@ -40,7 +40,7 @@ export async function checkMachine(config: Config, clock: Clock): Promise<readon
     pushAll(found, [...(await directory(path, MORE_FOR_NAMES)), ...(await syncs(path, clock))]);
   for (const { path } of config.get(DIRECTORIES.dataDirs)) pushAll(found, await directory(path, MORE_FOR_BLOCKS));
   if (found.length === count) {
-    found.push(fine(`The settings name no directory of a daemon on ${hostname()}, so no disk was checked.`));
+    found.push(fine(`No daemon directory is configured on ${hostname()}, so no disk was checked.`));
   }
   return [...found, ...(await shortCircuit(config))];
 }
@@ -66,8 +66,8 @@ async function shortCircuit(config: Config): Promise<readonly Finding[]> {
   const isOn = config.get(DIRECTORIES.shortCircuitReads);
   if (path === '') {
     if (!isOn) return [];
-    const text = `dfs.client.read.shortcircuit is true, but ${key} is not set. Hadoop's clients cannot start so.`;
-    return [failed(text, `Give ${key} the same value for datanodes and clients, such as /var/lib/rfs/dn_socket.`)];
+    const text = `dfs.client.read.shortcircuit is true, but ${key} is not set. Hadoop's clients fail to start with this configuration.`;
+    return [failed(text, `Set ${key} to the same value for datanodes and clients, such as /var/lib/rfs/dn_socket.`)];
   }
   if (!isOn && !config.get(DIRECTORIES.domainSocketTraffic)) {
     return [
@@ -75,11 +75,16 @@ async function shortCircuit(config: Config): Promise<readonly Finding[]> {
     ];
   }
   if (!(await exists(dirname(path)))) {
-    const text = `The directory of ${key} does not exist here, so this machine has no short-circuit reads.`;
-    return [advice(text, `If a datanode is to run here, create ${dirname(path)} for its user, with mode 755.`)];
+    const text = `The directory of ${key} does not exist, so short-circuit reads are unavailable on this machine.`;
+    return [
+      advice(
+        text,
+        `If a datanode will run on this machine, create ${dirname(path)}, owned by the datanode's user, with mode 755.`,
+      ),
+    ];
   }
   const problem = await socketPathProblem(path, undefined);
-  if (problem === undefined) return [fine(`${path} is a safe place for the socket of short-circuit reads.`)];
+  if (problem === undefined) return [fine(`${path} is a secure path for the short-circuit read socket.`)];
   return [failed(`A datanode refuses to start with ${key} ${path}.`, `The cause: ${problem}.`)];
 }
 
@@ -87,12 +92,12 @@ async function shortCircuit(config: Config): Promise<readonly Finding[]> {
 export function openFiles(limits: string): readonly Finding[] {
   const limit = /^Max open files +(\d+|unlimited)/m.exec(limits)?.[1];
   if (limit === undefined) return [];
-  if (limit === 'unlimited' || Number(limit) >= ENOUGH_FILES) return [fine(`Processes may open ${limit} files.`)];
-  const next = `Set LimitNOFILE=${ENOUGH_FILES} in the systemd unit, or ulimit -n ${ENOUGH_FILES} before the start.`;
-  return [advice(`Processes started from here may open only ${limit} files. A busy daemon needs more.`, next)];
+  if (limit === 'unlimited' || Number(limit) >= ENOUGH_FILES) return [fine(`The open file limit is ${limit}.`)];
+  const next = `Set LimitNOFILE=${ENOUGH_FILES} in the systemd unit, or ulimit -n ${ENOUGH_FILES} before starting the daemon.`;
+  return [advice(`The open file limit of this shell is only ${limit}. A busy daemon needs more.`, next)];
 }
 
-/** Without a setting, a daemon stores its data where many systems delete everything when they start. */
+/** Without a setting, a daemon stores its data in a temporary directory, which many systems clear at boot. */
 async function temporary(
   config: Config,
   option: (typeof DIRECTORIES)['nameDirs' | 'dataDirs'],
@@ -101,7 +106,10 @@ async function temporary(
   if (config.sourceOf(option) !== 'default' || first === undefined || !(await exists(first.path))) return [];
   const text = `${option.key} is not set, so a daemon has stored its data in ${first.path}.`;
   return [
-    failed(text, 'The system may delete it at its next start. Set a directory that stays, and move the data there.'),
+    failed(
+      text,
+      'The operating system may delete this directory on reboot. Configure a persistent directory, and move the data there.',
+    ),
   ];
 }
 
@@ -109,7 +117,7 @@ async function exists(path: string): Promise<boolean> {
   return (await stat(path).catch(() => undefined)) !== undefined;
 }
 
-/** @param more how to get free space */
+/** @param more advice on how to free space */
 async function directory(path: string, more: string): Promise<readonly Finding[]> {
   if (!(await exists(path))) return [];
   const { blocks, bfree, bavail } = await statfs(path);
@@ -142,11 +150,15 @@ async function syncs(path: string, clock: Clock): Promise<readonly Finding[]> {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const next =
-      code === 'EACCES' ? 'Run this command as the user of the namenode.' : 'Correct this, and run rfs doctor again.';
+      code === 'EACCES'
+        ? 'Run this command as the user that runs the namenode.'
+        : 'Correct this, and run rfs doctor again.';
     return [advice(`The disk of ${path} was not measured: ${message}.`, next)];
   }
   const ms = (times.sort((a, b) => a - b)[SYNCS >> 1] as number).toFixed(1);
-  const text = `The disk of ${path} needs ${ms} ms to sync a small write.`;
+  const text = `The disk of ${path} takes ${ms} ms to sync a small write.`;
   if (Number(ms) < SLOW_SYNC_MS) return [fine(text)];
-  return [advice(`${text} Each change waits for this.`, 'Put dfs.namenode.name.dir on an SSD that no one else uses.')];
+  return [
+    advice(`${text} Every namespace change waits for this sync.`, 'Put dfs.namenode.name.dir on a dedicated SSD.'),
+  ];
 }

@@ -4,7 +4,10 @@ import type { Clock } from '@rfs/base/env';
 import { connectTcp, resolveUncached } from '@rfs/base/network';
 import { advice, type Finding, failed, fine } from '../../contract/index.js';
 
-/** A name server answers in milliseconds. The C library waits for a dead one for at least a second, and by default for five. */
+/**
+ * The duration from which a lookup counts as slow. A name server responds in milliseconds, and the C library waits for
+ * a dead one for at least 1 s, by default 5 s.
+ */
 const SLOW_MS = 900;
 const CONNECT_TIMEOUT_MS = 3000;
 
@@ -45,23 +48,24 @@ async function checkName({ host, port }: Address, network: Network, clock: Clock
   const addresses = await network.resolve(host).catch((error: Error) => error);
   const ms = Math.round(clock.monotonicMs() - startMs);
   if (addresses instanceof Error) {
-    const next = 'Add it to the DNS or to /etc/hosts on each machine, and check the name servers in /etc/resolv.conf.';
+    const next =
+      'Add the host name to DNS or to /etc/hosts on each machine, and check the name servers in /etc/resolv.conf.';
     return failed(`${host} could not be resolved in ${ms} ms: ${addresses.message}.`, next);
   }
   const loopback = addresses.find(isLoopback);
   if (loopback !== undefined) {
     const next = `Remove ${host} from the line with ${loopback} in /etc/hosts.`;
-    return failed(`${host} is ${loopback} here, which other machines cannot reach.`, next);
+    return failed(`${host} resolves to ${loopback} on this machine, which other machines cannot reach.`, next);
   }
   const text = `${host} resolves to ${addresses.join(', ')} in ${ms} ms.`;
   if (ms >= SLOW_MS) return advice(text, 'A name server in /etc/resolv.conf is probably down. Repair or remove it.');
   const reasons =
     addresses.length > 1 ? await Promise.all(addresses.map((at) => network.connect({ host: at, port }))) : [];
   const closed = reasons.findIndex((reason) => reason !== undefined);
-  // A daemon that answers on no address has its own finding.
+  // A daemon that responds on no address has its own finding.
   if (closed < 0 || !reasons.includes(undefined)) return fine(text);
   return advice(
-    `${text} Its daemon does not answer at ${formatAddress({ host: addresses[closed] as string, port })}: ${reasons[closed]}.`,
-    'Clients that try only this address fail. Open the port for it, or remove it from the name.',
+    `${text} The daemon does not respond at ${formatAddress({ host: addresses[closed] as string, port })}: ${reasons[closed]}.`,
+    'Clients that try only this address will fail. Open the port on this address, or remove the address from the host name.',
   );
 }

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 
-/** Longer than a failover, and than a namenode holds a call while it has no leader. */
+/** The timeout of a probe. It is longer than a failover, and longer than a namenode holds a call without a leader. */
 const PROBE_TIMEOUT_MS = 15_000;
 
 /** The result of a probe. Throws SocketTimeoutException if it takes too long. Then the caller closes its client. */

@@ -4,8 +4,8 @@ import { type Finding, failed, fine, unknown } from '../../contract/index.js';
 import type { GroupAdmin, GroupDescription } from '../haadmin/index.js';
 
 const REJOIN =
-  'Choose the group to keep, and stop the members of the others now. Move their name directories away except for the cluster ' +
-  'secret, and start them again without --bootstrap. Then restart the datanodes.';
+  'Choose the group to keep, and stop the members of the others now. Move their name directories away except ' +
+  'for the cluster secret, and restart them without --bootstrap. Then restart the datanodes.';
 
 /** What the namenode at an RPC address says about its group. */
 interface Answer extends Pick<GroupDescription, 'clusterId' | 'incarnation'> {
@@ -13,10 +13,10 @@ interface Answer extends Pick<GroupDescription, 'clusterId' | 'incarnation'> {
 }
 
 /**
- * Checks that the namenodes of each nameservice are one Raft group, and closes `admin`. It needs no leader. Namenodes that do not
- * answer have their own finding.
+ * Checks that the namenodes of each nameservice are one Raft group, and closes `admin`. It needs no leader. Namenodes
+ * that do not respond have their own finding.
  * @param nameservices for each nameservice in the settings, the RPC addresses of its namenodes
- * @returns the findings, and the addresses that have answered
+ * @returns the findings, and the addresses that have responded
  */
 export async function checkRaftGroups(
   admin: GroupAdmin,
@@ -34,7 +34,9 @@ export async function checkRaftGroups(
   return { found, answering: answers.map(({ rpc }) => rpc) };
 }
 
-/** Namenodes that were each bootstrapped have different cluster ids. */
+/**
+ * Checks that the namenodes have the same cluster id. Namenodes that were bootstrapped separately have different ids.
+ */
 function oneCluster(addresses: readonly string[], answers: readonly Answer[]): Finding[] {
   if (addresses.length < 2) return [];
   const members = answers.filter(({ rpc, clusterId }) => addresses.includes(rpc) && clusterId !== '');
@@ -47,7 +49,7 @@ function oneCluster(addresses: readonly string[], answers: readonly Answer[]): F
   const others = addresses.filter((address) => !members.some(({ rpc }) => rpc === address));
   return others.length === 0
     ? [fine(`The namenodes at ${addresses.join(', ')} are one Raft group.`)]
-    : [unknown(`It is not known to which Raft group ${others.join(', ')} belongs, and no change was sent there.`)];
+    : [unknown(`The Raft group of ${others.join(', ')} is unknown, so the write check was skipped there.`)];
 }
 
 /** An error for each cluster id that has several groups. */

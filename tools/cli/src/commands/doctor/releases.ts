@@ -26,7 +26,7 @@ export async function checkReleases(
     const groups = await Promise.all(
       nameservices.length === 0
         ? [statusAt()]
-        : nameservices.map(({ members }) => Promise.any(members.map(({ rpc }) => statusAt(rpc))).catch(noAnswer)),
+        : nameservices.map(({ members }) => Promise.any(members.map(({ rpc }) => statusAt(rpc))).catch(noResponse)),
     );
     return [
       releaseFinding({ members: groups.flatMap(({ members }) => members), datanodes: groups[0]?.datanodes ?? [] }),
@@ -40,18 +40,18 @@ export async function checkReleases(
   }
 }
 
-/** A nameservice that does not answer has a finding of checkFederation. */
-function noAnswer({ errors }: AggregateError): RunningDaemons {
+/** A nameservice that does not respond has a finding of checkFederation. */
+function noResponse({ errors }: AggregateError): RunningDaemons {
   for (const error of errors) if (!(error instanceof FailureError)) throw error;
   return { members: [], datanodes: [] };
 }
 
-/** Mixed releases work together, so they are no error. */
+/** The finding about the releases in use. Mixed releases interoperate, so they are not an error. */
 export function releaseFinding(daemons: RunningDaemons): Finding {
   const releases = releasesOf(daemons);
-  if (releases.length === 1) return fine(`All members and datanodes that answer run rfs ${releases[0]?.release}.`);
+  if (releases.length === 1) return fine(`All members and datanodes that respond run rfs ${releases[0]?.release}.`);
   return advice(
     `The releases are mixed. ${releases.map(({ release, daemons }) => `${release}: ${daemons}.`).join(' ')}`,
-    'That is usual during an upgrade. To finish it, install one release everywhere and restart these daemons in turn.',
+    'This is normal during an upgrade. To finish it, install the same release everywhere and restart these daemons one at a time.',
   );
 }

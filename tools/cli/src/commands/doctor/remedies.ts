@@ -1,23 +1,25 @@
-/** What an operator does about a sentence of the namenode that comes without advice, by its kind. */
+/** The advice for status messages of the namenode that carry none, by message kind. */
 export const REMEDIES: Readonly<Record<string, string>> = {
-  'datanodes-none': 'Start a datanode: rfs datanode. If one runs already, its log says why it is not accepted.',
+  'datanodes-none': 'Start a datanode: rfs datanode. If one is already running, its log shows why it is rejected.',
   'one-replica-left': 'Do not stop a datanode now. Start those that are down: rfs dfsadmin -report -dead',
   'open-blocks-unreadable':
-    'Start the dead datanodes. These commands name them and the files: rfs dfsadmin -report -dead, rfs fsck / -openforwrite',
+    'Start the dead datanodes. To list them and the affected files, run: rfs dfsadmin -report -dead, rfs fsck / -openforwrite',
   'no-redundancy':
     'Keep at least two replicas of each file on different datanodes: dfs.replication, and rfs fs -setrep',
   'no-group':
-    'Its log says why no group accepts it. If there is no file system yet, create it on one namenode: stop its service, ' +
-    'run rfs namenode --bootstrap until it serves, and start the service.',
+    "The namenode's log shows why no Raft group accepts it. If there is no file system yet, create it on one " +
+    'namenode: stop its service, run rfs namenode --bootstrap until it serves requests, and start the service.',
   'blocks-missing':
-    'Start all datanodes with their old disks. Then rfs fsck / --explain says what else helps. If it finds nothing, ' +
-    'the files are deleted and retained, and rfs dfsadmin -purgeDeleted PATH gives them up.',
-  'blocks-unchecked': 'Ask again in a moment.',
-  'blocks-stale': 'rfs fsck / names the files that have no replica on another datanode.',
-  'blocks-corrupt': 'It is replaced if there is a good replica. Otherwise see rfs fsck / --explain',
+    'Start all datanodes with their original disks. Then run rfs fsck / --explain for further steps. If fsck ' +
+    'finds nothing, the blocks belong to deleted files that are still retained; rfs dfsadmin -purgeDeleted PATH ' +
+    'discards them.',
+  'blocks-unchecked': 'Retry in a moment.',
+  'blocks-stale': 'rfs fsck / lists the files that have no replica on another datanode.',
+  'blocks-corrupt':
+    'A corrupt replica is replaced automatically if a good replica exists. Otherwise see rfs fsck / --explain',
   'blocks-differ': 'Do not delete anything. See rfs fsck / --explain',
-  'rack-dependent': 'rfs fsck / --explain names the files. rfs ec -verifyClusterSetup says which racks are needed.',
-  starting: 'Wait. If it takes long, start the datanodes that are missing: rfs dfsadmin -report',
-  waiting: 'If this lasts, rfs fsck / --explain says why.',
-  'few-datanodes': 'If there are no more, ask for fewer replicas: rfs fs -setrep',
+  'rack-dependent': 'rfs fsck / --explain lists the files. rfs ec -verifyClusterSetup shows how many racks are needed.',
+  starting: 'Wait for re-replication. If it takes long, start the missing datanodes: rfs dfsadmin -report',
+  waiting: 'If this persists, rfs fsck / --explain shows the cause.',
+  'few-datanodes': 'If you cannot add datanodes, lower the replication: rfs fs -setrep',
 };

@@ -6,7 +6,7 @@ import { type Admin, askForTrash, type TrashAnswer } from '../dfsadmin/index.js'
 const TIMEOUT_MS = 3000;
 const SEE_STATUS = 'See rfs dfsadmin -replicaTrash status';
 
-/** Asks the live datanodes for their replica trash, and closes `admin`. Only a superuser gets answers. */
+/** Asks the live datanodes for their replica trash, and closes `admin`. Requires a superuser. */
 export async function checkReplicaTrash(admin: Admin, clock: Clock): Promise<readonly Finding[]> {
   // Closing ends the calls that still wait.
   const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
@@ -23,17 +23,18 @@ export async function checkReplicaTrash(admin: Admin, clock: Clock): Promise<rea
   }
 }
 
-/** What the answers of the datanodes mean. Without datanodes there is no finding. */
+/** The findings for the datanodes' responses. Without datanodes there is no finding. */
 export function trashFindings(answers: readonly TrashAnswer[]): readonly Finding[] {
   const found: Finding[] = [];
   const replicas = answers.reduce((sum, answer) => sum + ('error' in answer ? 0 : answer.replicas), 0);
   const failed = answers.filter((answer) => 'error' in answer).length;
   if (replicas > 0) {
     const next =
-      'That is usual after files were deleted while a datanode was away. But if files or blocks are missing, start the ' +
-      'namenode with its right directory and run rfs dfsadmin -replicaTrash restore before they expire.';
+      'This is normal if files were deleted while a datanode was down. If files or blocks are missing, start the ' +
+      'namenode with the correct name directory and run rfs dfsadmin -replicaTrash restore before the replicas ' +
+      'expire.';
     found.push(advice(`Replicas in the trash of the datanodes: ${replicas}.`, next));
   }
-  if (failed > 0) found.push(advice(`Datanodes that did not answer about their replica trash: ${failed}.`, SEE_STATUS));
+  if (failed > 0) found.push(advice(`Datanodes that did not report their replica trash: ${failed}.`, SEE_STATUS));
   return found.length > 0 || answers.length === 0 ? found : [fine('The replica trash of the live datanodes is empty.')];
 }

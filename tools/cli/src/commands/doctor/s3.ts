@@ -25,9 +25,14 @@ export async function checkS3(config: Config, http: HttpClient, nowMs: number): 
       const workers = await askWorkers(daemon, http.urlOf(address, '/metrics'), http, nowMs);
       return [fine(`${gateway} is ready.`), ...summaryOf([workers])];
     }
-    return [failed(`${gateway} cannot serve: ${reason}`, 'It needs the namenodes, and the rights of a superuser.')];
+    return [
+      failed(
+        `${gateway} cannot serve requests: ${reason}`,
+        'The gateway needs access to the namenodes, and superuser privileges.',
+      ),
+    ];
   } catch (error) {
-    const next = `Start it ("rfs s3"), or correct ${s3AdminAddress.key}.`;
-    return [failed(`${gateway} does not answer: ${reasonOf(error as Error)}`, next)];
+    const next = `Start the gateway ("rfs s3"), or correct ${s3AdminAddress.key}.`;
+    return [failed(`${gateway} does not respond: ${reasonOf(error as Error)}`, next)];
   }
 }

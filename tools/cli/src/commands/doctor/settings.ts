@@ -21,9 +21,9 @@ import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import { isReadable } from './kerberos.js';
 
 /**
- * Who reads which settings. Each of them refuses to start with a wrong value, or with values that contradict. A
- * configuration for clients lacks the keys and certificates of daemons, so their rules about
- * security apply only where they have a directory, and not to a user with a token.
+ * The components that read settings. Each refuses to start with invalid or contradictory values. A client configuration
+ * lacks the keys and certificates of daemons, so a daemon's security rules apply only if it has a directory, and not to
+ * a user with a token.
  */
 function readersOf(features: readonly Feature[]): readonly (readonly [OptionTable, readonly ConfigRule[]])[] {
   const { table, rules } = namenodeSettings(features);
@@ -69,21 +69,22 @@ export function checkSettings(
   }
   const found = config === undefined ? [] : namenodeAddresses(config, wrong);
   if (wrong.size > 0 || config === undefined) {
-    const next = 'Programs refuse to start like this. Correct it; then run rfs doctor again for the other checks.';
+    const next =
+      'Daemons and commands do not start with this configuration. Correct it, and run rfs doctor again for the other checks.';
     return { found: [...wrong].map((line) => failed(line, next)), usable: false };
   }
   const { misspelt, missing } = surveySettings(config, settingsOfFeatures(context.features));
   for (const [key, meant] of misspelt) {
-    found.push(failed(`${key} is unknown, so it does nothing.`, `Did you mean ${meant}?`));
+    found.push(failed(`${key} is unknown and has no effect.`, `Did you mean ${meant}?`));
   }
   for (const [reason, keys] of missing) {
     const none = `${keys.join(', ')} ${keys.length === 1 ? 'has' : 'have'} no effect.`;
-    found.push(advice(`${none} ${reason}`, 'Remove it if you do not need it for other programs.'));
+    found.push(advice(`${none} ${reason}`, 'Remove the setting unless another program needs it.'));
   }
   const count = config.given().length;
   if (count === 0 && generic.fs === undefined) {
     const next = 'Set HADOOP_CONF_DIR to the directory with the configuration of your cluster.';
-    found.push(advice('There are no settings, so the cluster is expected on this machine.', next));
+    found.push(advice('No configuration was found, so the cluster is assumed to be on this machine.', next));
   }
   return { found: found.length > 0 ? found : [fine(`All ${count} settings are valid.`)], usable: true };
 }
@@ -103,7 +104,7 @@ function namenodeAddresses(config: Config, wrong: Set<string>): Finding[] {
         try {
           if (config.suffixed(option, service, id) !== undefined || option === namenodeHttpAddress) continue;
           const next = `Add it, or remove ${id} from ${namenodeIds.key}.${service}.`;
-          found.push(failed(`${key} is not set, so nobody finds the namenode ${id}.`, next));
+          found.push(failed(`${key} is not set, so the namenode ${id} has no address.`, next));
         } catch (error) {
           if (!(error instanceof ConfigError)) throw error;
           wrong.add(error.message);

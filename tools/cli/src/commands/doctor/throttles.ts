@@ -6,12 +6,15 @@ interface Throttles {
   readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];
 }
 
-/** Names the throttled users, because a throttle stays until somebody ends it. */
+/** Lists the throttled users, because a throttle stays until an operator removes it. */
 export async function checkThrottles(client: ExportClient): Promise<readonly Finding[]> {
   try {
     const { throttles } = (await fetchJson(client, '/api/v1/busiest')) as Throttles;
     return throttles.map(({ user, callsPerSecond }) =>
-      advice(`${user} is throttled to ${callsPerSecond} calls per second.`, `End that with rfs throttle ${user} off.`),
+      advice(
+        `${user} is throttled to ${callsPerSecond} calls per second.`,
+        `To remove the limit, run rfs throttle ${user} off.`,
+      ),
     );
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;

@@ -6,7 +6,7 @@ const TIMEOUT_MS = 3000;
 const MAX_DATANODES = 200;
 /** More workers than this for each core only cost memory. */
 const WORKERS_PER_CORE = 2;
-/** Workers that were busy for this share of the time since their start are the limit at peaks. */
+/** Workers with at least this average utilization since startup are a bottleneck at peak load. */
 const BUSY_SHARE = 0.5;
 
 /** A daemon with worker threads. */
@@ -28,7 +28,11 @@ export async function checkWorkers(authority: string, http: HttpClient, nowMs: n
   );
   const found = summaryOf(answers);
   if (found.length > 0 || datanodes.length === 0) return found;
-  return [fine(`No worker thread was lost, and their number fits the cores (datanodes asked: ${datanodes.length}).`)];
+  return [
+    fine(
+      `No worker thread has failed, and the number of workers suits the number of cores (datanodes checked: ${datanodes.length}).`,
+    ),
+  ];
 }
 
 /** The problems of one daemon's workers, or why they are unknown. `url` is that of its metrics. */
@@ -43,13 +47,13 @@ export async function askWorkers(
     const text = await response.text();
     if (response.ok) return workerFindings(daemon, text, nowMs);
     // Apache's datanodes have neither this page nor workers.
-    return response.status === 404 ? [] : `${url.host} answers ${response.status}`;
+    return response.status === 404 ? [] : `${url.host} responded with status ${response.status}`;
   } catch (error) {
     return `${url.host}: ${reasonOf(error as Error)}`;
   }
 }
 
-/** All daemons that could not be asked make one finding, because they usually have one cause. */
+/** All daemons that could not be queried yield one finding, because they usually have one cause. */
 export function summaryOf(answers: readonly (Finding[] | string)[]): Finding[] {
   const found = answers.flatMap((answer) => (typeof answer === 'string' ? [] : answer));
   const reasons = answers.filter((answer) => typeof answer === 'string');
@@ -57,7 +61,7 @@ export function summaryOf(answers: readonly (Finding[] | string)[]): Finding[] {
   const text = `The worker threads of ${reasons.length} of ${answers.length} daemons were not checked (${reasons[0]}).`;
   return [
     ...found,
-    advice(text, 'Run rfs doctor where their HTTP ports can be reached, as a user who may read /metrics.'),
+    advice(text, 'Run rfs doctor on a machine that can reach their HTTP ports, as a user who can read /metrics.'),
   ];
 }
 
@@ -72,15 +76,17 @@ export function workerFindings({ name, key }: Threaded, metrics: string, nowMs: 
   const busy = sumOf('rfs_worker_busy_seconds_total') / workers / (nowMs / 1000 - sumOf('process_start_time_seconds'));
   const found: Finding[] = [];
   if (lost > 0) {
-    const text = `${name} has lost worker threads since its start (${lost}), each with its connections.`;
+    const text = `${name} has lost worker threads since it started (${lost}), and their connections were closed.`;
     found.push(advice(text, 'Look for "a worker thread is lost" in its log, and report the cause.'));
   }
   const sizes = `${name} has worker threads: ${workers}, and cores: ${cores}.`;
   if (workers > cores * WORKERS_PER_CORE) {
-    found.push(advice(`${sizes} So many only cost memory.`, `Lower or remove ${key}, and restart it.`));
+    found.push(
+      advice(`${sizes} The excess workers only consume memory.`, `Lower or remove ${key}, and restart the datanode.`),
+    );
   } else if (workers < cores - 1 && busy > BUSY_SHARE) {
     const text = `${sizes} The workers were busy for ${Math.round(busy * 100)} % of the time.`;
-    found.push(advice(text, `Raise ${key}, and restart it.`));
+    found.push(advice(text, `Raise ${key}, and restart the datanode.`));
   }
   return found;
 }

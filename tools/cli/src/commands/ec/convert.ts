@@ -13,10 +13,10 @@ import type { Admin } from '../dfsadmin/connection.js';
 import type { Output } from '../dfsadmin/verbs.js';
 import { EXIT_INTERRUPTED, eachFile } from './each-file.js';
 
-/** The files that are converted at a time. Each has a few stripes in memory. */
+/** The number of files that are converted concurrently. Each keeps a few stripes in memory. */
 const WIDTH = 4;
 
-/** `rfs ec -convert`. Running it again goes on with the files that are left. */
+/** `rfs ec -convert`. Running it again resumes with the remaining files. */
 export async function convert(
   admin: Admin,
   terminal: Terminal,
@@ -60,8 +60,8 @@ export async function convert(
   }).finally(() => progress.end());
   const text =
     `Converted ${counts.converted} file(s) with ${counts.convertedBytes} bytes to ${policy.name}. ` +
-    `${counts.unchanged} had it already, ${counts.failed} failed.\n` +
-    (isComplete ? '' : 'Stopped. Run the command again to go on.\n');
+    `${counts.unchanged} already had the policy, ${counts.failed} failed.\n` +
+    (isComplete ? '' : 'Stopped. Run the command again to resume.\n');
   const exitCode = isComplete ? (counts.failed > 0 ? 2 : 0) : EXIT_INTERRUPTED;
   return { text, json: { path, policy: policy.name, ...counts, stopped: !isComplete }, exitCode };
 }

@@ -8,8 +8,8 @@ export const EXIT_INTERRUPTED = 130;
 const FATAL = ['AccessControlException', 'SafeModeException', 'RpcNoSuchMethodException'];
 
 /**
- * Works on `width` files at a time. A file that is refused goes to `failed`, and the others go on. It returns or throws
- * only when no work is running any more.
+ * Works on `width` files at a time. A file that is refused goes to `failed`, and the others continue. It returns or
+ * throws only when no work is running any more.
  */
 export async function eachFile(
   files: AsyncGenerator<FoundFile, void>,

@@ -45,9 +45,21 @@ const VERBS: Readonly<Record<string, Verb>> = {
       return (admin, context) => addPolicies(admin, context, file);
     },
   },
-  '-enablePolicy': changeState('enable', ' is enabled', 'Allows directories and new files to get a policy.'),
-  '-disablePolicy': changeState('disable', ' is disabled', 'Forbids that. What has the policy keeps it.'),
-  '-removePolicy': changeState('remove', 'is removed', 'Removes a user-defined policy. What has it keeps it.'),
+  '-enablePolicy': changeState(
+    'enable',
+    ' is enabled',
+    'Enables a policy, so that it can be set on directories and new files.',
+  ),
+  '-disablePolicy': changeState(
+    'disable',
+    ' is disabled',
+    'Disables a policy. Files and directories that have the policy keep it.',
+  ),
+  '-removePolicy': changeState(
+    'remove',
+    'is removed',
+    'Removes a user-defined policy. Files and directories that have the policy keep it.',
+  ),
   '-getPolicy': {
     usage: '-path <path>',
     help: 'Shows the policy of a file, or that of new files in a directory.',
@@ -64,7 +76,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-setPolicy': {
     usage: '-path <path> [-policy <policy>] [-replicate]',
-    help: 'Sets the policy for new files below a directory. With -replicate they are replicated, whatever is set above.',
+    help: "Sets the policy for new files below a directory. -replicate forces replication, regardless of the parent's policy.",
     refused: 3,
     parse(words) {
       const [word, name] = [requiredPath(words), policyOption(words)];
@@ -79,7 +91,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-unsetPolicy': {
     usage: '-path <path>',
-    help: "Takes a directory's own policy away; that of the directory above holds then.",
+    help: 'Removes the policy of a directory, which then inherits the policy of its parent.',
     parse(words) {
       const word = requiredPath(words);
       return async (admin) => {
@@ -93,9 +105,9 @@ const VERBS: Readonly<Record<string, Verb>> = {
   '-convert': {
     usage: '-path <path> -policy <policy>|-replicate [-readersClosed] [-ignoreRacks]',
     help:
-      'Recodes the closed files at and below a path in place. For superusers. Ctrl-C stops it without harm. ' +
-      '-readersClosed says that no program has the files open. -ignoreRacks accepts that they no longer survive the ' +
-      'loss of a rack.',
+      'Converts the closed files at and below a path in place. Requires superuser privileges. It is safe to ' +
+      'interrupt with Ctrl-C. -readersClosed asserts that no client has the files open. -ignoreRacks accepts that ' +
+      'the files may no longer survive the loss of a rack.',
     unwrapped: ['HadoopIllegalArgumentException'],
     parse(words) {
       const [word, name] = [requiredPath(words), policyOption(words)];

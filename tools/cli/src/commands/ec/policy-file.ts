@@ -32,7 +32,7 @@ export function readPolicyFile(path: string): ErasureCodingPolicy[] {
   const { layoutversion, schemas, policies } = (parser.parse(text).configuration ?? {}) as PolicyFile;
   if (layoutversion !== '1') throw bad('<configuration> must have <layoutversion>1</layoutversion>');
   const count = (tag: string, value: string | undefined): number => {
-    if (!/^\d{1,9}$/.test(value ?? '')) throw bad(`<${tag}> must be a whole number`);
+    if (!/^\d{1,9}$/.test(value ?? '')) throw bad(`<${tag}> must be an integer`);
     return Number(value);
   };
   return (policies?.policy ?? []).map(({ schema: id, cellsize }) => {

@@ -94,5 +94,5 @@ test('a namenode that is down does not hide why another one refuses', async () =
   const query = { path: '/', client, from: undefined, follow: false };
   const warn = (text: string) => ended.abort(text);
   await readEvents(namenodes, query, async () => assert.fail('no change was sent'), warn, ended.signal);
-  assert.equal(ended.signal.reason, 'up: ns2 has no leader; no answer from down: refused; trying again');
+  assert.equal(ended.signal.reason, 'up: ns2 has no leader; no response from down: refused; trying again');
 });

@@ -11,10 +11,9 @@ export { type ChangeHandler, readEvents } from './reading.js';
 
 const HELP = `rfs events [PATH]
 
-Prints the changes of the namespace, in one order: what was created, closed, appended to, renamed and deleted, and
-which attributes were changed. PATH limits them to this path and everything below it. Each change has an index. To go
-on where you stopped, add 1 to the last index that you have seen, and pass it with --from. With several
-nameservices, each has an order of its own: pass the position of the last change with --after.`;
+Prints namespace changes in order: creates, closes, appends, renames, deletes and attribute changes. PATH limits the
+output to that path and its descendants. Each event has an index. To resume, pass the last index that you saw plus 1
+to --from. In a federation, each nameservice has its own order: pass the position of the last event to --after.`;
 
 /** `rfs events`: prints changes of the namespace, and can follow them. */
 export const events: Command = {
@@ -27,19 +26,19 @@ export const events: Command = {
         .usage(paragraphs(HELP))
         .option('from', {
           type: 'string',
-          describe: 'the index of the first change, or "now"; without it, the oldest one that is kept',
+          describe: 'index of the first event, or "now" (default: the oldest retained event)',
         })
         .option('after', {
           type: 'string',
           conflicts: 'from',
-          describe: 'the index or the position of the last change that you have',
+          describe: 'index or position of the last event that you processed',
         })
-        .option('follow', { alias: 'f', type: 'boolean', default: false, describe: 'wait for more changes at the end' })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'one line of JSON for each event' });
+        .option('follow', { alias: 'f', type: 'boolean', default: false, describe: 'keep waiting for new events' })
+        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON per event' });
       const parsed = await parseOptions('rfs events', parser, generic.rest, terminal);
       if (typeof parsed === 'number') return parsed;
       const paths = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
-      if (paths.length > 1) throw new UsageError(`only one path is expected, not ${paths.join(' ')}`);
+      if (paths.length > 1) throw new UsageError(`expected one path, but got ${paths.join(' ')}`);
       const { config, user, credentials, defaultFs } = clientConfig(generic, context);
       const { authority, path } = locate(paths[0] ?? '/', defaultFs, `${clientSettings(config).homePrefix}/${user}`);
       const client = new HttpClient({ authority, config, user, credentials });
@@ -52,7 +51,7 @@ export const events: Command = {
   },
 };
 
-/** Ends when the reader of the output has gone, too. */
+/** Prints the events. Also stops when the reader of the output has disconnected. */
 async function print(
   namenodes: Parameters<typeof readEvents>[0],
   query: EventQuery,
@@ -72,6 +71,6 @@ async function print(
 
 function indexOf(word: string | undefined): EventQuery['from'] {
   if (word === undefined || word === 'now') return word;
-  if (!/^\d{1,15}$/.test(word)) throw new UsageError(`--from ${word}: the index of a change or "now" is expected`);
+  if (!/^\d{1,15}$/.test(word)) throw new UsageError(`--from ${word}: expected an event index or "now"`);
   return Number(word);
 }

@@ -9,14 +9,14 @@ export interface EventQuery {
   readonly client: HttpClient;
   /** The index of the first event; undefined: the oldest that is kept. */
   readonly from: number | 'now' | undefined;
-  /** The position of the last event that is not wanted. It counts more than `from`. */
+  /** The position after which events are wanted. It takes precedence over `from`. */
   readonly after?: string | undefined;
   readonly follow: boolean;
 }
 
-/** A namenode sends a sign of life every 15 s. After this time without one, another namenode is asked. */
+/** A namenode sends a keep-alive every 15 s. After this time without one, the reader fails over to another namenode. */
 const SILENCE_MS = 40_000;
-/** The pause after all namenodes were asked without success. */
+/** The pause after all namenodes were tried without success. */
 const PAUSE_MS = 500;
 /** Without --follow, the command gives up when no namenode has sent anything for this long. */
 const TIMEOUT_MS = 60_000;
@@ -25,8 +25,9 @@ const TIMEOUT_MS = 60_000;
 export type ChangeHandler = (changes: readonly Change[]) => Promise<void>;
 
 /**
- * Reads events from any of the namenodes, and goes on at another one when the connection breaks. Every change is told
- * once and as a whole. Resolves at the end of the events, or when `ended` aborts. Throws a FailureError for a refusal.
+ * Reads events from any of the namenodes, and resumes at another one when the connection breaks. Every change is
+ * delivered exactly once and completely. Resolves at the end of the events, or when `ended` aborts. Throws a
+ * FailureError for a refusal.
  */
 export async function readEvents(
   namenodes: readonly Address[],
@@ -53,14 +54,14 @@ export async function readEvents(
     const causes = problems.join('; ');
     problems = [];
     if (!query.follow && systemClock.monotonicMs() - lastContactMs > TIMEOUT_MS) {
-      throw new FailureError(failure('ConnectException', `no namenode answers: ${causes}`));
+      throw new FailureError(failure('ConnectException', `no namenode responds: ${causes}`));
     }
     if (at + 1 === namenodes.length && problem !== undefined) warn(`${causes}; trying again`);
     await new Promise<void>((resolve) => systemClock.setTimer(PAUSE_MS, resolve));
   }
 }
 
-/** Returns why the connection broke; undefined when the namenode has ended the answer. */
+/** Returns why the connection broke; undefined when the namenode has ended the response. */
 async function readFrom(
   url: URL,
   { path, client, from, after, follow }: EventQuery,
@@ -85,14 +86,14 @@ async function readFrom(
       silence.cancel();
       const changes = parser.take(decoder.decode(piece as Uint8Array, { stream: true }));
       if (changes.length > 0) await onChanges(changes);
-      // The answer to the next request says which events are left, and what to do.
-      if (parser.gone !== undefined) return `${url.host} has deleted the next events`;
+      // The response to the next request says which events are left, and what to do.
+      if (parser.gone !== undefined) return `${url.host} no longer retains the next events`;
       silence = systemClock.setTimer(SILENCE_MS, () => stop.abort());
     }
     return undefined;
   } catch (error) {
     if (error instanceof FailureError || !(error instanceof Error)) throw error;
-    return `no answer from ${url.host}: ${reasonOf(error)}`;
+    return `no response from ${url.host}: ${reasonOf(error)}`;
   } finally {
     silence.cancel();
   }

@@ -24,7 +24,7 @@ export function eventLine(json: string): string {
   return [String(index).padStart(8), `${date} ${clock}`, type.padEnd(10), paths, ...fields].join('  ');
 }
 
-/** Names of files may contain line ends, and characters that change the colours of a terminal. */
+/** Escapes line breaks and terminal control characters, which file names may contain. */
 function oneLine(text: string): string {
   return hasControls(text) ? printable(JSON.stringify(text)) : text;
 }

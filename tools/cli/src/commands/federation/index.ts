@@ -8,30 +8,30 @@ import { statusJson, statusText } from './status.js';
 
 const HELP = `rfs federation status | add ADDRESS | remove NAMESERVICE | recover | move PATH NAMESERVICE | merge PATH | spread PATH | cancel ID | follow ID
 
-Several groups of namenodes, the nameservices, serve one tree. Directories move between them while they are used, and no
-block is copied.
+In a federation, several groups of namenodes (nameservices) serve one namespace. Directories move between nameservices
+online, and no block is copied.
 
-status shows the nameservices and their load, which of them owns which directory, the moves, and the controller's advice.
+status shows the nameservices, their load and their directories, the moves, and the controller's advice.
 
-add takes in a new group that was started with rfs.federation.root. ADDRESS is the RPC address of one of its namenodes.
+add adds a new group that was started with rfs.federation.root. ADDRESS is the RPC address of one of its namenodes.
 
-remove moves all that a nameservice has to the root group, and takes it out. With --lost it gives up a nameservice that is gone
-for good, with its files. Without --yes, that only says what is lost.
+remove moves all directories of a nameservice to the root group, and removes the nameservice. With --lost, it removes a
+permanently lost nameservice together with its files. Without --yes, --lost only reports what would be lost.
 
-recover forms the federation again after some nameservices were restored from a backup, and others not. Without --yes, it only
-lists what is doubled or missing.
+recover makes the federation consistent after only some nameservices were restored from a backup. Without --yes, it only
+lists the duplicate and missing entries.
 
-move gives a directory to a nameservice. Mount points below it stay where they are.
+move assigns a directory to a nameservice. Mount points below the directory do not move.
 
-merge gives a directory, and all mount points below it, to the owner of its parent.
+merge assigns a directory, and all mount points below it, to the nameservice that owns its parent.
 
-spread divides the entries of a directory among all nameservices, by the hash of their names.
+spread distributes the entries of a directory across all nameservices, by the hash of their names.
 
-cancel ends a move that runs or waits. What has changed its owner by then stays there.
+cancel stops a running or queued move. Entries that have already moved stay at the destination.
 
-follow does what a piece of advice says.
+follow applies a recommendation of the controller.
 
-All but status need a superuser.`;
+All subcommands except status require superuser privileges.`;
 
 const KINDS = { move: RfsMoveKindProto.MOVE, merge: RfsMoveKindProto.MERGE, spread: RfsMoveKindProto.SPREAD };
 
@@ -44,9 +44,9 @@ export const federation = adminCommand({
       .option('wait', {
         type: 'boolean',
         default: true,
-        describe: 'wait for the end of a move; --no-wait only starts it',
+        describe: 'wait for the move to finish; --no-wait only starts it',
       })
-      .option('lost', { type: 'boolean', default: false, describe: 'remove: give the files of the nameservice up' })
+      .option('lost', { type: 'boolean', default: false, describe: 'remove: discard the files of the nameservice' })
       .option('delete-blocks', { type: 'boolean', default: false, describe: 'remove --lost: also delete their blocks' })
       .option('yes', { type: 'boolean', default: false, describe: 'remove --lost, recover: accept the loss' }),
   parse([action, ...words], { wait, lost, yes, 'delete-blocks': deletesBlocks }) {
@@ -64,7 +64,7 @@ export const federation = adminCommand({
           const { name } = await namenodes.call('rfsAddNameservice', { address: word });
           return [
             { added: name },
-            `${name} is part of the federation. Give it a directory: rfs federation move PATH ${name}`,
+            `${name} has joined the federation. To assign it a directory, run: rfs federation move PATH ${name}`,
           ];
         };
       case 'remove':
@@ -90,7 +90,7 @@ export const federation = adminCommand({
       case 'follow':
         return async ({ namenodes }) => {
           await namenodes.call('rfsFollowAdvice', { id: word });
-          return [{ followed: word }, 'It has begun. "rfs federation status" shows how it goes on.'];
+          return [{ followed: word }, 'Started. "rfs federation status" shows the progress.'];
         };
       default:
         return undefined;

@@ -5,15 +5,15 @@ import { tableLines } from '../../text/index.js';
 export function loadLines({ loads, spares }: RfsControllerStatusProto): string[] {
   const notes = loads.flatMap(({ name, facts, silentMs }) =>
     (silentMs === undefined ? (facts?.members ?? []) : []).flatMap(({ name: member, deadMs, replaces, isReader }) => {
-      if (deadMs !== undefined) return [`${name}: ${member} has not answered for ${Math.round(deadMs / 1000)} s`];
-      if (replaces !== undefined) return [`${name}: ${member} catches up to replace ${replaces}`];
+      if (deadMs !== undefined) return [`${name}: ${member} has not responded for ${Math.round(deadMs / 1000)} s`];
+      if (replaces !== undefined) return [`${name}: ${member} is catching up to replace ${replaces}`];
       return isReader ? [`${name}: ${member} is a reader`] : [];
     }),
   );
   return [
     ...tableLines([['LOAD', 'CALLS/S', 'CHANGES/S', 'BLOCKS', 'CPU', 'HOTTEST'], ...loads.map(loadRow)]),
     ...notes,
-    ...(spares.length === 0 ? [] : [`Spares that wait: ${spares.join(', ')}`]),
+    ...(spares.length === 0 ? [] : [`Available spares: ${spares.join(', ')}`]),
   ];
 }
 
@@ -30,7 +30,7 @@ function loadRow({ name, calls, facts, silentMs, subtrees }: RfsNameserviceLoadP
   if (facts === undefined || silentMs !== undefined) return [name, ...Array<undefined>(5).fill(undefined)];
   const amount = (value: number): string => Math.round(value).toLocaleString('en-US');
   const cpus = facts.members.flatMap(({ cpu }) => (cpu === undefined ? [] : [`${Math.round(100 * cpu)}%`]));
-  // Of a chain of directories with the same calls, the deepest says most.
+  // In a chain of directories with the same calls, the deepest one is the most specific.
   const hottest = subtrees.findLast((subtree) => subtree.calls >= 1 && subtree.calls === subtrees[0]?.calls);
   return [name, amount(calls), amount(facts.changes), amount(facts.blocks), cpus.join(','), hottest?.path];
 }

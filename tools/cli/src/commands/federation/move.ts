@@ -7,12 +7,12 @@ import { interruptible, type Terminal } from '../../terminal/index.js';
 import type { Outcome } from '../dfsadmin/admin-command.js';
 import { entriesText, moveJson } from './status.js';
 
-/** Most moves end within a few ms. So the pause between two looks starts short, and grows. */
+/** The first polling interval. Most moves finish within a few ms, so the interval starts short and grows. */
 const FIRST_PAUSE_MS = 20;
 const LONGEST_PAUSE_MS = 500;
 const WIPE = '\r\x1b[K';
 
-/** Starts a move, and with `waits` follows it to its end. Throws FailureError unless it ends well. */
+/** Starts a move, and with `waits` polls it until it finishes. Throws FailureError unless it succeeds. */
 export async function requestMove(
   calls: NamenodeCalls,
   request: RfsMoveRequestProto,
@@ -23,22 +23,24 @@ export async function requestMove(
   return waits ? finishMove(calls, id, terminal) : [{ id }, `Move ${id} is accepted. ${nextSteps(id)}`];
 }
 
-/** Follows a move to its end. Throws FailureError unless it ends well. */
+/** Polls a move until it finishes. Throws FailureError unless it succeeds. */
 export async function finishMove(calls: NamenodeCalls, id: number, terminal: Terminal): Promise<Outcome> {
   const move = await interruptible((stop) => follow(calls, id, terminal, stop)).finally(() => {
     if (terminal.interactive) terminal.err(WIPE);
   });
-  if (move === undefined) throw refusal(`Move ${id} goes on. ${nextSteps(id)}`);
+  if (move === undefined) throw refusal(`Move ${id} continues in the background. ${nextSteps(id)}`);
   if (move.state === State.FAILED) throw refusal(`Move ${id} of ${move.path} has failed: ${move.problem}`);
   if (move.state === State.CANCELLED) throw refusal(`Move ${id} of ${move.path} was cancelled.`);
   const { path, targets, movedEntries, frozenMs, acceptedMs, endedMs = acceptedMs } = move;
-  if (targets.length === 0) return [moveJson(move), `${path} is spread over all nameservices already.`];
+  if (targets.length === 0) return [moveJson(move), `${path} is already spread across all nameservices.`];
   const took = `${((endedMs - acceptedMs) / 1000).toFixed(1)} s`;
-  const text = `Moved ${entriesText(movedEntries)} of ${path} to ${targets.join(', ')} in ${took}. Calls waited for at most ${frozenMs} ms.`;
+  const text = `Moved ${entriesText(movedEntries)} of ${path} to ${targets.join(', ')} in ${took}. Requests were blocked for at most ${frozenMs} ms.`;
   return [moveJson(move), text];
 }
 
-/** Resolves with the move when it has ended. It outlasts its coordinator, so this waits through failovers. */
+/**
+ * Resolves with the move when it has finished. A move survives its coordinator, so polling continues through failovers.
+ */
 async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop: AbortSignal): Promise<RfsMoveProto> {
   const stopped = new Promise<never>((_resolve, reject) => stop.addEventListener('abort', () => reject(stop.reason)));
   let told: string | undefined;
@@ -53,7 +55,7 @@ async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop
     if (move?.endedMs !== undefined) return move;
     const problem = isFailure(status) ? status.message : move?.problem;
     if (problem !== undefined && problem !== told && pauseMs === LONGEST_PAUSE_MS) {
-      terminal.err(`${terminal.interactive ? WIPE : ''}Move ${id} waits: ${problem}\n`);
+      terminal.err(`${terminal.interactive ? WIPE : ''}Move ${id} is waiting: ${problem}\n`);
       told = problem;
     }
     if (move !== undefined && terminal.interactive) terminal.err(`${WIPE}${progressText(move)}`);
@@ -61,11 +63,11 @@ async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop
 }
 
 function nextSteps(id: number): string {
-  return `"rfs federation status" shows it, and "rfs federation cancel ${id}" ends it.`;
+  return `"rfs federation status" shows its progress, and "rfs federation cancel ${id}" cancels it.`;
 }
 
 function progressText({ id, state, movedEntries, copiedEntries }: RfsMoveProto): string {
-  if (state === State.WAITING) return `Move ${id} waits for earlier moves`;
+  if (state === State.WAITING) return `Move ${id} is queued behind earlier moves`;
   return `Move ${id}: ${entriesText(movedEntries + copiedEntries)} copied`;
 }
 

@@ -11,12 +11,13 @@ const AFTERWARDS =
   'After the recovery, "rfs restore --report FILE" lists the files that have lost blocks, and names those that were moved to an ' +
   'outdated nameservice.';
 
-/** Lists what is doubled or lost. If `isConfirmed`, the outdated nameservices then take the newest mount table. */
+/** Lists what is duplicated or lost. If `isConfirmed`, the outdated nameservices then adopt the newest mount table. */
 export async function recoverFederation(calls: NamenodeCalls, isConfirmed: boolean): Promise<Outcome> {
   const compared = await compare(calls);
   const done = isConfirmed ? await calls.call('rfsRecoverFederation', { isConfirmed }) : undefined;
   const { outdated, absent, recoveryPointMs } = done ?? compared;
-  // The recovery cannot be asked for a second response. If one does not suffice, the comparison before it has the rest.
+  // A recovery cannot be repeated for a second page. If its response is incomplete, the preceding comparison supplies
+  // the rest.
   const isWhole = done !== undefined && done.mismatches.length === done.mismatchCount;
   const { mismatches } = isWhole ? done : compared;
   const doubled = mismatches.filter(({ kind }) => kind === Kind.DOUBLED).map(({ kind: _, ...rest }) => rest);
@@ -28,12 +29,12 @@ export async function recoverFederation(calls: NamenodeCalls, isConfirmed: boole
   const lines = [
     ...doubled.map(
       ({ path, nameservice, keptPath = 'a snapshot or a deleted file' }) =>
-        `doubled  ${path}: ${nameservice} gives it up, and ${keptPath} in another nameservice stays`,
+        `duplicate  ${path}: ${nameservice} discards its copy, and ${keptPath} in another nameservice is kept`,
     ),
     ...absent.map(
-      (name) => `${name} does not answer. Start it, restore it, or give it up: rfs federation remove ${name} --lost`,
+      (name) => `${name} does not respond. Start it, restore it, or remove it: rfs federation remove ${name} --lost`,
     ),
-    ...(outdated.length === 0 ? ['The nameservices that answer fit together.'] : [formatLossReport(report), end]),
+    ...(outdated.length === 0 ? ['The nameservices that respond are consistent.'] : [formatLossReport(report), end]),
   ];
   return [{ ...report, outdated, absent, doubled }, lines.join('\n')];
 }
@@ -53,10 +54,14 @@ function lossOf({ kind, nameservice, path }: RfsMismatchProto): Loss[] {
     case Kind.DOUBLED:
       return [];
     case Kind.DROPPED:
-      return [{ kind: 'lost', path, reason: `${nameservice} gives it up, and no other nameservice has it` }];
+      return [{ kind: 'lost', path, reason: `${nameservice} discards it, and no other nameservice has it` }];
     case Kind.MISSING:
       return [
-        { kind: 'lost', path, reason: `${nameservice} lacks any entries that were moved or renamed to below it` },
+        {
+          kind: 'lost',
+          path,
+          reason: `${nameservice} lacks any entries that were moved or renamed into this directory`,
+        },
       ];
   }
 }

@@ -4,7 +4,7 @@ import type { Terminal } from '../../terminal/index.js';
 import type { Outcome } from '../dfsadmin/admin-command.js';
 import { finishMove } from './move.js';
 
-/** Empties a nameservice and removes it, or gives a lost one up. Throws FailureError. */
+/** Drains and removes a nameservice, or abandons a lost one. Throws FailureError. */
 export async function removeNameservice(
   calls: NamenodeCalls,
   request: RfsRemoveNameserviceRequestProto,
@@ -18,9 +18,9 @@ export async function removeNameservice(
   const { name, isLost, isConfirmed, deletesBlocks } = request;
   const { lost } = answer;
   if (!isLost) return [{ removed: name }, `${name} is removed. Stop its namenodes.`];
-  // An earlier run may have let the blocks go.
+  // An earlier run may already have released the blocks for deletion.
   const keepsBlocks = isConfirmed
-    ? (await calls.call('rfsFederationStatus', {})).givenUp.includes(name)
+    ? (await calls.call('rfsFederationStatus', {})).abandoned.includes(name)
     : !deletesBlocks;
   const lines = [
     ...(lost.length === 0
@@ -28,9 +28,11 @@ export async function removeNameservice(
       : [`The entries of these directories are lost with ${name}, except for mount points in them:`]),
     ...lost.map(lossLine),
     keepsBlocks
-      ? 'The blocks stay, so a backup of all nameservices can bring the files back. To free the space, add --delete-blocks.'
-      : 'The blocks that no nameservice has go to the replica trash. No backup can bring their files back after that.',
-    isConfirmed ? `${name} is removed. Never start its namenodes again.` : 'Nothing was changed. To do it, add --yes.',
+      ? 'The blocks are kept, so the files can be restored from a backup of all nameservices. To free the space, add --delete-blocks.'
+      : 'Blocks that belong to no nameservice are moved to the replica trash. After that, their files cannot be restored from a backup.',
+    isConfirmed
+      ? `${name} is removed. Never start its namenodes again.`
+      : 'Nothing was changed. To proceed, add --yes.',
   ];
   return [{ removed: isConfirmed ? name : undefined, lost }, lines.join('\n')];
 }

@@ -26,7 +26,7 @@ export function statusText(status: Status): string {
   const { controller } = status;
   const parts = [nameserviceLines(status), controller ? loadLines(controller) : []];
   if (status.epoch === 0)
-    parts.push(['One nameservice has the whole tree. "rfs federation --help" says how to add one.']);
+    parts.push(['One nameservice owns the whole namespace. To add another, see "rfs federation --help".']);
   else if (!status.hasPaths) parts.push(['Only a superuser sees the mount points and the moves.']);
   else parts.push(mountPointLines(status), moveLines(status));
   if (controller) parts.push(adviceLines(controller));
@@ -40,7 +40,7 @@ export function entriesText(count: number): string {
   return count === 1 ? '1 entry' : `${count.toLocaleString('en-US')} entries`;
 }
 
-function nameserviceLines({ nameservices, givenUp }: Status): string[] {
+function nameserviceLines({ nameservices, abandoned }: Status): string[] {
   const rows = nameservices.map(({ name, leader, fileCount, members }) => [
     name,
     leader,
@@ -49,9 +49,9 @@ function nameserviceLines({ nameservices, givenUp }: Status): string[] {
   ]);
   const notes = nameservices.flatMap(({ name, problem, frozen }) => [
     ...(problem === undefined ? [] : [`${name}: ${problem}`]),
-    ...frozen.map((path) => `${name}: calls about ${path} wait for a move or a rename`),
+    ...frozen.map((path) => `${name}: requests for ${path} are blocked by a move or a rename`),
   ]);
-  const kept = givenUp.map((name) => `${name}: given up, and its blocks are kept`);
+  const kept = abandoned.map((name) => `${name}: removed as lost; its blocks are kept`);
   return [...tableLines([['NAMESERVICE', 'LEADER', 'FILES', 'NAMENODES'], ...rows]), ...notes, ...kept];
 }
 

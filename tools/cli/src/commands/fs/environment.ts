@@ -18,7 +18,7 @@ interface Host {
   readonly workingDirectory: string;
   readonly clock: Clock;
   readonly random: Random;
-  /** Shows the user a text at once that is not part of the result. */
+  /** Immediately shows the user a notice that is not part of the result. */
   readonly printNotice: (text: string) => void;
 }
 

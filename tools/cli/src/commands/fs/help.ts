@@ -14,7 +14,7 @@ const GENERIC = [
   'Generic options, before the command:',
   '  -fs, --fs <hdfs://namenode:port>  the filesystem for paths without a scheme; (s)webhdfs:// uses HTTP(S)',
   '  --conf <directory>                   the directory with core-site.xml and hdfs-site.xml (HADOOP_CONF_DIR)',
-  '  -conf <file>                      one more configuration file',
+  '  -conf <file>                      an additional configuration file',
   '  -D <property=value>               sets one property',
   '  --json                            prints the results of ls, stat, du, count and df as JSON',
 ];

@@ -7,11 +7,11 @@ export function openTraces(
   config: Config,
   { clock, random }: { readonly clock: Clock; readonly random: Random },
 ): Tracer | undefined {
-  // A collector that is away must not change the output of a command.
+  // An unreachable collector must not change the output of a command.
   return openTracer(config, { service: 'rfs-client', clock, random, report: () => undefined });
 }
 
-/** Runs a command, which returns its exit code. If traces are on, it begins one. */
+/** Runs a command, which returns its exit code. If traces are on, the command starts a trace. */
 export function traced(tracer: Tracer | undefined, name: string, command: () => Promise<number>): Promise<number> {
   if (tracer === undefined) return command();
   const span = tracer.start(name);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { killHard, ProcessCluster } from '@rfs/testing/cluster';
+import { killHard, ProcessCluster, STABLE_LEADER } from '@rfs/testing/cluster';
 import { type Outcome, ROOT_MAY_ALL, shell } from './shell.fixture.js';
 
 const BLOCK_BYTES = 1024 * 1024;
@@ -16,7 +16,7 @@ const work = mkdtempSync(join(tmpdir(), 'rfs-web-'));
 
 before(async () => {
   const settings = ['-D', `dfs.blocksize=${BLOCK_BYTES}`, '-D', 'dfs.replication=1', ...ROOT_MAY_ALL];
-  cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...settings);
+  cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...STABLE_LEADER, ...settings);
   web = cluster.description.webhdfs.replace(/^http:/, 'webhdfs:');
   writeFileSync(join(work, 'local'), bytes);
 });
@@ -68,6 +68,6 @@ test('an upload that the filesystem refuses in the middle ends with its message,
 });
 
 test('a server that does not answer, or is not WebHDFS, is named', async () => {
-  assert.match((await fs('-ls', 'webhdfs://127.0.0.1:1/')).err, /^ls: no answer from 127\.0\.0\.1:1: /);
+  assert.match((await fs('-ls', 'webhdfs://127.0.0.1:1/')).err, /^ls: no response from 127\.0\.0\.1:1: /);
   assert.match((await fs('-ls', 'webhdfs://127.0.0.1:x/')).err, /^ls: Does not contain a valid host:port authority/);
 });

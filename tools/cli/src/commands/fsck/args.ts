@@ -66,7 +66,7 @@ export const FSCK_USAGE = `Usage: rfs fsck [-fs hdfs://host:port] [--conf direct
 
   -files                       list every file that is checked
   -files -blocks               and their blocks
-  -files -blocks -locations    and the datanodes that have them
+  -files -blocks -locations    and the datanodes that store them
   -files -blocks -racks        and the racks of these datanodes
   -files -blocks -replicaDetails    and the state of each replica
   -openforwrite                also check files that are being written
@@ -76,13 +76,13 @@ export const FSCK_USAGE = `Usage: rfs fsck [-fs hdfs://host:port] [--conf direct
   -storagepolicies             show on which storage types the blocks are
   -move                        copy what is left of files that lost blocks to /lost+found
   -delete                      delete files that lost blocks
-  -salvage                     shorten each damaged file to its longest verified prefix, and list the files.
-                               Intact blocks behind the damage are copied to /lost+found
-  -salvage --dry-run           only list them
+  -salvage                     truncate each damaged file to its longest verified prefix, and list the files.
+                               Intact blocks after the damage are copied to /lost+found
+  -salvage --dry-run           only list the files
   -salvage --ignore-dead       proceed although dead datanodes may have intact replicas
   --explain                    explain for each block with a problem what happened, when, and what to do
   --json                       print the result as one JSON object
 
 The exit code is 0 when the file system under PATH is HEALTHY, and 1 when it is CORRUPT or PATH does not exist.
-It is 6 when it is STALE: a block has replicas only on datanodes that do not answer, but are not yet declared dead.
+It is 6 when it is STALE: a block has replicas only on datanodes that do not respond, but are not yet declared dead.
 `;

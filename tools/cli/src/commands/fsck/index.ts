@@ -1,6 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { activeHttpAddress, HttpClient, noAnswer, refusalIn } from '@rfs/client/http';
+import { activeHttpAddress, HttpClient, noResponse, refusalIn } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import type { Command, CommandContext } from '../../contract/index.js';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
@@ -81,17 +81,18 @@ function withCookie(url: URL, cookie: string): URL {
 }
 
 /**
- * Reads an answer, and calls `onChunk` with each piece. Without `onChunk`, returns the whole text. Throws UsageError with the
- * reason.
+ * Reads a response, and calls `onChunk` with each piece. Without `onChunk`, returns the whole text. Throws UsageError
+ * with the reason.
  */
 async function read(client: HttpClient, url: URL, onChunk?: (piece: string) => Promise<void>): Promise<string> {
   let text = '';
   try {
     const response = await client.fetch(url);
     if (response.status === 401 || response.status === 403) {
-      throw new FailureError(refusalIn(await response.text(), `${url.host} answers ${response.status}`));
+      throw new FailureError(refusalIn(await response.text(), `${url.host} responded with status ${response.status}`));
     }
-    if (!response.ok || response.body === null) throw new UsageError(`${url.host} answers ${response.status}`);
+    if (!response.ok || response.body === null)
+      throw new UsageError(`${url.host} responded with status ${response.status}`);
     const decoder = new TextDecoder();
     for await (const chunk of response.body) {
       const piece = decoder.decode(chunk as Uint8Array, { stream: true });
@@ -99,7 +100,7 @@ async function read(client: HttpClient, url: URL, onChunk?: (piece: string) => P
       else await onChunk(piece);
     }
   } catch (error) {
-    throw new FailureError(noAnswer(error, url.host));
+    throw new FailureError(noResponse(error, url.host));
   }
   return text;
 }

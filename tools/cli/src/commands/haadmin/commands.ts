@@ -11,7 +11,7 @@ import { readStatus, statusText } from './status.js';
 export interface Subcommand {
   readonly usage: string;
   readonly help: string;
-  /** The fewest and the most arguments after its name, without options. */
+  /** The minimum and maximum number of arguments after the command's name, without options. */
   readonly arity: readonly [min: number, max: number];
   readonly options?: readonly string[];
   /** Returns the exit code. Throws FailureError. */
@@ -48,7 +48,7 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   '-transitionToObserver': {
     usage: '<serviceId>',
-    help: 'Refused: every namenode that is not active already serves reads like an observer',
+    help: 'Not supported: every standby namenode already serves reads like an observer',
     arity: [1, 1],
     options: ['forcemanual'],
     run: ([id = ''], admin) => transition(admin, id, 'transitionToObserver'),
@@ -114,7 +114,7 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   '-transfer': {
     usage: '[<member>]',
-    help: 'Transfers leadership to a namenode, by default to the one with the newest state',
+    help: 'Transfers leadership to a namenode, by default to the most up-to-date one',
     arity: [0, 1],
     run: async ([member = ''], admin, terminal) => {
       await admin.order('transfer', member);
@@ -126,7 +126,7 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   '-add': {
     usage: '<member>',
-    help: 'Waits until a new node with an empty directory has joined and can vote. It is given by name or host:port',
+    help: 'Waits until a new node (name or host:port), started with an empty directory, has joined and can vote',
     arity: [1, 1],
     run: async ([member = ''], admin, terminal) => {
       await votes(admin, member);
@@ -136,7 +136,7 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   '-remove': {
     usage: '<member>',
-    help: 'Removes a namenode or journal node, by name or Raft id. A leader first transfers leadership. It does not rejoin',
+    help: 'Removes a namenode or journal node, by name or Raft id. A leader first transfers leadership. A removed member does not rejoin',
     arity: [1, 1],
     run: async ([member = ''], admin, terminal) => {
       await letGo(admin, member);

@@ -36,7 +36,7 @@ const CONNECT_MS = 2000;
 const CALL_MS = 20_000;
 /** A member that does not respond must not delay the table of all members for long. */
 const DESCRIBE_MS = 1500;
-/** After a leader has died, there is no leader for a moment. Orders are repeated for this long. */
+/** How long commands to the leader are retried, because there is briefly no leader after one has died. */
 const TIMEOUT_MS = 10_000;
 const PAUSE_MS = 200;
 
@@ -90,7 +90,7 @@ export class GroupAdmin {
     return found;
   }
 
-  /** Sends an order to the leader, whichever member that is. Throws FailureError. */
+  /** Sends a command to the leader, whichever member that is. Throws FailureError. */
   async order(method: 'transfer' | 'remove', member: string): Promise<void> {
     const deadlineMs = systemClock.monotonicMs() + TIMEOUT_MS;
     for (let rpc = ''; ; ) {

@@ -2,7 +2,7 @@ import type { GroupDescription } from './connection.js';
 
 /** The daemons of a cluster with their releases. */
 export interface RunningDaemons {
-  /** The release of a member that does not answer is undefined. */
+  /** The release of a member that does not respond is undefined. */
   readonly members: readonly { readonly name: string; readonly release: string | undefined }[];
   readonly datanodes: GroupDescription['datanodes'];
 }

@@ -13,7 +13,7 @@ export interface MemberStatus {
   readonly votes: boolean;
   readonly rpc: string;
   readonly http: string;
-  /** Such as 1.0.0. It is undefined for a member that does not answer, as are the term and the indexes. */
+  /** Such as 1.0.0. It is undefined for a member that does not respond, as are the term and the indexes. */
   readonly release: string | undefined;
   readonly term: number | undefined;
   readonly firstIndex: number | undefined;
@@ -22,7 +22,7 @@ export interface MemberStatus {
   readonly appliedIndex: number | undefined;
   /** The number of entries that the leader has but that are not durable on this member, as far as the leader knows. */
   readonly lag: number | undefined;
-  /** The fetched share of another member's state, in percent; undefined while no state is being fetched. */
+  /** The progress of fetching a Raft snapshot from another member, in percent; undefined unless a fetch is running. */
   readonly fetchedPercent: number | undefined;
 }
 
@@ -34,15 +34,15 @@ export interface GroupStatus {
   readonly members: readonly MemberStatus[];
   /** The live datanodes, by the release that they run. */
   readonly datanodes: GroupDescription['datanodes'];
-  /** The version of the log's rules; undefined if no namenode answers. */
+  /** The version of the log's rules; undefined if no namenode responds. */
   readonly version: number | undefined;
-  /** A newer version that the leader knows, and the members without which it cannot become valid. */
+  /** A newer log version that the leader supports, and the members that block the upgrade to it. */
   readonly nextVersion: { readonly version: number; readonly waitsFor: readonly string[] } | undefined;
 }
 
 const ROLE_JOURNAL = 2;
 
-/** Asks the leader, and then each member about itself. Throws FailureError when no member answers. */
+/** Asks the leader, and then each member about itself. Throws FailureError when no member responds. */
 export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
   const group = await admin.describe();
   const members = await Promise.all(
@@ -117,8 +117,8 @@ export function statusText(status: GroupStatus): string {
       ? []
       : [
           '',
-          `The upgrade is not finished: the log keeps version ${version} and gets version ${nextVersion.version} when all`,
-          `members have the new release. It waits for ${nextVersion.waitsFor.join(', ')}.`,
+          `The upgrade is not finished: the log stays at version ${version} and advances to version ${nextVersion.version} when all`,
+          `members run the new release. Waiting for ${nextVersion.waitsFor.join(', ')}.`,
         ];
   return `${[title, '', ...tableLines([head, ...rows]), ...mixed, ...upgrade].join('\n')}\n`;
 }
@@ -128,8 +128,8 @@ function stateText({ state, fetchedPercent }: MemberStatus): string {
 }
 
 /**
- * What a member reports about itself. A node that lost its disk answers at the same address, but is not that member any
- * more.
+ * What a member reports about itself. A node that lost its disk responds at the same address, but is not that member
+ * any more.
  */
 async function describeOne(admin: GroupAdmin, rpc: string, id: number): Promise<GroupDescription | undefined> {
   try {

@@ -8,7 +8,7 @@ import { localUsers } from '../../users.js';
 /** The local user who mounts. */
 export const OWN_UID = process.getuid?.() ?? 0;
 
-/** One client for each local user. Others than the one who mounts are impersonated, where the cluster wants a proof. */
+/** One client for each local user. In a secure cluster, users other than the mounting user are impersonated. */
 export class Clients {
   private readonly byUid = new Map<number, DfsClient>();
   private readonly create: (uid: number) => DfsClient;

@@ -5,7 +5,7 @@ import type { Mount } from '@rfs/mount/mount';
 import type { Env } from '../../daemon/index.js';
 import { type ChangeHandler, readEvents } from '../events/index.js';
 
-/** The pause before the change feed is asked for again, after it was refused. */
+/** The delay before the change feed is requested again after a refusal. */
 const FEED_RETRY_MS = 10_000;
 
 /** Gives the mount the change feed until `ended` aborts. Without the feed, the kernel's caches only expire. */
@@ -22,7 +22,9 @@ export async function followChanges(
   let lastReason = '';
   const warn = (reason: string): void => {
     if (reason !== lastReason)
-      log.warn('no change feed, so changes of others show only after --cache-seconds', { reason });
+      log.warn('the change feed is unavailable; changes by other clients become visible only after --cache-seconds', {
+        reason,
+      });
     lastReason = reason;
   };
   while (!ended.aborted) {

@@ -14,8 +14,8 @@ import { followChanges } from './feed.js';
 
 const HELP = `rfs mount PATH DIR
 
-Shows the directory PATH of the cluster in the local directory DIR, until you press Ctrl-C or run "fusermount3 -u DIR".
-Appends and sequential writes stream to the cluster. Other changes go to a spool on the local disk, and are published whole at fsync or close. It needs Linux and the package fuse3.`;
+Mounts the cluster directory PATH at the local directory DIR, until you press Ctrl-C or run "fusermount3 -u DIR".
+Appends and sequential writes stream to the cluster. Other writes are spooled on the local disk, and the whole file is uploaded on fsync or close. Requires Linux and the fuse3 package.`;
 
 interface Arguments {
   readonly words: readonly string[];
@@ -35,16 +35,16 @@ export const mount: Command = {
     const parser = yargs([])
       .parserConfiguration({ 'parse-positional-numbers': false })
       .usage(paragraphs(HELP))
-      .option('read-only', { type: 'boolean', default: false, describe: 'refuse all changes' })
+      .option('read-only', { type: 'boolean', default: false, describe: 'mount read-only' })
       .option('allow-other', {
         type: 'boolean',
         default: false,
-        describe: 'let all users of this machine in, each with the rights that their name has in the cluster',
+        describe: 'allow access for all local users, each with the permissions of the cluster user of the same name',
       })
       .option('cache-seconds', {
         type: 'number',
         default: 5,
-        describe: 'how long the kernel keeps names and attributes, unless the change feed reports a change',
+        describe: 'how long the kernel caches names and attributes, unless the change feed invalidates them',
       })
       .option('spool-dir', {
         type: 'string',
@@ -55,27 +55,26 @@ export const mount: Command = {
       .option('spool-size', {
         type: 'string',
         defaultDescription: 'the free space of its disk',
-        describe: 'the most bytes in the spool',
+        describe: 'maximum size of the spool',
       })
       .option('spool-file-size', {
         type: 'string',
         defaultDescription: 'no limit',
-        describe: 'the largest file that can be changed elsewhere than at its end',
+        describe: 'maximum size of a file that supports random writes',
       })
       .option('json', {
         type: 'boolean',
         default: generic.json,
-        describe: 'print one line of JSON when it is mounted',
+        describe: 'print one line of JSON when the mount is ready',
       });
     const parsed = await parseOptions('rfs mount', parser, generic.rest, context.terminal);
     if (typeof parsed === 'number') return parsed;
     const { _: words, ...flags } = parsed as unknown as Omit<Arguments, 'words'> & { readonly _: string[] };
-    if (words.length !== 2)
-      throw new UsageError('a path in the cluster and a local directory are expected: rfs mount PATH DIR');
+    if (words.length !== 2) throw new UsageError('expected a cluster path and a local directory: rfs mount PATH DIR');
     if (!(flags.cacheSeconds >= 0 && flags.cacheSeconds <= 86_400))
       throw new UsageError('--cache-seconds must be from 0 to 86400');
     if (process.platform !== 'linux')
-      throw new UsageError('it works only on Linux. docs/guides/clients/nfs.md shows another way');
+      throw new UsageError('FUSE mounts require Linux. For an alternative, see docs/guides/clients/nfs.md');
     await serve({ ...flags, words }, generic, context);
     return 0;
   },
@@ -83,11 +82,12 @@ export const mount: Command = {
 
 async function serve(args: Arguments, generic: GenericOptions, context: CommandContext): Promise<void> {
   const { logLevel, logFile } = namenodeOptions;
-  // The mount flushes by itself. After a flush, a pipeline fails by default if no datanode can replace a dead one.
+  // The mount flushes files automatically, so datanode replacement defaults to best effort. Otherwise a flushed
+  // pipeline fails if no datanode can replace a dead one.
   const replaceDatanodeBestEffort = { ...clientOptions.replaceDatanodeBestEffort, defaultText: 'true' };
   const caller = clientConfig(generic, context, { logLevel, logFile, replaceDatanodeBestEffort });
   const { config, user, credentials } = caller;
-  // A login with a token cannot act for others, so everybody would have the rights of its owner.
+  // A token login cannot impersonate other users, so all users would have the rights of the token's owner.
   if (args.allowOther && credentials.tokens.length > 0) {
     throw new UsageError("--allow-other does not work with a token. Use Kerberos, or the cluster's certificate");
   }
@@ -144,7 +144,7 @@ async function serve(args: Arguments, generic: GenericOptions, context: CommandC
 
 function spoolOptions(args: Arguments, mountPoint: string, { workingDirectory }: CommandContext) {
   const directory = resolve(workingDirectory, args.spoolDir);
-  // A process that uses its own mount waits for itself.
+  // A process that accesses its own mount deadlocks.
   if (`${directory}/`.startsWith(`${mountPoint}/`)) throw new UsageError('--spool-dir must be outside the mount');
   const { parse, expects } = types.size();
   const bytesOf = (flag: string, text: string | undefined): number => {
@@ -160,7 +160,9 @@ function spoolOptions(args: Arguments, mountPoint: string, { workingDirectory }:
   };
 }
 
-/** The first signal unmounts, and lets programs finish with their open files. The second one ends the process. */
+/**
+ * The first signal unmounts, and lets programs finish with their open files. The second signal terminates the process.
+ */
 async function untilUnmounted(mounted: Mount, { log, mayHang }: Env): Promise<void> {
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
   const stopListening = (): void => {
@@ -168,7 +170,7 @@ async function untilUnmounted(mounted: Mount, { log, mayHang }: Env): Promise<vo
   };
   const unmount = (): void => {
     stopListening();
-    log.info('unmounting; this waits for programs that use the mount, unless you press Ctrl-C again');
+    log.info('unmounting; waiting for processes that use the mount. Press Ctrl-C again to force');
     mounted.unmount().catch((error: Error) => log.error('cannot unmount', { reason: error.message }));
   };
   for (const signal of signals) process.on(signal, unmount);

@@ -6,10 +6,10 @@ import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
 
 const HELP = `rfs s3 key create [USER] [--lifetime TIME] | list [USER] | revoke ACCESS_KEY
 
-A key lets an S3 client act as its user, with the permissions of the file system. It is valid until it is revoked or
+An access key authenticates an S3 client as a user, subject to file system permissions. It is valid until it is revoked or
 expires. Its secret is shown only once.
 
-Users manage their own keys. A superuser manages those of everybody, and list shows all of them.`;
+Users manage their own keys. A superuser can list and manage the keys of all users.`;
 
 type Action = (word: string | undefined, keys: DfsS3Keys, lifetimeMs: number | undefined) => Promise<Outcome>;
 
@@ -34,7 +34,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   async revoke(accessKey, keys) {
     if (accessKey === undefined) throw new UsageError('revoke needs an access key; "rfs s3 key list" shows them');
     await keys.revoke(accessKey);
-    return [{ revoked: accessKey }, `The key ${accessKey} is revoked. Gateways refuse it within a second.`];
+    return [{ revoked: accessKey }, `The key ${accessKey} is revoked. Gateways reject it within one second.`];
   },
 };
 
@@ -47,7 +47,7 @@ export const s3Key = adminCommand({
   parse([name = '', word, ...more], { lifetime }) {
     const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined;
     if (action === undefined || more.length > 0) return undefined;
-    if (lifetime !== undefined && name !== 'create') throw new UsageError('--lifetime is only for create');
+    if (lifetime !== undefined && name !== 'create') throw new UsageError('--lifetime applies only to create');
     const lifetimeMs = lifetime === undefined ? undefined : lifetimeOf(lifetime);
     return ({ namenodes }) => action(word, new DfsS3Keys(namenodes), lifetimeMs);
   },
@@ -61,7 +61,7 @@ function lifetimeOf(text: string): number {
 }
 
 export function describeNewKey({ user, accessKeyId, secretKey }: RfsCreateS3KeyResponseProto): Outcome {
-  const text = `The new key of ${user}. Its secret is not shown again:
+  const text = `Created a key for ${user}. The secret will not be shown again:
 
   export AWS_ACCESS_KEY_ID=${accessKeyId}
   export AWS_SECRET_ACCESS_KEY=${secretKey}`;

@@ -11,11 +11,11 @@ import { describeNewKey } from './key.js';
 
 const HELP = `rfs s3 tenant NAME [options]
 
-Creates the bucket NAME, which is the directory /NAME, with its quotas and a key for its user. Only that user and the
-members of the group can use it. Who is in the group is decided where the namenodes look groups up. Only a superuser may
-do this.`;
+Creates the bucket NAME (the directory /NAME) with quotas, and an access key for its owner. Only the owner and the
+members of the group can access the bucket. The namenodes' group mapping determines the members. Requires superuser
+privileges.`;
 
-/** So that members of the group can change each other's files, whatever their umask is. */
+/** A default ACL that lets members of the group change each other's files, whatever their umask is. */
 const DEFAULT_ACL = 'default:user::rwx,default:group::rwx,default:other::---';
 
 interface Tenant {
@@ -36,13 +36,13 @@ export const s3Tenant = adminCommand({
       .option('group', { type: 'string', describe: 'the group of the bucket; by default NAME' })
       .option('space-quota', {
         type: 'string',
-        describe: 'such as 10t; all replicas count, and each running upload counts as a whole block',
+        describe: 'space quota, such as 10t; all replicas count, and so do uploads in progress',
       })
-      .option('name-quota', { type: 'string', describe: 'the most files and directories, such as 1m' }),
+      .option('name-quota', { type: 'string', describe: 'maximum number of files and directories, such as 1m' }),
   parse([bucket, ...more], options) {
     if (bucket === undefined || more.length > 0) return undefined;
     if (!isBucketName(bucket)) {
-      throw new UsageError(`${bucket}: the name of a bucket has 3 to 63 lower-case letters, digits, dots and hyphens`);
+      throw new UsageError(`${bucket}: a bucket name must have 3 to 63 lowercase letters, digits, dots and hyphens`);
     }
     const tenant = {
       bucket,
@@ -71,7 +71,10 @@ async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<O
     await namenodes.call('setQuota', { path: src, ...quotas });
     await namenodes.call('setOwner', { src, username: user, groupname: group });
     const [key, text] = describeNewKey(await new DfsS3Keys(namenodes).create(user));
-    return [{ ...tenant, ...key }, `The bucket ${bucket} is ${src}, of ${user} and the group ${group}.\n${text}`];
+    return [
+      { ...tenant, ...key },
+      `Created the bucket ${bucket} at ${src}, with owner ${user} and group ${group}.\n${text}`,
+    ];
   } catch (error) {
     await namenodes.attempt('delete', { src, recursive: false });
     throw error;
@@ -81,6 +84,6 @@ async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<O
 function quotaOf(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const quota = types.size(1).parse(text);
-  if (quota === undefined) throw new UsageError(`${flag} ${text}: a number with k, m, g, t or p is expected`);
+  if (quota === undefined) throw new UsageError(`${flag} ${text}: expected a number with k, m, g, t or p`);
   return quota;
 }

@@ -6,11 +6,11 @@ import { paragraphs, parseOptions, refuse, UsageError } from '../../options/inde
 
 const HELP = `rfs access USER PATH
 
-Says what a user may do at a path, and which policy, ACL or mode decides. Only a superuser may ask about others. "reach"
-is what every call needs, and is enough for the status. "remove" is a delete or a rename of the entry. To delete a whole tree,
-the user also needs all rights on each directory in it.`;
+Shows a user's permissions on a path, and the policy, ACL or mode that decides each. Only a superuser can check other users.
+"reach" (traversal) is required for every operation, and is sufficient to read the status. "remove" means deleting or renaming
+the entry. To delete a whole tree, the user also needs full permissions on each directory in it.`;
 
-/** The answer of `GET /api/v1/access`. */
+/** The response of `GET /api/v1/access`. */
 interface Explained {
   readonly groups: readonly string[];
   readonly actions: readonly { readonly action: string; readonly allowed: boolean; readonly reason: string }[];
@@ -29,12 +29,12 @@ export const access: Command = {
           type: 'string',
           describe: "the user's IP address, for policies; by default this machine's",
         })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'print the answer as JSON' });
+        .option('json', { type: 'boolean', default: generic.json, describe: 'print the result as JSON' });
       const parsed = await parseOptions('rfs access', parser, generic.rest, terminal);
       if (typeof parsed === 'number') return parsed;
       const [user, wanted, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
       if (user === undefined || wanted === undefined || more.length > 0)
-        throw new UsageError('a user and a path are expected');
+        throw new UsageError('expected a user and a path');
       const { client, path } = exportClient(generic, context, wanted);
       const query = new URLSearchParams({ user, path, address: parsed.address ?? '' });
       const answer = (await fetchJson(client, `/api/v1/access?${query}`)) as Explained;

@@ -7,12 +7,12 @@ import { paragraphs, parseOptions, refuse, UsageError } from '../../options/inde
 
 const HELP = `rfs cert DIRECTORY MEMBER...
 
-Makes the certificates of a secure cluster. A MEMBER is a machine or an administrator: its name, and after commas its other
-names and addresses, such as node1,node1.example.com,10.0.0.1. It gets DIRECTORY/NAME, which rfs.tls.directory names on
-that machine. Who has such a directory may act as any user.
+Issues the certificates of a secure cluster. A MEMBER is a machine or an administrator: a name, followed by comma-separated
+alternative names and addresses, such as node1,node1.example.com,10.0.0.1. Its files are written to DIRECTORY/NAME. Copy that
+directory to the machine, and set rfs.tls.directory to it. Anyone who can read such a directory can act as any user.
 
-The first run makes the CA in DIRECTORY/ca. Keep that directory safe and off the cluster. Later runs use it to add members,
-and to renew certificates. Daemons take renewed files without a restart.`;
+The first run creates the CA in DIRECTORY/ca. Keep that directory safe and off the cluster. Later runs use the CA to add
+members and to renew certificates. Daemons reload renewed certificates without a restart.`;
 
 const HOST = /^(\*\.)?[\w:][\w.:-]*$/;
 
@@ -30,21 +30,23 @@ export const cert: Command = {
       if (base === undefined || members.length === 0) throw new UsageError('expected: rfs cert DIRECTORY MEMBER...');
       const all = members.map((member) => member.split(','));
       const wrong = all.find((hosts) => hosts[0] === 'ca' || !hosts.every((host) => HOST.test(host)));
-      if (wrong !== undefined) throw new UsageError(`"${wrong}" cannot be the names of a member`);
+      if (wrong !== undefined) throw new UsageError(`"${wrong}" is not a valid list of member names`);
       const ca = resolve(workingDirectory, base, 'ca');
       const authority = await CertificateAuthority.open(ca, systemClock);
       if (authority.isNew)
-        terminal.err(`${ca} is a new CA. Members with a certificate of an older one will refuse these.\n`);
+        terminal.err(
+          `Created a new CA in ${ca}. Members with certificates from an older CA will reject the new certificates.\n`,
+        );
       for (const hosts of all) {
         const directory = join(resolve(workingDirectory, base), hosts[0] as string);
         const expires = (await authority.issue(directory, hosts)).toISOString();
-        const text = `${directory} is for ${hosts.join(', ')} until ${expires.slice(0, 10)}`;
+        const text = `${directory} is valid for ${hosts.join(', ')} until ${expires.slice(0, 10)}`;
         terminal.out(`${parsed.json ? JSON.stringify({ directory, hosts, expires }) : text}\n`);
       }
       return 0;
     } catch (error) {
       const { path, message } = error as NodeJS.ErrnoException;
-      const next = 'Use a DIRECTORY that you may read and write';
+      const next = 'Use a DIRECTORY that you can read and write';
       return refuse('cert', path === undefined ? error : new UsageError(`${message}. ${next}`), terminal);
     }
   },

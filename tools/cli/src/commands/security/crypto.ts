@@ -19,7 +19,7 @@ const zonePath = (words: string[]): string => required(words, '-path', 'You must
 const VERBS: Readonly<Record<string, Verb>> = {
   '-createZone': {
     usage: '-keyName <keyName> -path <path>',
-    help: 'Makes an empty directory an encryption zone, with a trash directory. "rfs key create" makes a key.',
+    help: 'Makes an empty directory an encryption zone, with a trash directory. Create the key first with "rfs key create".',
     parse(words) {
       const [path, keyName] = [
         zonePath(words),
@@ -36,7 +36,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   '-listZones': { usage: '', help: 'Lists all encryption zones and their keys.', parse: () => listZones },
   '-provisionTrash': {
     usage: '-path <path>',
-    help: 'Creates the trash directory of an encryption zone. Files cannot be moved to a trash outside of it.',
+    help: 'Creates the trash directory of an encryption zone. Files cannot be moved to a trash directory outside the zone.',
     parse(words) {
       const path = zonePath(words);
       return async (admin) => ({
@@ -47,7 +47,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-getFileEncryptionInfo': {
     usage: '-path <path>',
-    help: 'Shows the encrypted key of a file, and the version of the key of its zone.',
+    help: 'Shows the encrypted data encryption key of a file, and the version of its zone key.',
     refused: 3,
     unwrapped: ['FileNotFoundException'],
     parse(words) {
@@ -57,7 +57,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-reencryptZone': {
     usage: '-start|-cancel -path <zone>',
-    help: 'After "rfs key roll": encrypts the keys of all files of a zone with the new version, in the background.',
+    help: 'Re-encrypts the data encryption keys of a zone\'s files with the latest key version, in the background. Run it after "rfs key roll".',
     refused: 4,
     parse(words) {
       const [path, start, cancel] = [popValue(words, '-path'), popFlag(words, '-start'), popFlag(words, '-cancel')];
@@ -77,7 +77,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-listReencryptionStatus': {
     usage: '',
-    help: 'Shows how far the last re-encryption of each zone is.',
+    help: 'Shows the progress of the latest re-encryption of each zone.',
     parse: () => listReencryptions,
   },
 };
@@ -92,7 +92,10 @@ async function listZones({ namenodes }: Admin): Promise<Output> {
   return { json, text: tableText(json.map(({ path, keyName }) => [path, keyName])) };
 }
 
-/** Everybody may make a directory there, and only its owner may remove it (DistributedFileSystem.provisionEZTrash). */
+/**
+ * Creates the trash of an encryption zone. Any user may create a directory in it, and only its owner may remove that
+ * directory (DistributedFileSystem.provisionEZTrash).
+ */
 async function provisionTrash(admin: Admin, word: string): Promise<string> {
   const { calls, path } = admin.at(word);
   const { zone } = await calls.call('getEZForPath', { src: path });
@@ -142,8 +145,8 @@ const STATUS_HEADERS = [
   ...['Number of files re-encrypted', 'Number of failures', 'Last File Checkpointed'],
 ];
 const FAILURES =
-  'There are re-encryption failures. These files still have their old keys. The log of the namenode has the reason: ' +
-  'remove it, and start the re-encryption again.\n';
+  'There are re-encryption failures. The affected files still use the old key version. Fix the cause shown in ' +
+  "the namenode's log, and start the re-encryption again.\n";
 
 async function listReencryptions({ namenodes }: Admin): Promise<Output> {
   const all: ZoneReencryptionStatusProto[] = [];

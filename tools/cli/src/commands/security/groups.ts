@@ -31,7 +31,7 @@ export const groups: Command = {
   },
 };
 
-/** Any namenode can answer. Throws the FailureError of the last one when none does. */
+/** Any namenode can serve this call. Throws the FailureError of the last one when none does. */
 async function groupsOf(admin: Admin, user: string): Promise<readonly string[]> {
   const members = [...admin.members];
   for (;;) {

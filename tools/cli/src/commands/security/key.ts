@@ -13,13 +13,13 @@ const USAGE = `Usage: rfs key COMMAND [-provider kms://https@host:9600/kms] [--j
   create <keyname> [-cipher <cipher>] [-size <bits>] [-description <text>] [-attr <attribute=value>]...
         Creates a key; by default for AES/CTR/NoPadding with 128 bits.
   roll <keyname>
-        Adds a version to a key. "rfs crypto -reencryptZone" then gives it to the files of a zone.
+        Adds a version to a key. "rfs crypto -reencryptZone" then applies it to the files of a zone.
   delete <keyname> [-f]
-        Deletes all versions of a key. The files that have it can never be read again. Without -f it asks first.
+        Deletes all versions of a key. Files encrypted with it become permanently unreadable. -f skips the confirmation.
   list [-metadata]
         Lists the keys.
   invalidateCache <keyname>
-        Tells each host of the KMS to forget what it has cached of a key.
+        Invalidates the cached versions of a key on every KMS host.
 
 Without -provider, the KMS is that of hadoop.security.key.provider.path, or else that of the namenode.
 `;
@@ -34,7 +34,10 @@ interface Job {
   readonly say: (line: string) => void;
 }
 
-/** Takes its options out of `words`, and returns the work. That returns the value for --json; undefined if it was not done. */
+/**
+ * Removes the verb's options from `words` and returns the action. The action returns the value for --json, or undefined
+ * if it was not performed.
+ */
 type Verb = (words: string[]) => (job: Job) => Promise<unknown>;
 
 function keyName(words: string[]): string {
@@ -56,7 +59,7 @@ function attributesIn(words: string[]): Record<string, string> | undefined {
 const create: Verb = (words) => {
   const cipher = popValue(words, '-cipher') ?? 'AES/CTR/NoPadding';
   const length = Number(popValue(words, '-size') ?? 128);
-  if (!Number.isInteger(length) || length <= 0) throw new UsageError('-size is a number of bits, such as 256');
+  if (!Number.isInteger(length) || length <= 0) throw new UsageError('-size must be a number of bits, such as 256');
   const [description, attributes] = [popValue(words, '-description'), attributesIn(words)];
   const key = { name: keyName(words), cipher, length, description, attributes };
   return async ({ kms, provider, say }) => {
@@ -171,7 +174,7 @@ export const key: Command = {
       }
       kms = await openKms(generic, context, uri);
       if (kms === undefined) {
-        throw new UsageError('no KMS is configured. Give -provider, or set hadoop.security.key.provider.path');
+        throw new UsageError('no KMS is configured. Specify -provider, or set hadoop.security.key.provider.path');
       }
       const say = (line: string): void => void (isJson || terminal.out(`${line}\n`));
       const result = await work({ kms, provider: kms.uri, terminal, say });

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { Address } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
-import { everyHttpAddress, HttpClient, noAnswer, reasonOf, refusalIn } from '@rfs/client/http';
+import { everyHttpAddress, HttpClient, noResponse, reasonOf, refusalIn } from '@rfs/client/http';
 import { type LoginMethods, loginOnDevice } from '@rfs/protocol/http';
 import { delegationTokenOf, tokenFromUrlString } from '@rfs/protocol/tokens';
 import yargs from 'yargs';
@@ -12,8 +12,8 @@ import { saveToken } from './save-token.js';
 
 const HELP = `rfs login [--out FILE] [--renewer USER]
 
-Logs in at the cluster's OIDC provider, and saves a delegation token. You confirm the login in a browser, which may be on
-another machine. Hadoop's clients and rfs take the token from the file that HADOOP_TOKEN_FILE_LOCATION names. Keep the
+Logs in with the cluster's OIDC provider, and saves a delegation token. You confirm the login in a browser, which may be on
+another machine. Hadoop's clients and rfs read the token from the file in HADOOP_TOKEN_FILE_LOCATION. Keep the
 file as secret as a password.`;
 
 const TIMEOUT_MS = 10_000;
@@ -28,11 +28,11 @@ export const login: Command = {
         .usage(paragraphs(HELP))
         .strict()
         .option('out', { alias: 'o', type: 'string', describe: 'the file to write; by default USER.token' })
-        .option('renewer', { type: 'string', describe: 'the user who may renew the token; by default you' })
+        .option('renewer', { type: 'string', describe: 'the user who can renew the token (default: you)' })
         .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
       const parsed = await parseOptions('rfs login', parser, generic.rest, terminal);
       if (typeof parsed === 'number') return parsed;
-      // The file that this command writes may be named there already, and need not exist yet.
+      // HADOOP_TOKEN_FILE_LOCATION may already name the file that this command writes, which need not exist yet.
       const { HADOOP_TOKEN_FILE_LOCATION: named, ...environment } = context.environment;
       const { config, user, credentials, defaultFs } = clientConfig(generic, { environment, workingDirectory });
       const { authority } = locate('/', defaultFs, '/');
@@ -60,7 +60,7 @@ export const login: Command = {
   },
 };
 
-/** Asks the namenodes one after the other. */
+/** Queries the namenodes in turn for the login provider. */
 async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
   const reasons: string[] = [];
   for (const namenode of namenodes) {
@@ -74,18 +74,18 @@ async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
     if (oidc !== undefined) return { namenode, oidc };
     throw new UsageError(`${url.origin} has no OIDC provider (rfs.oidc.issuer). Use kinit, or "rfs token create"`);
   }
-  throw new UsageError(`no namenode answers: ${reasons.join('; ')}`);
+  throw new UsageError(`no namenode responds: ${reasons.join('; ')}`);
 }
 
 async function fetchToken(client: HttpClient, namenode: Address, renewer = '') {
   const url = client.urlOf(namenode, `/webhdfs/v1/?${new URLSearchParams({ op: 'GETDELEGATIONTOKEN', renewer })}`);
   const answer = await client.fetch(url).catch((error) => {
-    throw new FailureError(noAnswer(error, url.host));
+    throw new FailureError(noResponse(error, url.host));
   });
   const text = await answer.text();
   const token = answer.ok
     ? tokenFromUrlString(JSON.parse(text).Token.urlString)
-    : refusalIn(text, `${url.host} answers ${answer.status}`);
+    : refusalIn(text, `${url.host} responded with status ${answer.status}`);
   if (isFailure(token)) throw new FailureError(token);
   return token;
 }

@@ -19,16 +19,19 @@ export async function saveToken(path: string, token: TokenProto, authority: stri
   writeTokenFile(path, [
     ...rpc.map((service) => ({ ...token, kind: DELEGATION_TOKEN_KIND, service })),
     ...web.map((service) => ({ ...token, kind: 'SWEBHDFS delegation', service })),
-    // Hadoop shows no other kind to a KMS. `rfs kms` has the namenodes check it.
+    // Hadoop presents no other token kind to a KMS. `rfs kms` has the namenodes verify the token.
     ...(kms === undefined ? [] : [{ ...token, kind: KMS_TOKEN_KIND, service: kms }]),
   ]);
 }
 
-/** By number and by name, because hadoop.security.token.service.use_ip decides (SecurityUtil.buildTokenService). */
+/**
+ * The token service names, by IP address and by host name, because hadoop.security.token.service.use_ip selects the
+ * form (SecurityUtil.buildTokenService).
+ */
 async function servicesOf(addresses: readonly Address[]): Promise<string[]> {
   const services = new Set<string>();
   for (const { host, port } of addresses) {
-    // The file may be for a machine that knows more names than this one.
+    // The token file may be used on a machine that can resolve names which this machine cannot.
     const found = await resolveUncached(host).catch(() => []);
     for (const address of found) services.add(formatAddress({ host: address, port }));
     services.add(formatAddress({ host: host.toLowerCase(), port }));

@@ -20,15 +20,19 @@ import { saveToken } from './save-token.js';
 
 const HELP = `rfs token create [USER] | list [USER] | show FILE | renew FILE | cancel FILE | revoke USER
 
-A delegation token lets a program act as a user of a secure cluster. Hadoop's clients and rfs take it from the file that
-HADOOP_TOKEN_FILE_LOCATION names. Keep the file as secret as a password.
+A delegation token authenticates a program as a user of a secure cluster. Hadoop's clients and rfs read it from the file
+in HADOOP_TOKEN_FILE_LOCATION. Keep the file as secret as a password.
 
-create USER makes a token for anybody, and only a superuser may do that. Without USER it gets one for yourself, as
-"hdfs fetchdt" does. show prints what is in a file. renew extends a token, and cancel ends it. revoke ends all tokens
-and S3 keys that USER has now or has got for others, and only a superuser may do that. list shows the valid tokens that USER
-has or has got for others. Without USER it shows your own, and to a superuser all.`;
+create issues a token for you, like "hdfs fetchdt". A superuser can issue one for any USER.
 
-/** How long a token for somebody else is valid, unless --lifetime says it. */
+list shows the valid tokens that USER owns or obtained for others. Without USER, it shows your own tokens, or all tokens
+if you are a superuser.
+
+show prints the tokens in a file. renew extends a token, and cancel invalidates it.
+
+revoke invalidates all tokens and S3 keys that USER owns or obtained for others. It requires superuser privileges.`;
+
+/** The default lifetime of a token for another user, which --lifetime overrides. */
 const LIFETIME = '30d';
 const NO_TOKEN: TokenProto = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 
@@ -55,18 +59,25 @@ const ACTIONS: Readonly<Record<string, Action>> = {
         if (!(error instanceof FailureError && hasSubcode(error.failure, 'TOKEN_LOGIN'))) throw error;
         const next =
           'Unset HADOOP_TOKEN_FILE_LOCATION, and log in with Kerberos or with the certificate in RFS_TLS_DIRECTORY';
-        throw new FailureError({ code: 'IOException', message: `nobody gets a token with a token. ${next}` });
+        throw new FailureError({
+          code: 'IOException',
+          message: `a client that authenticated with a token cannot obtain another token. ${next}`,
+        });
       });
-    if (token === undefined) throw new UsageError(`${admin.uri} is open to everybody, so it has no tokens`);
+    if (token === undefined) throw new UsageError(`${admin.uri} is an insecure cluster, so it issues no tokens`);
     const facts = factsOf(token);
-    // Apache's namenode does not know these fields, and answers with a token of the caller.
-    if (user !== undefined && facts.owner !== user) throw new UsageError(`${admin.uri} makes no tokens for others`);
+    // Apache's namenode ignores the request for another user, and returns a token of the caller.
+    if (user !== undefined && facts.owner !== user)
+      throw new UsageError(`${admin.uri} does not issue tokens for other users`);
     const file = resolve(workingDirectory, out ?? `${facts.owner.replaceAll('/', '_')}.token`);
     await saveToken(file, token, new URL(admin.uri).host, admin.config).catch((error: Error) => {
       throw new UsageError(`the token cannot be saved: ${error.message}`);
     });
-    const until = rfsLifetimeMs === undefined ? 'can be renewed until' : 'is valid until';
-    const text = `The token for ${facts.owner} ${until} ${facts.maxDate}. To use it:\n\n  export HADOOP_TOKEN_FILE_LOCATION=${file}`;
+    const renewal = facts.renewer
+      ? `can be renewed until ${facts.maxDate}`
+      : 'cannot be renewed, because it has no --renewer';
+    const validity = rfsLifetimeMs === undefined ? renewal : `is valid until ${facts.maxDate}`;
+    const text = `The token for ${facts.owner} ${validity}. To use it:\n\n  export HADOOP_TOKEN_FILE_LOCATION=${file}`;
     return [{ file, ...facts }, text];
   },
   async list(user, _options, admin) {
@@ -104,7 +115,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
     await admin.namenodes.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: user });
     return [
       { revoked: user },
-      `All tokens and S3 keys of ${user} are cancelled, and those that ${user} has got for others.`,
+      `All tokens and S3 keys of ${user} are cancelled, including those that ${user} obtained for others.`,
     ];
   },
 };
@@ -117,8 +128,11 @@ export const token = adminCommand({
   options: (parser) =>
     parser
       .option('out', { alias: 'o', type: 'string', describe: 'create: the file to write; by default USER.token' })
-      .option('lifetime', { type: 'string', describe: `create: such as 12h or 90d; with USER it is ${LIFETIME}` })
-      .option('renewer', { type: 'string', default: '', describe: 'create: the user who may renew the token' })
+      .option('lifetime', {
+        type: 'string',
+        describe: `create: the token's lifetime, such as 12h or 90d (default with USER: ${LIFETIME})`,
+      })
+      .option('renewer', { type: 'string', default: '', describe: 'create: the user who can renew the token' })
       .option('url', { type: 'boolean', default: false, describe: 'show: print the secret token itself, for HTTP' }),
   parse([name = '', word, ...more], options) {
     const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined;
@@ -134,13 +148,13 @@ function dateOf(timeMs: number): string {
 function lifetimeOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const ms = /[a-z]$/.test(text) ? types.duration('ms', 1).parse(text) : undefined;
-  if (ms === undefined) throw new UsageError(`--lifetime ${text}: a number with s, m, h or d is expected`);
+  if (ms === undefined) throw new UsageError(`--lifetime ${text}: expected a number with s, m, h or d`);
   return Math.ceil(ms);
 }
 
 function tokenIn(file: string | undefined, { workingDirectory, environment }: CommandContext): TokenProto {
   const path = file ?? environment.HADOOP_TOKEN_FILE_LOCATION;
-  if (path === undefined) throw new UsageError('name a token file, or set HADOOP_TOKEN_FILE_LOCATION');
+  if (path === undefined) throw new UsageError('specify a token file, or set HADOOP_TOKEN_FILE_LOCATION');
   const tokens = orThrow(readTokenFile(resolve(workingDirectory, path)));
   // A token that was fetched over WebHDFS differs only in its kind.
   const found =

@@ -112,7 +112,7 @@ export const BANNED_IN_PURE: Banned = {
 export const SIMULATED_LAYERS = ['runtime', 'clients', 'routing', 'federation'].map((name) => `namenode/src/${name}/`);
 export const BANNED_IN_SIMULATED: Banned = {
   ...BANNED_IN_PURE,
-  instead: 'use a callback or a task (docs/explanation/waiting.md)',
+  instead: 'use a callback or a task (docs/explanation/async-code.md)',
 };
 
 /** The seams: the files whose purpose is to make such calls. A path that ends in `/` is a directory. */

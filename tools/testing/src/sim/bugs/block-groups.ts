@@ -18,14 +18,14 @@ export function leaveOutSource({ running }: SimMember): void {
   if (service === undefined) return;
   const heartbeat = service.heartbeat.bind(service);
   service.heartbeat = (request, address) => {
-    const answer = heartbeat(request, address);
-    for (const { blkECReconstructionCmd: command } of isFailure(answer) ? [] : answer.cmds) {
-      for (const order of command?.blockECReconstructioninfo ?? []) {
-        const sourceDnInfos = { datanodes: order.sourceDnInfos.datanodes.slice(1) };
-        Object.assign(order, { sourceDnInfos, liveBlockIndices: order.liveBlockIndices.slice(1) });
+    const response = heartbeat(request, address);
+    for (const { blkECReconstructionCmd: command } of isFailure(response) ? [] : response.cmds) {
+      for (const task of command?.blockECReconstructioninfo ?? []) {
+        const sourceDnInfos = { datanodes: task.sourceDnInfos.datanodes.slice(1) };
+        Object.assign(task, { sourceDnInfos, liveBlockIndices: task.liveBlockIndices.slice(1) });
       }
     }
-    return answer;
+    return response;
   };
 }
 

@@ -43,7 +43,7 @@ export function stopAtHopelessBlock({ running }: SimMember): void {
 /** Gives a block up when all its replicas are damaged, as HDFS does. */
 export function needGoodReplica({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) pullsOf(blocks).orderLastResort = () => {};
+  if (blocks !== undefined) pullsOf(blocks).scheduleLastResort = () => {};
 }
 
 /** Takes no datanode's word that a replica is no longer cached. */

@@ -100,7 +100,7 @@ export function allowAnyLeaving({ running, world }: SimMember): void {
  * only if a replica is deleted during the move, so the hints name one too many.
  */
 export function trustHints(member: SimMember): void {
-  skipChecks(member, 'ask');
+  skipChecks(member, 'request');
   outdateHints(member, (hints, absent) => [...hints, ...absent.slice(0, 1)]);
 }
 
@@ -113,7 +113,7 @@ export function keepReplicas(member: SimMember): void {
   outdateHints(member, (hints) => (hints.length > 1 ? hints.slice(1) : hints));
 }
 
-function skipChecks({ running }: SimMember, kind: 'ask' | 'release'): void {
+function skipChecks({ running }: SimMember, kind: 'request' | 'release'): void {
   const blocks = running?.server?.blocks as unknown as { context: { checks: Record<string, () => void> } } | undefined;
   if (blocks !== undefined) blocks.context.checks[kind] = () => {};
 }
@@ -146,9 +146,9 @@ export function claimAnyReplica({ running }: SimMember): void {
   if (pool === undefined) return;
   const ownership = pool.ownership.bind(pool);
   pool.ownership = () => {
-    const answer = ownership() as unknown as { owned: { add(id: number): void }; disowned: unknown } | undefined;
-    if (answer !== undefined) answer.disowned = { add: (id: number) => answer.owned.add(id), all: () => [] };
-    return answer as never;
+    const response = ownership() as unknown as { owned: { add(id: number): void }; disowned: unknown } | undefined;
+    if (response !== undefined) response.disowned = { add: (id: number) => response.owned.add(id), all: () => [] };
+    return response as never;
   };
 }
 
@@ -171,8 +171,8 @@ function misreadDecisions(
   if (running === undefined || participant === undefined) return;
   const call = participant.call.bind(participant);
   const changed = (method: GroupMethod, request: unknown): unknown => {
-    const { part, self } = running.machine.federation ?? {};
-    const prepared = part?.prepared?.command;
+    const { participation, self } = running.machine.federation ?? {};
+    const prepared = participation?.prepared?.command;
     const install = request as Install;
     if (method !== 'installTable' || prepared?.intent !== Intent.EXPORT_ENTRY) return request;
     const nameservices = install.table.nameservices.map((each, number) =>

@@ -115,7 +115,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: countOlderTerms },
   },
   {
-    name: 'a leader that was replaced during a pause answers a read',
+    name: 'a leader that was replaced during a pause serves a read',
     events: 300_000,
     options: { faultMs: 4000, focus: ['pause leader'], voters: 3, journalNodes: 0, clients: 30, thinkMs: 500 },
     bugHooks: { inside: readUnconfirmed },
@@ -127,7 +127,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: verifyWithoutCatchingUp },
   },
   {
-    name: 'an attempt that its client has given up is carried out late',
+    name: 'an attempt that its client has abandoned is executed late',
     events: 100_000,
     options: { focus: ['pause'] },
     bugHooks: { apply: forgetAttempts },
@@ -232,13 +232,13 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: compactApplied },
   },
   {
-    name: 'a leader counts its lease from the answers',
+    name: 'a leader measures its lease from the responses',
     events: 100_000,
     options: { focus: ['bad weather', 'pause leader'] },
     bugHooks: { inside: leaseFromAnswers },
   },
   {
-    name: 'a leader keeps its lease while it hands over',
+    name: 'a leader keeps its lease during a leadership transfer',
     events: 300_000,
     options: { faultMs: 600, focus: ['transfer', 'bad weather'] },
     bugHooks: { inside: leaseInTransfer },
@@ -292,7 +292,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { apply: protectByFile },
   },
   {
-    name: 'blocks that can never be repaired keep out those that can',
+    name: 'blocks that can never be repaired starve those that can',
     events: 60_000,
     options: {
       unsatisfiable: true,
@@ -305,7 +305,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: stopAtHopelessBlock },
   },
   {
-    name: 'no repair is ordered when all replicas are damaged',
+    name: 'no repair is scheduled when all replicas are damaged',
     events: 40_000,
     options: DAMAGE,
     bugHooks: { inside: needGoodReplica },
@@ -323,7 +323,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { decoded: swapDecodedUnits },
   },
   {
-    name: 'an internal block is rebuilt under the wrong index because the order lacks a source',
+    name: 'an internal block is rebuilt under the wrong index because the command lacks a source',
     events: 60_000,
     options: GROUP_FAULTS,
     bugHooks: { inside: leaveOutSource },
@@ -398,7 +398,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: cutBeforeCheckpoint },
   },
   {
-    name: 'federation: a namenode answers by an old mount table',
+    name: 'federation: a namenode routes by an old mount table',
     events: 150_000,
     options: FEDERATION,
     bugHooks: { inside: trustOldTable },

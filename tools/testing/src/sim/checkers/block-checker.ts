@@ -75,7 +75,7 @@ export class BlockChecker {
    * A leader has sent orders to a datanode. It may order the deletion of good replicas only after a full report in its
    * term.
    */
-  ordered(server: SimServer, node: SimDatanode, commands: readonly DatanodeCommandProto[]): void {
+  scheduled(server: SimServer, node: SimDatanode, commands: readonly DatanodeCommandProto[]): void {
     for (const { blkCmd } of commands) {
       if (blkCmd?.action !== Action.INVALIDATE) continue;
       for (const { blockId, genStamp } of blkCmd.blocks) {

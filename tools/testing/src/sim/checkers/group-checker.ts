@@ -1,8 +1,8 @@
 import type { BlockId } from '@rfs/base/ids';
-import { isStripedId, owningBlockId, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { isStripedId, owningBlockId, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import { sweeperOf } from '../members/inside.js';
 import type { ModelBlock } from '../model/model-files.js';
-import { type ModelInternalBlock, SIM_POLICY, unitsOf, unitText } from '../model/model-groups.js';
+import { internalBlocksOf, type ModelInternalBlock, SIM_POLICY, unitText } from '../model/model-groups.js';
 import { isWhole } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { SimDatanode, SimServer, World } from '../world/types.js';
@@ -43,12 +43,13 @@ export class GroupChecker {
    */
   deleting(node: SimDatanode, id: number): void {
     const group = this.groupOf(id);
-    const unit = group?.state === 'complete' ? unitIn(group, id) : undefined;
-    if (unit === undefined || !isRightAt(group!, unit, node) || this.excused.has(id)) return;
+    const blockIndex = group?.state === 'complete' ? unitIn(group, id) : undefined;
+    if (blockIndex === undefined || !isRightAt(group!, blockIndex, node) || this.excused.has(id)) return;
     must(
-      this.world.datanodes.some((other) => other !== node && isRightAt(group!, unit, other)),
+      this.world.datanodes.some((other) => other !== node && isRightAt(group!, blockIndex, other)),
       'last replica',
-      () => `${node.id.datanodeUuid} deletes the last copy of internal block ${unit.index} of ${this.describe(group!)}`,
+      () =>
+        `${node.id.datanodeUuid} deletes the last copy of internal block ${blockIndex.index} of ${this.describe(group!)}`,
     );
   }
 
@@ -57,13 +58,15 @@ export class GroupChecker {
     const { groups } = this;
     if (groups.length === 0 || !blocks.hasCheckedAllBlocks || sweeperOf(blocks).active) return;
     const noticed = new Set<number>();
-    blocks.scanForMetaSave(0, Number.POSITIVE_INFINITY, ({ id, level, ordered }) => {
-      if (level !== undefined || ordered > 0) noticed.add(id);
+    blocks.scanForMetaSave(0, Number.POSITIVE_INFINITY, ({ id, level, scheduled }) => {
+      if (level !== undefined || scheduled > 0) noticed.add(id);
     });
     for (const group of groups) {
       if (group.state !== 'complete' || noticed.has(group.id)) continue;
       const known = blocks.inspect(group.id as BlockId)?.replicas.filter(({ good }) => good) ?? [];
-      const lost = unitsOf(group.id, group.lengthBytes).find(({ id }) => !known.some((replica) => replica.id === id));
+      const lost = internalBlocksOf(group.id, group.lengthBytes).find(
+        ({ id }) => !known.some((replica) => replica.id === id),
+      );
       must(!lost, 'redundancy', () => `${name} does not miss internal block ${lost?.index} of ${this.describe(group)}`);
     }
   }
@@ -97,7 +100,7 @@ export class GroupChecker {
       ({ id, state, file }) =>
         state !== 'complete' &&
         (file.expected.some(({ datanodeUuid }) => datanodeUuid === uuid) ||
-          [...(node?.replicas.keys() ?? [])].some((unit) => owningBlockId(unit as BlockId) === id)),
+          [...(node?.replicas.keys() ?? [])].some((blockIndex) => owningBlockId(blockIndex as BlockId) === id)),
     );
   }
 
@@ -110,7 +113,7 @@ export class GroupChecker {
   disorder(serving: readonly SimDatanode[]): string | undefined {
     for (const group of this.groups) {
       if (this.isUnfinished(group)) continue;
-      const wanted = unitsOf(group.id, group.lengthBytes).length;
+      const wanted = internalBlocksOf(group.id, group.lengthBytes).length;
       const holders = this.holdersOf(group).filter((node) => serving.includes(node));
       const counts = [rightUnits(group, serving).length, holders.length, new Set(holders).size];
       if (group.state !== 'complete' || counts.some((count) => count !== wanted)) return this.describe(group);
@@ -124,8 +127,8 @@ export class GroupChecker {
       for (const [id, { state, stamp }] of node.replicas) {
         const group = this.groupOf(id);
         if (!isStripedId(id as BlockId) || (group !== undefined && this.isUnfinished(group))) continue;
-        const unit = group && unitIn(group, id);
-        if (unit !== undefined && isRightAt(group!, unit, node)) continue;
+        const blockIndex = group && unitIn(group, id);
+        if (blockIndex !== undefined && isRightAt(group!, blockIndex, node)) continue;
         return `${node.id.datanodeUuid} keeps ${state} ${id}_${stamp} of ${group ? this.describe(group) : 'no group'}`;
       }
     }
@@ -137,8 +140,8 @@ export class GroupChecker {
     return bounds.groups ? [...history.blocks.byId.values()].filter(({ file }) => file.isStriped) : [];
   }
 
-  private groupOf(unit: number): ModelBlock | undefined {
-    return this.world.history.blocks.byId.get(owningBlockId(unit as BlockId));
+  private groupOf(blockIndex: number): ModelBlock | undefined {
+    return this.world.history.blocks.byId.get(owningBlockId(blockIndex as BlockId));
   }
 
   /** Its file was deleted while it was being written, and only snapshots have it. Nobody completes it. */
@@ -167,26 +170,30 @@ export class GroupChecker {
 
   private describe({ id, stamp, lengthBytes, state }: ModelBlock): string {
     const places = this.world.datanodes.map((node) => {
-      const units = [...node.replicas]
-        .filter(([unit]) => owningBlockId(unit as BlockId) === id)
-        .map(([unit, replica]) => `unit ${id - unit} ${replica.state} ${replica.stamp} ${replica.text.length}`);
-      return `${node.id.datanodeUuid}${node.isOn ? '' : ' (down)'} [${units.join(', ')}]`;
+      const internalBlocks = [...node.replicas]
+        .filter(([blockIndex]) => owningBlockId(blockIndex as BlockId) === id)
+        .map(
+          ([blockIndex, replica]) => `unit ${id - blockIndex} ${replica.state} ${replica.stamp} ${replica.text.length}`,
+        );
+      return `${node.id.datanodeUuid}${node.isOn ? '' : ' (down)'} [${internalBlocks.join(', ')}]`;
     });
     return `${state} group ${id}_${stamp} of ${lengthBytes} bytes: ${places.join(', ')}`;
   }
 }
 
 function minimumOf({ lengthBytes }: ModelBlock): number {
-  return usedDataUnits(SIM_POLICY, lengthBytes);
+  return usedDataBlocks(SIM_POLICY, lengthBytes);
 }
 
 function unitIn(group: ModelBlock, id: number): ModelInternalBlock | undefined {
-  return unitsOf(group.id, group.lengthBytes).find((unit) => unit.id === id);
+  return internalBlocksOf(group.id, group.lengthBytes).find((blockIndex) => blockIndex.id === id);
 }
 
 /** The internal blocks of which at least one of the datanodes has a right copy. */
 function rightUnits(group: ModelBlock, nodes: readonly SimDatanode[]): ModelInternalBlock[] {
-  return unitsOf(group.id, group.lengthBytes).filter((unit) => nodes.some((node) => isRightAt(group, unit, node)));
+  return internalBlocksOf(group.id, group.lengthBytes).filter((blockIndex) =>
+    nodes.some((node) => isRightAt(group, blockIndex, node)),
+  );
 }
 
 function isRightAt({ stamp }: ModelBlock, { id, lengthBytes }: ModelInternalBlock, { replicas }: SimDatanode): boolean {

@@ -37,7 +37,7 @@ interface Time {
   readonly serial: number;
   readonly index: number;
   readonly kind: number;
-  readonly answer: string;
+  readonly response: string;
   /** Which attempt of its call this is; 0 for the first. */
   readonly attempt: number;
   /** The client has got this answer, and has gone on. */
@@ -146,8 +146,12 @@ export class History {
     const same = known.term === term && known.hash === hash;
     must(same, 'state machine safety', () => `${member} applies another entry ${index} (term ${term}, ${known.term})`);
     const told = this.answers[index - 1]!;
-    const answer = known.kind === 0 ? '' : answerOf(known.kind, result);
-    must(told === answer, 'replicas', () => `${member} answers entry ${index} with ${answer}, another with ${told}`);
+    const response = known.kind === 0 ? '' : answerOf(known.kind, result);
+    must(
+      told === response,
+      'replicas',
+      () => `${member} answers entry ${index} with ${response}, another with ${told}`,
+    );
     if (rowsHash === undefined) return;
     const rows = this.rows[index];
     if (rows === undefined) this.rows[index] = rowsHash;
@@ -190,30 +194,31 @@ export class History {
   }
 
   /**
-   * A client got `answer` to a change. `began` is the value of `linearFloor` when the call began. Returns the index of
+   * A client got `respond` to a change. `began` is the value of `linearFloor` when the call began. Returns the index of
    * the change.
    */
-  changeAnswered(client: number, serial: number, answer: string, began: number): number {
+  changeAnswered(client: number, serial: number, response: string, began: number): number {
     const times = this.timesAt(client, serial);
-    const found = times.find((time) => time.answer === answer && time.index > began);
-    const what = (): string => `client ${client} was told "${answer}" for call ${callIdOf(serial)}, begun at ${began}`;
+    const found = times.find((time) => time.response === response && time.index > began);
+    const what = (): string =>
+      `client ${client} was told "${response}" for call ${callIdOf(serial)}, begun at ${began}`;
     must(found !== undefined, 'acknowledged change', () => `${what()}; the log has ${JSON.stringify(times)}`);
     this.floor = Math.max(this.floor, found.index);
     return found.index;
   }
 
   /** A client has repeated a change, and has got its last answer. The first attempt may not change anything after this. */
-  repeatsOver(client: number, serial: number, answer: string): void {
-    const last = this.timesAt(client, serial).findLast((time) => time.answer === answer);
+  repeatsOver(client: number, serial: number, response: string): void {
+    const last = this.timesAt(client, serial).findLast((time) => time.response === response);
     if (last !== undefined) last.isLast = true;
   }
 
-  /** A call was repeated after its first answer. Its answer is now `answer`. */
-  repeatAnswered(client: number, callId: number, first: string, answer: string): void {
+  /** A call was repeated after its first answer. Its answer is now `respond`. */
+  repeatAnswered(client: number, callId: number, first: string, response: string): void {
     must(
-      first === answer,
+      first === response,
       'retry cache',
-      () => `call ${callId} of client ${client}: first "${first}", then "${answer}"`,
+      () => `call ${callId} of client ${client}: first "${first}", then "${response}"`,
     );
   }
 
@@ -271,9 +276,9 @@ export class History {
     const isCommand = entryKind === COMMAND_ENTRY;
     const change = isCommand ? decodeChange(data) : undefined;
     const kind = change?.command.kind ?? 0;
-    const answer = isCommand ? answerOf(kind, result) : '';
+    const response = isCommand ? answerOf(kind, result) : '';
     this.entries.push({ term, hash, kind });
-    this.answers.push(answer);
+    this.answers.push(response);
     this.committed(entry, change, result);
   }
 
@@ -284,7 +289,7 @@ export class History {
     this.predict(index, change, outcomeOf(kind, result), answerOf(kind, result));
   }
 
-  private predict(index: number, { command, client, serial }: LoggedChange, outcome: string, answer: string): void {
+  private predict(index: number, { command, client, serial }: LoggedChange, outcome: string, response: string): void {
     const { kind, header, message } = command;
     this.model.counters.advance(header.timeMs);
     if (client >= 0) {
@@ -293,16 +298,16 @@ export class History {
       const attempt = header.attempt ?? 0;
       const before = times.filter((time) => time.kind === kind);
       const kept = before.find(isRemembered);
-      times.push({ serial, index, kind, answer, attempt, isLast: false });
+      times.push({ serial, index, kind, response, attempt, isLast: false });
       if (kept !== undefined) {
-        const what = (): string => `call ${callId} of client ${client}: first "${kept.answer}", then "${answer}"`;
-        must(kept.answer === answer, 'retry cache', what);
+        const what = (): string => `call ${callId} of client ${client}: first "${kept.response}", then "${response}"`;
+        must(kept.response === response, 'retry cache', what);
         return;
       }
       const isLate = (time: Time): boolean => time.attempt > attempt || (time.isLast && attempt === 0);
       if (before.some(isLate)) {
         must(
-          answer === OUTDATED,
+          response === OUTDATED,
           'late attempt',
           () => `call ${callId} of client ${client} is carried out: ${JSON.stringify(times)}`,
         );
@@ -313,7 +318,7 @@ export class History {
     must(
       predicted === outcome,
       'model',
-      () => `entry ${index}, ${kind} ${JSON.stringify(message)}: ${answer}, not ${predicted}`,
+      () => `entry ${index}, ${kind} ${JSON.stringify(message)}: ${response}, not ${predicted}`,
     );
     // A publication closes its staged file even if it refuses the last step.
     if (predicted === REFUSED && kind !== CommandKind.PUBLISH) return;
@@ -351,9 +356,9 @@ export class History {
 }
 
 /** True when the retry cache has this answer. */
-export function isRemembered({ kind, answer }: Pick<Time, 'kind' | 'answer'>): boolean {
-  if (answer.startsWith(REFUSED)) return false;
-  return ALSO_FALSE.includes(kind) || (REMEMBERED.includes(kind) && answer !== 'false');
+export function isRemembered({ kind, response }: Pick<Time, 'kind' | 'response'>): boolean {
+  if (response.startsWith(REFUSED)) return false;
+  return ALSO_FALSE.includes(kind) || (REMEMBERED.includes(kind) && response !== 'false');
 }
 
 function hashOf({ kind, data }: Entry): number {

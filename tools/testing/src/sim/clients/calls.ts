@@ -35,31 +35,31 @@ export function named(id: number, stamp: number, lengthBytes: number): ExtendedB
 }
 
 /** The answer to a change or to getFileInfo, as the text that the log and the model use. */
-export function answerText(method: ClientMethod, answer: unknown): string {
-  if (isFailure(answer)) return `${REFUSED} ${answer.code}`;
+export function answerText(method: ClientMethod, response: unknown): string {
+  if (isFailure(response)) return `${REFUSED} ${response.code}`;
   switch (method) {
     case 'create':
-      return `file ${(answer as { fs: { fileId: number } }).fs.fileId}`;
+      return `file ${(response as { fs: { fileId: number } }).fs.fileId}`;
     case 'addCacheDirective':
-      return `directive ${(answer as { id: number }).id}`;
+      return `directive ${(response as { id: number }).id}`;
     case 'addBlock':
-      return located('block', (answer as { block: LocatedBlockProto }).block);
+      return located('block', (response as { block: LocatedBlockProto }).block);
     case 'append':
-      return located('appended', (answer as { block?: LocatedBlockProto }).block);
+      return located('appended', (response as { block?: LocatedBlockProto }).block);
     case 'updateBlockForPipeline':
-      return `stamp ${(answer as { block: LocatedBlockProto }).block.b.generationStamp}`;
+      return `stamp ${(response as { block: LocatedBlockProto }).block.b.generationStamp}`;
     case 'rfsPublish':
-      return publishedText(answer as Published);
+      return publishedText(response as Published);
     case 'getFileInfo':
-      return fileText(answer as GetFileInfoResponseProto);
+      return fileText(response as GetFileInfoResponseProto);
     default:
-      return String((answer as { result?: boolean }).result ?? true);
+      return String((response as { result?: boolean }).result ?? true);
   }
 }
 
 /** Returns true when a repeated call must get the same answer again. */
-export function isKept(method: ClientMethod, answer: string): boolean {
-  return callOf(method).route === 'AT_MOST_ONCE' && answer !== 'false' && !answer.startsWith(REFUSED);
+export function isKept(method: ClientMethod, response: string): boolean {
+  return callOf(method).route === 'AT_MOST_ONCE' && response !== 'false' && !response.startsWith(REFUSED);
 }
 
 export function isChange(method: ClientMethod): boolean {

@@ -46,7 +46,7 @@ export interface Open {
   readonly linear: number;
   readonly session: number;
   /** For a call that is repeated on purpose: the first answer, as text and in the form that the job gets. */
-  readonly first: { readonly text: string; readonly answer: unknown } | undefined;
+  readonly first: { readonly text: string; readonly response: unknown } | undefined;
 }
 
 /**
@@ -103,25 +103,25 @@ export class SimClient {
     const { open } = this;
     if (open === undefined || reply.attempt !== this.attempts) return;
     this.timeout?.cancel();
-    if (reply.answer === undefined) {
+    if (reply.response === undefined) {
       this.attempts++;
       this.retryAfter(RETRY_MS);
       return;
     }
     this.open = undefined;
     const { method, first } = open;
-    const text = answerText(method, reply.answer);
+    const text = answerText(method, reply.response);
     this.check(open, reply);
     this.stateId = Math.max(this.stateId, reply.stateId);
     if (isChange(method) && first === undefined && this.random.below(REPEAT_ONE_IN) === 0) {
       this.moveOn();
-      this.repeat({ ...open, first: { text, answer: reply.answer } });
+      this.repeat({ ...open, first: { text, response: reply.response } });
       return;
     }
     const { history } = this.world;
     const wasRepeated = isChange(method) && this.sent > 1;
     if (wasRepeated) history.repeatsOver(this.number, open.serial, text);
-    this.goOn(first === undefined ? reply.answer : first.answer);
+    this.goOn(first === undefined ? reply.response : first.response);
   }
 
   /** Sends a call again that was answered. */
@@ -131,9 +131,9 @@ export class SimClient {
 
   protected check(
     { method, serial, coordinated, path, linear, session, first }: Open,
-    { answer, stateId }: Reply,
+    { response, stateId }: Reply,
   ): void {
-    const text = answerText(method, answer);
+    const text = answerText(method, response);
     const { history } = this.world;
     const { number } = this;
     this.world.scheduler.note(number, stateId);

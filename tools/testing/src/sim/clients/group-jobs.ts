@@ -2,7 +2,7 @@ import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { internalBlockBytes, internalBlockId, NO_DATANODE, policyMessage, widthOf } from '@rfs/protocol/erasure-coding';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
-import { SIM_POLICY, STRIPE_BYTES, unitsOf, unitText } from '../model/model-groups.js';
+import { internalBlocksOf, SIM_POLICY, STRIPE_BYTES, unitText } from '../model/model-groups.js';
 import { must } from '../world/failure.js';
 import type { SimDatanode } from '../world/types.js';
 import { ask, atDatanodes, type Block, blockOf, type Job, nodesOf, proto, type Worker } from './steps.js';
@@ -42,9 +42,9 @@ export function* writeGroup(worker: Worker, located: LocatedBlockProto): Job<Blo
 export function* readGroup({ world }: Worker, located: LocatedBlockProto): Job {
   const { id: group, stamp, length } = blockOf(located);
   for (const [i, node] of nodesOf(world, located.locs).entries()) {
-    const unit = unitsOf(group, length).find(({ index }) => index === located.blockIndices?.[i]);
-    if (unit === undefined) continue;
-    const { id, lengthBytes } = unit;
+    const blockIndex = internalBlocksOf(group, length).find(({ index }) => index === located.blockIndices?.[i]);
+    if (blockIndex === undefined) continue;
+    const { id, lengthBytes } = blockIndex;
     const [text] = yield* atDatanodes([node], ({ work }) => work.read({ id, stamp }, lengthBytes));
     must(text === undefined || text === unitText(id, lengthBytes), 'bytes', () => `unit ${id} is read as "${text}"`);
   }
@@ -55,12 +55,13 @@ class GroupWriter {
   block: Block;
   private readonly holder: string;
   /** The datanodes that have not failed, with their internal blocks. */
-  private readonly units = new Map<SimDatanode, number>();
+  private readonly internalBlocks = new Map<SimDatanode, number>();
 
   constructor({ world, holder }: Worker, located: LocatedBlockProto) {
     this.holder = holder;
     this.block = blockOf(located);
-    for (const [i, node] of nodesOf(world, located.locs).entries()) this.units.set(node, located.blockIndices![i]!);
+    for (const [i, node] of nodesOf(world, located.locs).entries())
+      this.internalBlocks.set(node, located.blockIndices![i]!);
   }
 
   /** Sends the cells that make the group `length` bytes long. An internal block is only created with its first cell. */
@@ -83,8 +84,8 @@ class GroupWriter {
 
   /** Gives the internal blocks that are left a new stamp, so that the failed ones are recognized. */
   private *renew(how: 'recover' | 'close'): Job<boolean> {
-    const { block, holder: clientName, units } = this;
-    while (units.size >= SIM_POLICY.dataUnits) {
+    const { block, holder: clientName, internalBlocks } = this;
+    while (internalBlocks.size >= SIM_POLICY.dataUnits) {
       const stamped = yield* ask<{ block: LocatedBlockProto }>('updateBlockForPipeline', {
         block: proto(block),
         clientName,
@@ -98,7 +99,7 @@ class GroupWriter {
       this.block = { ...block, stamp };
       const nodes = Array.from(
         { length: widthOf(SIM_POLICY) },
-        (_, i) => [...units].find(([, unit]) => unit === i)?.[0],
+        (_, i) => [...internalBlocks].find(([, blockIndex]) => blockIndex === i)?.[0],
       );
       const update = {
         clientName,
@@ -120,14 +121,16 @@ class GroupWriter {
     length: number,
     work: (node: SimDatanode, id: number, lengthBytes: number, index: number) => boolean,
   ): Job<boolean> {
-    const used = new Map([...this.units].filter(([, index]) => internalBlockBytes(SIM_POLICY, length, index) > 0));
+    const used = new Map(
+      [...this.internalBlocks].filter(([, index]) => internalBlockBytes(SIM_POLICY, length, index) > 0),
+    );
     const nodes = [...used.keys()];
     const group = this.block.id as BlockId;
     const acks = yield* atDatanodes(nodes, (node) => {
       const index = used.get(node)!;
       return work(node, internalBlockId(group, index), internalBlockBytes(SIM_POLICY, length, index), index);
     });
-    for (const [i, node] of nodes.entries()) if (acks[i] !== true) this.units.delete(node);
+    for (const [i, node] of nodes.entries()) if (acks[i] !== true) this.internalBlocks.delete(node);
     return acks.every((ack) => ack === true);
   }
 }

@@ -9,7 +9,7 @@ export interface Outcome {
   readonly kind: number;
   /** 0 for the first attempt. */
   readonly attempt: number;
-  readonly answer: string;
+  readonly response: string;
   /** Each owner of a spread directory has its own times, so a call that sets them is carried out once in each. */
   readonly isPart: boolean;
   /** Every group must have this version of the shared attributes before the client gets the answer. */
@@ -25,7 +25,7 @@ export class CallChecker {
    * Returns false for an attempt of a call that was carried out before. It must not have changed anything. The exception
    * of guarantees.md is a first attempt that arrives after both its retry and a move of its path.
    */
-  isNew(change: LoggedChange, { group, kind, attempt, answer, isPart }: Outcome): boolean {
+  isNew(change: LoggedChange, { group, kind, attempt, response, isPart }: Outcome): boolean {
     const isKnownHere = (before: Outcome): boolean =>
       before.group === group || !(isPart || before.isPart || (attempt === 0 && before.attempt > 0));
     const earlier = this.of(change).filter(isKnownHere);
@@ -33,8 +33,12 @@ export class CallChecker {
     // A group that has done a part of the call answers from its own cache.
     const done = remembered.find((before) => before.group === group) ?? remembered[0];
     if (done === undefined) return true;
-    const isRight = done.group === group ? answer === done.answer : isNegative(answer);
-    must(isRight, 'retry cache', () => `${nameOf(change)}: "${done.answer}" in ${done.group}, "${answer}" in ${group}`);
+    const isRight = done.group === group ? response === done.response : isNegative(response);
+    must(
+      isRight,
+      'retry cache',
+      () => `${nameOf(change)}: "${done.response}" in ${done.group}, "${response}" in ${group}`,
+    );
     return false;
   }
 
@@ -43,17 +47,17 @@ export class CallChecker {
   }
 
   /**
-   * A client got `answer`. `isVerdict` says that a participant of a procedure gave that answer while the client waited.
+   * A client got `respond`. `isVerdict` says that a participant of a procedure gave that answer while the client waited.
    * Returns undefined for such an answer, and for a refusal that never reached a log.
    */
-  answered(call: Caller, answer: string, isVerdict: boolean): Outcome | undefined {
+  answered(call: Caller, response: string, isVerdict: boolean): Outcome | undefined {
     const outcomes = this.of(call);
-    const found = outcomes.find((outcome) => outcome.answer === answer);
-    const wasDone = outcomes.some((outcome) => isRemembered(outcome) && !isNegative(outcome.answer));
+    const found = outcomes.find((outcome) => outcome.response === response);
+    const wasDone = outcomes.some((outcome) => isRemembered(outcome) && !isNegative(outcome.response));
     must(
-      found !== undefined || (!wasDone && (isVerdict || answer.startsWith(REFUSED))),
+      found !== undefined || (!wasDone && (isVerdict || response.startsWith(REFUSED))),
       'acknowledged change',
-      () => `${nameOf(call)} was answered with "${answer}"; the logs have ${JSON.stringify(outcomes)}`,
+      () => `${nameOf(call)} was answered with "${response}"; the logs have ${JSON.stringify(outcomes)}`,
     );
     return found;
   }
@@ -66,8 +70,8 @@ export class CallChecker {
 type Caller = Pick<LoggedChange, 'client' | 'serial'>;
 
 /** True for the answer to a call that has changed nothing. */
-export function isNegative(answer: string): boolean {
-  return answer === 'false' || answer.startsWith(REFUSED);
+export function isNegative(response: string): boolean {
+  return response === 'false' || response.startsWith(REFUSED);
 }
 
 function nameOf({ client, serial }: Caller): string {

@@ -64,18 +64,18 @@ export class FederatedClient extends SimClient {
     this.process.setTimer(this.random.below(REPEAT_MS), () => super.repeat(open));
   }
 
-  protected override check({ method, request, serial, first }: Open, { answer }: Reply): void {
+  protected override check({ method, request, serial, first }: Open, { response }: Reply): void {
     const { ledger, number, answeredIndex } = this;
-    const text = answerText(method, answer);
+    const text = answerText(method, response);
     const what = (): string =>
-      `client ${number}, ${method} ${JSON.stringify(request)}: ${isFailure(answer) ? answer.message : text}`;
+      `client ${number}, ${method} ${JSON.stringify(request)}: ${isFailure(response) ? response.message : text}`;
     const { src, fileId = 0 } = request as { src?: string; fileId?: number };
     this.answeredIndex = ledger.index;
-    checkNoDefect(answer);
+    checkNoDefect(response);
     // A publication finds its files by their paths.
     const isById =
       method !== 'rfsPublish' && ledger.model.files.has(fileId) && !ledger.model.retention.everRetained.has(fileId);
-    const isMissed = isById && isFailure(answer) && answer.code === 'FileNotFoundException';
+    const isMissed = isById && isFailure(response) && response.code === 'FileNotFoundException';
     must(!isMissed, 'one tree', () => `${what()}, although the file exists`);
     if (!isChange(method)) {
       this.reads++;

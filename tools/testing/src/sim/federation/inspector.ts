@@ -53,13 +53,13 @@ export class TreeInspector {
     const end = watch(this.ledger, path, (node) => new Set(node === undefined ? [] : modelFiles(node, '')));
     // The process may die before the scan ends.
     let states: Set<string>[] | undefined;
-    const givenUp = this.world.scheduler.after(5 * TIMEOUT_MS, () => (states = end()));
+    const abandoned = this.world.scheduler.after(5 * TIMEOUT_MS, () => (states = end()));
     run(
       gatherer.gather(path, SUPERUSER, (scope) => this.readParts(from, gatherer, scope)),
       (parts) => {
         checkNoDefect(parts);
         if (states !== undefined) return;
-        givenUp.cancel();
+        abandoned.cancel();
         const [first, ...later] = end();
         if (isFailure(parts)) return;
         if (parts.length > 1) this.scans++;
@@ -76,7 +76,9 @@ export class TreeInspector {
     const parts: string[][] = [];
     for (const owner of scope.owners)
       parts.push(
-        yield* gatherer.ask<string[]>(owner, scope, SUPERUSER, ({ rpc }, done) => this.send(from, rpc, scope, done)),
+        yield* gatherer.request<string[]>(owner, scope, SUPERUSER, ({ rpc }, done) =>
+          this.send(from, rpc, scope, done),
+        ),
       );
     return parts;
   }

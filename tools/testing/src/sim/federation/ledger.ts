@@ -84,8 +84,8 @@ export class Ledger {
   }
 
   /** True when a participant has given this answer for a rename or a delete of `path` after the index `since`. */
-  hasVerdict(answer: string, path: string | undefined, since: number): boolean {
-    return (this.verdicts.get(`${answer} ${path}`) ?? 0) > since;
+  hasVerdict(response: string, path: string | undefined, since: number): boolean {
+    return (this.verdicts.get(`${response} ${path}`) ?? 0) > since;
   }
 
   /** The datanodes belong to the root group's cluster, so its checker of blocks needs those of all groups. */
@@ -129,7 +129,7 @@ export class Ledger {
       group: group.name,
       kind,
       attempt: change.command.header.attempt ?? 0,
-      answer: answerOf(kind, result),
+      response: answerOf(kind, result),
       isPart: kind === CommandKind.SET_TIMES && federation?.sharedAt(namesOf(path!)) !== undefined,
       attributesVersion: isChangedAttribute ? group.attributesVersion : 0,
     };
@@ -160,12 +160,12 @@ export class Ledger {
     // Nobody waits for a procedure of an earlier epoch.
     if (command === undefined || isTransient(result) || isUnsupported(result) || prepare.epoch < this.root.epoch)
       return;
-    const answer = answerOf(command.kind, verdict);
-    const predicted = this.copies.at(group.attributesVersion, () => this.model.apply(command, answer));
+    const response = answerOf(command.kind, verdict);
+    const predicted = this.copies.at(group.attributesVersion, () => this.model.apply(command, response));
     // Of two reasons against a call, one group may name another one than the participant.
-    must(isNegative(predicted) === isNegative(answer), 'model', () => describe(group, command, verdict, predicted));
+    must(isNegative(predicted) === isNegative(response), 'model', () => describe(group, command, verdict, predicted));
     const { rename, rename2, deletion } = prepare;
-    this.verdicts.set(`${answer} ${(rename ?? rename2)?.source ?? deletion?.path}`, this.index);
+    this.verdicts.set(`${response} ${(rename ?? rename2)?.source ?? deletion?.path}`, this.index);
   }
 
   private decide(entry: Entry, change: LoggedChange): void {
@@ -189,7 +189,7 @@ export class Ledger {
       group: root.name,
       kind: command.kind,
       attempt: header.attempt ?? 0,
-      answer: 'true',
+      response: 'true',
       isPart: false,
       attributesVersion: 0,
     };
@@ -223,6 +223,6 @@ function describe(
   wanted: string,
 ): string {
   const entry = `entry ${group.machine.appliedIndex} of ${group.name}`;
-  const answer = isFailure(result) ? result.message : outcomeOf(kind, result);
-  return `${entry}, ${kind} ${JSON.stringify(message)} by ${header.user}: ${answer}, not ${wanted}`;
+  const response = isFailure(result) ? result.message : outcomeOf(kind, result);
+  return `${entry}, ${kind} ${JSON.stringify(message)} by ${header.user}: ${response}, not ${wanted}`;
 }

@@ -11,8 +11,8 @@ const TIMEOUT_MS = 3000;
 const DEFECT = defectRefusal(new Error()).message;
 
 /** The product answers a bug of its own with a refusal, and goes on. */
-export function checkNoDefect(answer: unknown): void {
-  must(!isFailure(answer) || !answer.message.includes(DEFECT), 'exception', () => (answer as Failure).message);
+export function checkNoDefect(response: unknown): void {
+  must(!isFailure(response) || !response.message.includes(DEFECT), 'exception', () => (response as Failure).message);
 }
 
 /**
@@ -32,22 +32,22 @@ export function simLinks(
       const sent = encoded(codecs.request, request);
       const late = process.setTimer(TIMEOUT_MS, () => end(failure('SocketTimeoutException', `${rpc} does not answer`)));
       let waits = true;
-      const end = (answer: Uint8Array | Failure): void => {
+      const end = (response: Uint8Array | Failure): void => {
         if (!waits) return;
         waits = false;
         late.cancel();
-        done((answer instanceof Failure ? answer : decoded(codecs.response, answer)) as never);
+        done((response instanceof Failure ? response : decoded(codecs.response, response)) as never);
       };
-      const back = (answer: Uint8Array | Failure): void => {
-        checkNoDefect(answer);
-        network.carry(to.endpoint, from.endpoint, () => process.receive(to.endpoint, () => end(answer)));
+      const back = (response: Uint8Array | Failure): void => {
+        checkNoDefect(response);
+        network.carry(to.endpoint, from.endpoint, () => process.receive(to.endpoint, () => end(response)));
       };
-      const serve = (answer: typeof back): void => {
+      const serve = (respond: typeof back): void => {
         const { running } = to;
         running?.process.receive(from.endpoint, () =>
           running.server!.services.federation.participant.call(method, decoded(codecs.request, sent) as never, {
-            reply: (response) => answer(encoded(codecs.response, response)),
-            fail: answer,
+            reply: (response) => respond(encoded(codecs.response, response)),
+            fail: respond,
           }),
         );
       };

@@ -42,11 +42,11 @@ export function* readListing(ledger: Ledger, src: string): Job {
     (node) => node?.children && new Map([...node.children].map(([name, { id }]) => [id, name])),
   );
   const request = { src, startAfter: new Uint8Array(0), needLocation: false };
-  const answer = yield* ask<ResponseOf<'getListing'>>('getListing', request);
+  const response = yield* ask<ResponseOf<'getListing'>>('getListing', request);
   const states = end();
-  if (!states.every((state) => state !== undefined) || isDenied(answer)) return;
-  const listing = isFailure(answer) ? undefined : answer.dirList?.partialListing;
-  must(listing !== undefined, 'listing', () => `${src} cannot be listed: ${JSON.stringify(answer)}`);
+  if (!states.every((state) => state !== undefined) || isDenied(response)) return;
+  const listing = isFailure(response) ? undefined : response.dirList?.partialListing;
+  must(listing !== undefined, 'listing', () => `${src} cannot be listed: ${JSON.stringify(response)}`);
   for (const { path, fileId = 0 } of listing) {
     const name = Buffer.from(path).toString();
     must(
@@ -64,11 +64,11 @@ export function* readListing(ledger: Ledger, src: string): Job {
 /** Likewise, a summary counts all that was below the directory all the time, and nothing that never was. */
 export function* readSummary(ledger: Ledger, path: string): Job {
   const end = watch(ledger, path, (node) => node?.children && new Set(idsOf(node)));
-  const answer = yield* ask<ResponseOf<'getContentSummary'>>('getContentSummary', { path });
+  const response = yield* ask<ResponseOf<'getContentSummary'>>('getContentSummary', { path });
   const states = end();
-  if (!states.every((state) => state !== undefined) || isDenied(answer)) return;
-  must(!isFailure(answer), 'summary', () => `${path} has none: ${JSON.stringify(answer)}`);
-  const { fileCount, directoryCount, snapshotFileCount = 0, snapshotDirectoryCount = 0 } = answer.summary;
+  if (!states.every((state) => state !== undefined) || isDenied(response)) return;
+  must(!isFailure(response), 'summary', () => `${path} has none: ${JSON.stringify(response)}`);
+  const { fileCount, directoryCount, snapshotFileCount = 0, snapshotDirectoryCount = 0 } = response.summary;
   const count = fileCount + directoryCount - snapshotFileCount - snapshotDirectoryCount;
   const [least, most] = [inAll(states).length, new Set(states.flatMap((state) => [...state])).size];
   must(least <= count && count <= most, 'summary', () => `${path} has ${count} inodes, not ${least} to ${most}`);
@@ -94,6 +94,6 @@ function idsOf({ id, children }: ModelNode): number[] {
   return [id, ...[...(children?.values() ?? [])].flatMap(idsOf)];
 }
 
-function isDenied(answer: unknown): boolean {
-  return isFailure(answer) && answer.code === 'AccessControlException';
+function isDenied(response: unknown): boolean {
+  return isFailure(response) && response.code === 'AccessControlException';
 }

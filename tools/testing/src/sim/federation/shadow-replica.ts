@@ -37,7 +37,7 @@ export class ShadowReplica {
   }
 
   get attributesVersion(): number {
-    return this.federation?.part.attributesVersion ?? 0;
+    return this.federation?.participation.attributesVersion ?? 0;
   }
 
   /** Returns the reply or the refusal. */

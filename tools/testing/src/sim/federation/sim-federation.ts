@@ -136,7 +136,7 @@ export class SimFederation {
     const { root, added, publishedVersion } = this.ledger;
     const { progress } = this.root.leader()?.running?.server?.services.federation.coordinator?.migrator ?? {};
     for (const { name, epoch, federation, machine } of added) {
-      const { prepared, imports = [] } = federation?.part ?? {};
+      const { prepared, imports = [] } = federation?.participation ?? {};
       if (epoch < root.epoch) return `${name} has the epoch ${epoch}, not ${root.epoch}`;
       if (prepared !== undefined) return `${name} has frozen [${prepared.frozen}]`;
       if (imports.length > 0 || machine.needsPurge) return `${name} has hidden rows: ${progress?.problem?.message}`;

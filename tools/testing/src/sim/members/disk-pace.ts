@@ -20,12 +20,12 @@ export class DiskPace {
   }
 
   /** `process` has requested an operation. The disk reports later that it is done. */
-  answerLater(process: SimProcess | undefined, complete: () => void): void {
-    const answer = (): void => {
+  respondLater(process: SimProcess | undefined, complete: () => void): void {
+    const respond = (): void => {
       if (this.hung === undefined) process?.run(complete);
-      else this.hung.push(answer);
+      else this.hung.push(respond);
     };
-    this.scheduler.after(0.05 + (DISK_MS * this.random.below(1024)) / 1024 + this.stallMs, answer);
+    this.scheduler.after(0.05 + (DISK_MS * this.random.below(1024)) / 1024 + this.stallMs, respond);
   }
 
   /** From now on the disk answers nothing. */
@@ -38,6 +38,6 @@ export class DiskPace {
     const waiting = this.hung ?? [];
     this.hung = undefined;
     this.stallMs = 0;
-    for (const answer of waiting) this.scheduler.after(0, answer);
+    for (const response of waiting) this.scheduler.after(0, response);
   }
 }

@@ -47,8 +47,8 @@ export class SimForwarder implements LeaderForwarder {
     );
     const flight: Flight = { leader, done, late };
     this.flights.add(flight);
-    this.world.forward(this.member, leader, { method, request, context }, (answer, stateId) =>
-      this.process.receive(leader.endpoint, () => this.land(flight, answer, stateId)),
+    this.world.forward(this.member, leader, { method, request, context }, (response, stateId) =>
+      this.process.receive(leader.endpoint, () => this.land(flight, response, stateId)),
     );
   }
 
@@ -69,9 +69,9 @@ export class SimForwarder implements LeaderForwarder {
     this.land(flight, failure('EOFException', 'The connection with the active namenode ended'), NO_STATE_ID);
   }
 
-  private land(flight: Flight, answer: Uint8Array | HdfsFailure, stateId: number): void {
+  private land(flight: Flight, response: Uint8Array | HdfsFailure, stateId: number): void {
     if (!this.flights.delete(flight)) return;
     flight.late.cancel();
-    flight.done(answer, stateId);
+    flight.done(response, stateId);
   }
 }

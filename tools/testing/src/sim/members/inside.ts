@@ -84,7 +84,7 @@ interface InnerCopyOnWrite {
 
 /** The part of a block manager that counts the internal blocks of a block group, in sets of bits. */
 export function unitCountsOf(blocks: BlockManager): InnerInternalBlockCounts {
-  return (blocks as unknown as { redundancy: { units: InnerInternalBlockCounts } }).redundancy.units;
+  return (blocks as unknown as { redundancy: { internalBlocks: InnerInternalBlockCounts } }).redundancy.internalBlocks;
 }
 
 interface InnerInternalBlockCounts {
@@ -105,7 +105,7 @@ export function sweeperOf(blocks: BlockManager): { readonly active: boolean } {
 }
 
 /** The part of a block manager that orders repairs. */
-export function pullsOf(blocks: BlockManager): { orderLastResort: () => void } {
+export function pullsOf(blocks: BlockManager): { scheduleLastResort: () => void } {
   return (blocks as unknown as { context: { pulls: ReturnType<typeof pullsOf> } }).context.pulls;
 }
 

@@ -423,6 +423,6 @@ export class MemberMachine implements SimMember {
   }
 
   private diskOptions(): SimulatedDiskOptions {
-    return { schedule: (complete) => this.pace.answerLater(this.process, complete) };
+    return { schedule: (complete) => this.pace.respondLater(this.process, complete) };
   }
 }

@@ -145,8 +145,8 @@ export class NamenodeProcess implements SimServer {
   handle(call: Call): void {
     const { world, member, machine } = this;
     const arrived = world.bugHooks.stateIdOnArrival === true ? machine.appliedIndex : undefined;
-    const reply = (answer: unknown, stateId: number): void =>
-      world.reply(member, call.client, { attempt: call.attempt, answer, stateId: arrived ?? stateId });
+    const reply = (response: unknown, stateId: number): void =>
+      world.reply(member, call.client, { attempt: call.attempt, response, stateId: arrived ?? stateId });
     const { method, request } = call;
     const codec = codecOf(method);
     const sink: ReplySink<unknown> = {

@@ -20,7 +20,7 @@ export interface ModelInternalBlock {
 }
 
 /** The internal blocks that a block group of this length has on disks. */
-export function unitsOf(group: number, groupBytes: number): ModelInternalBlock[] {
+export function internalBlocksOf(group: number, groupBytes: number): ModelInternalBlock[] {
   return Array.from({ length: SIM_POLICY.dataUnits + SIM_POLICY.parityUnits }, (_, index) => ({
     index,
     id: internalBlockId(group as BlockId, index),

@@ -70,8 +70,8 @@ export function rename2(
   if (textOf(source) === textOf(target) || isBelow(target, source)) return REFUSED;
   if (moved.target === textOf(target) || !staysInZone(source.parent!, parent)) return REFUSED;
   if (replaced !== undefined) {
-    const isAlike = (replaced.children === undefined) === (moved.children === undefined);
-    if (!isAlike || m.overwrite !== true || (replaced.children?.size ?? 0) > 0) return REFUSED;
+    const isSameSize = (replaced.children === undefined) === (moved.children === undefined);
+    if (!isSameSize || m.overwrite !== true || (replaced.children?.size ?? 0) > 0) return REFUSED;
     if (!mayTake(caller, target)) return REFUSED;
   }
   if (!hasRoomForMove(moved, parent, replaced, snapshots.countsTwice)) return REFUSED;

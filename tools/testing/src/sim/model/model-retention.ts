@@ -70,8 +70,8 @@ export class ModelRetention {
     );
     if (found === undefined) return REFUSED;
     const { node, parent, name, user, zone, permissions } = found;
-    const isStranger = !caller.superuser && caller.user !== user && caller.user !== node.owner;
-    if (isStranger && permissions !== permissionsOf(caller, parent)) return REFUSED;
+    const isUnauthenticated = !caller.superuser && caller.user !== user && caller.user !== node.owner;
+    if (isUnauthenticated && permissions !== permissionsOf(caller, parent)) return REFUSED;
     if (!mayTake(caller, { ...to, last: node }) || (caller.user !== user && !mayRemoveBelow(caller, node)))
       return REFUSED;
     if (zoneOf(parent) !== zone || zone?.zone?.running !== undefined) return REFUSED;

@@ -204,9 +204,9 @@ export class ModelFiles {
         const outcome = this.snapshots.change(root, caller, kind, message);
         if (kind === CommandKind.DELETE_SNAPSHOT) this.blocks.forgetKept();
         if (outcome !== undefined) return outcome;
-        const answer = this.changeBlocks(kind, caller, message);
+        const response = this.changeBlocks(kind, caller, message);
         for (const file of this.files.values()) followWriter(file);
-        return answer;
+        return response;
       }
     }
   }

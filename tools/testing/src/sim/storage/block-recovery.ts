@@ -29,10 +29,10 @@ export class SimBlockRecovery {
   /** Returns the active namenode. */
   private readonly active: () => SimMember | undefined;
 
-  constructor(world: World, primary: SimDatanode, order: RecoveringBlockProto, active: () => SimMember | undefined) {
+  constructor(world: World, primary: SimDatanode, command: RecoveringBlockProto, active: () => SimMember | undefined) {
     this.world = world;
     this.primary = primary;
-    this.order = order;
+    this.order = command;
     this.active = active;
   }
 
@@ -46,8 +46,8 @@ export class SimBlockRecovery {
       this.ask<RecoveryAnswer>(
         node,
         ({ work }) => work.beginRecovery({ id: ids[i]!, stamp: b.generationStamp }, this.order.newGenStamp),
-        (answer) => {
-          answers[i] = answer;
+        (response) => {
+          answers[i] = response;
           if (--left === 0) this.judge(nodes, answers);
         },
       );
@@ -106,15 +106,15 @@ export class SimBlockRecovery {
     }
     const lengthBytes = internalBlockBytes(SIM_POLICY, groupBytes, 0);
     const participants = candidates.filter(({ info }) => info.lengthBytes >= lengthBytes);
-    const byUnit = new Array<SimDatanode | undefined>(widthOf(SIM_POLICY)).fill(undefined);
+    const byBlockIndex = new Array<SimDatanode | undefined>(widthOf(SIM_POLICY)).fill(undefined);
     let left = participants.length;
     for (const { node, info } of participants) {
       this.ask<boolean>(
         node,
         ({ work }) => work.endRecovery(info.blockId, newGenStamp, info.lengthBytes, lengthBytes, info.blockId),
         (done) => {
-          if (done === true) byUnit[block.b.blockId - info.blockId] = node;
-          if (--left === 0 && byUnit.filter(Boolean).length >= dataUnits) this.commit(byUnit, groupBytes);
+          if (done === true) byBlockIndex[block.b.blockId - info.blockId] = node;
+          if (--left === 0 && byBlockIndex.filter(Boolean).length >= dataUnits) this.commit(byBlockIndex, groupBytes);
         },
       );
     }

@@ -1,6 +1,6 @@
-import { usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import type { BlockECReconstructionInfoProto } from '@rfs/protocol/messages';
-import { SIM_POLICY, unitsOf, unitText } from '../model/model-groups.js';
+import { internalBlocksOf, SIM_POLICY, unitText } from '../model/model-groups.js';
 import type { SimDatanode, World } from '../world/types.js';
 import type { BlockName } from './replica.js';
 import { call } from './rpc.js';
@@ -12,19 +12,19 @@ const TIMEOUT_MS = 2000;
  * datanodes, it gives the targets the lowest internal blocks that are neither live nor excluded
  * (StripedWriter.initTargetIndices).
  */
-export function decodeUnits(
+export function decodeInternalBlocks(
   world: World,
   worker: SimDatanode,
-  order: BlockECReconstructionInfoProto,
-  send: (unit: BlockName, text: string, to: SimDatanode) => void,
+  command: BlockECReconstructionInfoProto,
+  send: (blockIndex: BlockName, text: string, to: SimDatanode) => void,
 ): void {
-  const { block, liveBlockIndices, excludeReconstructedIndices, sourceDnInfos, targetDnInfos } = order;
+  const { block, liveBlockIndices, excludeReconstructedIndices, sourceDnInfos, targetDnInfos } = command;
   const { blockId, generationStamp: stamp, numBytes = 0 } = block;
-  const units = unitsOf(blockId, numBytes);
-  const lost = units
+  const internalBlocks = internalBlocksOf(blockId, numBytes);
+  const lost = internalBlocks
     .filter(({ index }) => !liveBlockIndices.includes(index) && !excludeReconstructedIndices?.includes(index))
     .slice(0, targetDnInfos.datanodes.length);
-  let unread = usedDataUnits(SIM_POLICY, numBytes);
+  let unread = usedDataBlocks(SIM_POLICY, numBytes);
   const decode = (): void => {
     const texts = lost.map(({ id, lengthBytes }) => unitText(id, lengthBytes));
     world.bugHooks.decoded?.(texts);
@@ -34,7 +34,7 @@ export function decodeUnits(
     }
   };
   for (const [i, source] of sourceDnInfos.datanodes.entries()) {
-    const { id, lengthBytes } = units.find(({ index }) => index === liveBlockIndices[i])!;
+    const { id, lengthBytes } = internalBlocks.find(({ index }) => index === liveBlockIndices[i])!;
     const node = world.datanodeAt(source.id);
     call<string>(
       world,

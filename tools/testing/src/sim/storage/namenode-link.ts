@@ -190,7 +190,7 @@ export class NamenodeLink {
       (server, back) => {
         this.datanode.pulls.scan(server);
         const response = server.services.datanodes.heartbeat(request, this.datanode.ip);
-        if (!isFailure(response)) this.world.blockChecker.ordered(server, this.datanode, response.cmds);
+        if (!isFailure(response)) this.world.blockChecker.scheduled(server, this.datanode, response.cmds);
         back(isFailure(response) ? response : { response, term: server.term });
       },
       ({ response, term }) => {
@@ -226,7 +226,7 @@ export class NamenodeLink {
   private incremental(): void {
     const { scope, datanode } = this;
     const recheck = this.recheck?.awaited.size === 0 ? this.recheck.of : undefined;
-    const rfsRechecked = recheck && scope.answer(recheck, this.reports, (id) => datanode.find(id));
+    const rfsRechecked = recheck && scope.respond(recheck, this.reports, (id) => datanode.find(id));
     for (const id of rfsRechecked?.absent ?? []) this.told.delete(id);
     const taken = this.reports.take();
     const blocks = incrementalProto(taken);

@@ -62,7 +62,7 @@ export class SimPulls implements PullsView {
   }
 
   /** Carries out an order. */
-  pull({ block: { blockId: id, generationStamp: stamp, numBytes }, holders }: RfsPullProto): void {
+  pull({ block: { blockId: id, generationStamp: stamp, numBytes }, sources: holders }: RfsPullProto): void {
     const { world, node } = this;
     const offerOf = (holder: SimDatanode): Offer | null => {
       const text = holder.replicas.get(id)?.text;

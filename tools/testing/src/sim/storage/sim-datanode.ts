@@ -25,7 +25,7 @@ import { must, Violation } from '../world/failure.js';
 import { type ClockFaults, drawWallMs, SimProcess } from '../world/process.js';
 import type { HeartbeatStatus, SimDatanode, World } from '../world/types.js';
 import { SimBlockRecovery } from './block-recovery.js';
-import { decodeUnits } from './group-reconstruction.js';
+import { decodeInternalBlocks } from './group-reconstruction.js';
 import { NamenodeLink, replicaInfo } from './namenode-link.js';
 import { SimPulls } from './pulls.js';
 import { afterRestart, type BlockName, type SimReplica, settledState } from './replica.js';
@@ -236,16 +236,16 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       () => `${this.uuid} obeys ${link.member.id}, leader of ${term}, after it has heard of ${newestTerm}`,
     );
     if (command.cmdType === CommandType.BlockRecoveryCommand) {
-      for (const order of command.recoveryCmd?.blocks ?? []) {
-        new SimBlockRecovery(this.world, this, order, () => choice.active?.member).run();
+      for (const task of command.recoveryCmd?.blocks ?? []) {
+        new SimBlockRecovery(this.world, this, task, () => choice.active?.member).run();
       }
     } else if (command.cmdType === CommandType.BlockECReconstructionCommand) {
-      for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) {
-        decodeUnits(this.world, this, order, (unit, text, to) => this.copy(unit, text, to));
+      for (const task of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) {
+        decodeInternalBlocks(this.world, this, task, (blockIndex, text, to) => this.copy(blockIndex, text, to));
       }
     } else if (command.cmdType === CommandType.RfsPullCommand) {
       must(this.pulls.isEnabled, 'pulls', () => `${this.uuid} is told to pull, and cannot`);
-      for (const order of command.rfsPullCmd?.pulls ?? []) this.pulls.pull(order);
+      for (const task of command.rfsPullCmd?.pulls ?? []) this.pulls.pull(task);
     } else if (command.blkIdCmd !== undefined) {
       this.cache.obey(command.blkIdCmd);
     } else if (command.cmdType === CommandType.BlockCommand && command.blkCmd !== undefined) {
@@ -310,7 +310,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   private isGoing(id: number, { stamp }: SimReplica): boolean {
-    return this.deletions.some((order) => order.id === id && order.stamp === stamp);
+    return this.deletions.some((command) => command.id === id && command.stamp === stamp);
   }
 
   /** Deletes replicas as ordered, one after another. */
@@ -318,14 +318,14 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     if (this.deletions.length === 0) return;
     const { random } = this;
     this.process!.setTimer(random.below(random.below(SLOW_ONE_IN) === 0 ? SLOW_MS : DELETE_MS), () => {
-      const order = this.deletions.shift();
-      if (order === undefined) return;
-      const replica = this.replicas.get(order.id);
-      if (replica?.stamp !== order.stamp) this.correct(order.id, replica);
+      const command = this.deletions.shift();
+      if (command === undefined) return;
+      const replica = this.replicas.get(command.id);
+      if (replica?.stamp !== command.stamp) this.correct(command.id, replica);
       else {
-        this.world.blockChecker.deleting(this, order.id, replica);
-        this.replicas.delete(order.id);
-        this.reportReplica(order.id, order.stamp, 0, BlockStatus.DELETED);
+        this.world.blockChecker.deleting(this, command.id, replica);
+        this.replicas.delete(command.id);
+        this.reportReplica(command.id, command.stamp, 0, BlockStatus.DELETED);
       }
       this.deleteNext();
     });

@@ -31,7 +31,7 @@ export class ProcessFiles {
   }
 
   readonly files: FileSystem = {
-    endOfTurn: (action) => void this.run(action),
+    endOfIteration: (action) => void this.run(action),
     open: (path, mode) =>
       this.run(() => {
         const inode =
@@ -95,7 +95,7 @@ export class ProcessFiles {
     replace: (path, content) => this.run(() => void this.create(path, Buffer.from(content))),
     syncDirectory: () => this.run(() => undefined),
     space: () => this.run(() => SPACE),
-    answers: () => true,
+    isResponsive: () => true,
     lock: (path) =>
       this.run(() => {
         const inode = this.find(path) ?? this.create(path, new Uint8Array());

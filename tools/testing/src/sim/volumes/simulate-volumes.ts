@@ -97,7 +97,7 @@ async function open(
         received: ignore,
         digestComputed: ignore,
         deleted: ignore,
-        mistaken: ignore,
+        reportAgain: ignore,
         fileSkipped: ignore,
         volumeFailed: ignore,
       },

@@ -296,15 +296,15 @@ export class SimCluster implements World {
     this.network.send(from, endpoint, () => {
       const { running } = to;
       if (running?.server === undefined)
-        this.reply(to, client, { attempt: call.attempt, answer: undefined, stateId: 0 });
+        this.reply(to, client, { attempt: call.attempt, response: undefined, stateId: 0 });
       else running.process.receive(from, () => running.server!.handle(call));
     });
   }
 
   forward(from: SimMember, to: SimMember, call: ForwardedCall, done: ForwardCallback): void {
     const { network } = this;
-    const back: ForwardCallback = (answer, stateId) =>
-      network.send(to.endpoint, from.endpoint, () => done(answer, stateId));
+    const back: ForwardCallback = (response, stateId) =>
+      network.send(to.endpoint, from.endpoint, () => done(response, stateId));
     network.send(from.endpoint, to.endpoint, () => {
       const { running } = to;
       if (running?.server === undefined) back(failure('EOFException', `${to.id} is not there`), NO_STATE_ID);

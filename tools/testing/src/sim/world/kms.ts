@@ -17,8 +17,8 @@ export class SimKms {
   /** The KMS as the process with this clock sees it. */
   seenBy(clock: Clock): KeyProvider {
     const { random } = this;
-    const later = <T>(done: (answer: T) => void, answer: T): void => {
-      clock.setTimer(1 + random.below(MAX_DELAY_MS), () => done(answer));
+    const later = <T>(done: (response: T) => void, response: T): void => {
+      clock.setTimer(1 + random.below(MAX_DELAY_MS), () => done(response));
     };
     return {
       uri: 'kms://http@kms:9600/kms',

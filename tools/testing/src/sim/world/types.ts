@@ -274,7 +274,7 @@ interface BlockCheckerView {
   contentOf(id: number, length: number): string | undefined;
   willComplete(id: number, stamp: number, text: string): void;
   read(id: number, text: string, beganMs: number): void;
-  ordered(server: SimServer, node: SimDatanode, commands: readonly DatanodeCommandProto[]): void;
+  scheduled(server: SimServer, node: SimDatanode, commands: readonly DatanodeCommandProto[]): void;
   deleting(node: SimDatanode, id: number, replica: SimReplica): void;
   isLastExpectedLocation(node: SimDatanode): boolean;
   isTied(node: SimDatanode): boolean;
@@ -337,7 +337,7 @@ export interface Call extends Asked {
 /** The answer; undefined when the client must try another namenode. */
 export interface Reply {
   readonly attempt: number;
-  readonly answer: unknown;
+  readonly response: unknown;
   readonly stateId: number;
 }
 

@@ -13,7 +13,7 @@ export interface ClassifyOptions {
   readonly isSource: (node: Node) => boolean;
   /** Storages with less free space than this count as full. */
   readonly blockBytes: number;
-  /** The most bytes that a group gives or receives in one iteration. */
+  /** The maximum number of bytes that a group sends or receives in one iteration. */
   readonly maxMovedBytes: number;
 }
 

@@ -26,9 +26,9 @@ const LISTED = {
 
 function move(from: string, to: string, moves = new Moves({ perNode: 9, all: 9 })) {
   const [source, target] = [from, to].map((uuid) => new StorageGroup(NODES.get(uuid)!, DISK, 0, 1e9));
-  const giver = new SourceNode(source!, [{ source: source!, target: target!, leftBytes: 1e9 }]);
-  moves.offer(giver, [blockOf(LISTED, source!.node, NODES)]);
-  return moves.next(giver, 0);
+  const sourceNode = new SourceNode(source!, [{ source: source!, target: target!, leftBytes: 1e9 }]);
+  moves.offer(sourceNode, [blockOf(LISTED, source!.node, NODES)]);
+  return moves.next(sourceNode, 0);
 }
 
 test('of a block group, the source gives its own internal block, and only it can be the proxy', () => {

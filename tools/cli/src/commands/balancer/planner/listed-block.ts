@@ -3,7 +3,7 @@ import { internalBlockBytes, internalBlockId } from '@rfs/protocol/erasure-codin
 import type { BlocksWithLocationsProto } from '@rfs/protocol/messages';
 import type { Block, Node } from './model.js';
 
-/** What `source` can give away of a block that the namenode has listed. Of a block group, this is its own internal block. */
+/** The movable block that `source` holds of a listed block. For a block group, that is the source's internal block. */
 export function blockOf(
   listed: BlocksWithLocationsProto['blocks'][number],
   source: Node,

@@ -6,9 +6,10 @@ const sameRack: Fits = (left, right) => left.node.rack === right.node.rack;
 const anyOther: Fits = (left, right) => left.node !== right.node;
 
 /**
- * Decides which groups give how many bytes to which others (Balancer.chooseStorageGroups). Pairs on the same rack come
- * first, because they need the least network traffic. In each round, `over` groups first give to `under` groups and
- * then to `below` groups. Then the remaining `under` groups receive from `above` groups.
+ * Pairs source and target storage groups, and decides how many bytes move between them (Balancer.chooseStorageGroups).
+ * Pairs on the same rack come first, because they need the least network traffic. In each round, `over` groups are
+ * paired first with `under` groups and then with `below` groups. Then the remaining `under` groups receive from `above`
+ * groups.
  */
 export function match(classes: Classes): Task[] {
   const tasks: Task[] = [];
@@ -20,7 +21,7 @@ export function match(classes: Classes): Task[] {
   return tasks;
 }
 
-/** @param reversed if true, `groups` receive and `candidates` give */
+/** @param reversed if true, `groups` are the targets and `candidates` are the sources */
 function pair(
   groups: readonly StorageGroup[],
   candidates: readonly StorageGroup[],

@@ -13,9 +13,9 @@ export class StorageGroup {
   readonly type: StorageTypeProto;
   /** In percent. */
   readonly utilization: number;
-  /** The most bytes that it may give or receive in this iteration. */
+  /** The maximum number of bytes that the group may send or receive in this iteration. */
   readonly maxBytes: number;
-  /** How many of these bytes are already planned. */
+  /** How many of `maxBytes` are already planned. */
   plannedBytes = 0;
 
   constructor(node: Node, type: StorageTypeProto, utilization: number, maxBytes: number) {
@@ -42,7 +42,7 @@ export interface Classes {
 export interface Task {
   readonly source: StorageGroup;
   readonly target: StorageGroup;
-  /** Becomes smaller as moves are chosen. */
+  /** The bytes still to move. Decreases as moves are chosen. */
   leftBytes: number;
 }
 
@@ -52,7 +52,7 @@ export interface Location {
   readonly type: StorageTypeProto;
 }
 
-/** A block, or an internal block of a block group, that a source may give away. */
+/** A block, or an internal block of a block group, that may be moved off a source. */
 export interface Block {
   readonly id: number;
   readonly stamp: number;
@@ -60,7 +60,7 @@ export interface Block {
   readonly locations: readonly Location[];
   /** For an internal block: where the other internal blocks of its group are. */
   readonly siblings?: readonly Location[];
-  /** Under a ring: the datanode that the namenode has chosen for it. */
+  /** With ring placement: the target datanode that the namenode has chosen for the block. */
   readonly target?: Node;
 }
 

@@ -3,13 +3,13 @@ import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { Block, Location, Move, Node, StorageGroup, Task } from './model.js';
 
 export interface MoveLimits {
-  /** The most simultaneous moves of one datanode. */
+  /** The maximum number of concurrent moves per datanode. */
   readonly perNode: number;
-  /** The most simultaneous moves in total. */
+  /** The maximum number of concurrent moves in total. */
   readonly all: number;
 }
 
-/** The work of one datanode that gives blocks away in an iteration: its tasks, and the blocks that it can give. */
+/** The work of one source datanode in an iteration: its tasks and its candidate blocks. */
 export class SourceNode {
   readonly source: StorageGroup;
   readonly tasks: Task[];
@@ -31,7 +31,7 @@ export class SourceNode {
   }
 }
 
-/** Groups the tasks by the datanode that gives. */
+/** Groups the tasks by source datanode. */
 export function sourceNodesOf(tasks: readonly Task[]): SourceNode[] {
   const bySource = new Map<StorageGroup, Task[]>();
   for (const task of tasks) {
@@ -62,7 +62,7 @@ export class Moves {
     return this.running;
   }
 
-  /** Chooses and starts the next move of a giver; undefined when none is possible now. */
+  /** Chooses and starts the next move of a source datanode; undefined if none is possible now. */
   next(sourceNode: SourceNode, nowMs: number): Move | undefined {
     if (this.running >= this.limits.all) return undefined;
     for (const task of sourceNode.tasks) {
@@ -88,7 +88,7 @@ export class Moves {
     this.backoffUntil.set(move.proxy, restUntilMs);
   }
 
-  /** Keeps those of `blocks` that at least one of the giver's tasks can use. */
+  /** Keeps those of `blocks` that at least one of the source datanode's tasks can use. */
   offer(sourceNode: SourceNode, blocks: readonly Block[]): void {
     const known = new Set(sourceNode.blocks.map(({ id }) => id));
     for (const block of blocks) {

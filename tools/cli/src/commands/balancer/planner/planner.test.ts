@@ -52,7 +52,7 @@ function planned(cluster: readonly Reported[], options: Partial<Parameters<typeo
     below: names(classes.below),
     under: names(classes.under),
     left: classes.bytesLeft / GB,
-    givers: sourceNodesOf(tasks),
+    sourceNodes: sourceNodesOf(tasks),
   };
 }
 
@@ -137,7 +137,7 @@ test('only sources give, a target receives only what it has space for, and an it
   assert.equal(task, 'a>c 2');
 });
 
-/** A giver with one task from `from` to `to`, and the block at `locations`. */
+/** A source node with one task from `from` to `to`, and the block at `locations`. */
 function choice(
   locations: readonly Node[],
   from: Node,
@@ -148,7 +148,7 @@ function choice(
     ...datanode(node.uuid, node.rack, { capacity: 100 * GB, used: i === 0 ? 90 * GB : 0 }),
     node,
   }));
-  const [sourceNode] = planned(cluster).givers as [SourceNode];
+  const [sourceNode] = planned(cluster).sourceNodes as [SourceNode];
   const moves = new Moves({ perNode, all: 100 });
   moves.offer(sourceNode, [{ id: 1, stamp: 1, bytes: GB, locations: locations.map((node) => ({ node, type: DISK })) }]);
   return { moves, sourceNode };
@@ -159,8 +159,8 @@ const on = (uuid: string, rack: string): Node => datanode(uuid, rack).node;
 test('a block is not moved to a datanode that has it, and is never on fewer racks afterwards', () => {
   const [a, b, c, d] = [on('a', '/r1'), on('b', '/r1'), on('c', '/r2'), on('d', '/r2')];
   const goes = (locations: Node[], from: Node, to: Node): string | undefined => {
-    const { moves, sourceNode: giver } = choice(locations, from, to);
-    return moves.next(giver, 0)?.proxy.uuid;
+    const { moves, sourceNode } = choice(locations, from, to);
+    return moves.next(sourceNode, 0)?.proxy.uuid;
   };
   assert.equal(goes([a, b], a, b), undefined, 'the target already has it');
   assert.equal(goes([a, c], a, d), undefined, 'both would be on r2');
@@ -172,8 +172,8 @@ test('a block is not moved to a datanode that has it, and is never on fewer rack
 
 test('datanodes take part in as many moves as they may, and rest after a failure', () => {
   const [a, b, c] = [on('a', '/r'), on('b', '/r'), on('c', '/r')];
-  const { moves, sourceNode: giver } = choice([a], a, b, 1);
-  moves.offer(giver, [
+  const { moves, sourceNode } = choice([a], a, b, 1);
+  moves.offer(sourceNode, [
     { id: 2, stamp: 1, bytes: GB, locations: [{ node: a, type: DISK }] },
     {
       id: 3,
@@ -185,12 +185,12 @@ test('datanodes take part in as many moves as they may, and rest after a failure
       ],
     },
   ]);
-  const first = moves.next(giver, 0) as Move;
+  const first = moves.next(sourceNode, 0) as Move;
   assert.equal(first.block.id, 1);
-  assert.equal(moves.next(giver, 0), undefined, 'the target is busy');
+  assert.equal(moves.next(sourceNode, 0), undefined, 'the target is busy');
   moves.ended(first, true, 500);
-  assert.equal(moves.next(giver, 499), undefined, 'both rest');
-  assert.equal(moves.next(giver, 500)?.block.id, 2);
+  assert.equal(moves.next(sourceNode, 499), undefined, 'both rest');
+  assert.equal(moves.next(sourceNode, 500)?.block.id, 2);
   assert.equal(moves.underWay, 1);
 });
 
@@ -241,7 +241,7 @@ test('moves of one iteration never move a block twice', () => {
           }),
         );
         const seen = new Set<number>();
-        for (const sourceNode of planned(cluster).givers) {
+        for (const sourceNode of planned(cluster).sourceNodes) {
           moves.offer(sourceNode, blocks);
           for (let move = moves.next(sourceNode, 0); move !== undefined; move = moves.next(sourceNode, 0)) {
             assert.ok(!seen.has(move.block.id));

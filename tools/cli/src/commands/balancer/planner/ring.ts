@@ -4,8 +4,8 @@ import { type Block, type Node, StorageGroup, type Task } from './model.js';
 import { SourceNode } from './moves.js';
 
 /**
- * The work of a datanode under a ring, for each of its storage types: every listed replica goes where the namenode says,
- * if that datanode takes part. Usage does not count.
+ * The moves of a source datanode with ring placement, for each of its storage types. Every listed replica moves to the
+ * target that the namenode names, if that datanode takes part. Utilization is ignored.
  */
 export function ringSources(
   node: Node,

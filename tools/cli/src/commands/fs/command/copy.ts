@@ -201,7 +201,10 @@ export abstract class CopyCommand extends Command {
     }
   }
 
-  /** Removes the rest of a failed copy. If that fails too, it is reported, but the error of the copy counts. */
+  /**
+   * Removes the temporary file of a failed copy. If that fails too, it is reported, but the copy's error takes
+   * precedence.
+   */
   private async discard(temporary: Item): Promise<void> {
     const { files, path } = temporary;
     try {

@@ -2,7 +2,7 @@ import { FailureError } from '@rfs/base/failure';
 
 export { UsageError } from '../../../options/index.js';
 
-/** The terminal was closed, or the reader of the output has ended. The program then ends without a message. */
+/** The terminal was closed, or the reader of the output has exited. The program then exits without a message. */
 export class OutputClosed extends Error {
   override readonly name = 'OutputClosed';
 }

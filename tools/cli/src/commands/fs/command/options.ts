@@ -1,7 +1,7 @@
 import { UsageError } from './errors.js';
 
 export interface OptionRules {
-  /** The fewest and the most arguments that must remain after the options. */
+  /** The minimum and maximum number of arguments that must remain after the options. */
   readonly min: number;
   readonly max?: number;
   readonly flags?: readonly string[];

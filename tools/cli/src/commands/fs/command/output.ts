@@ -68,7 +68,7 @@ export class Output {
     return new Promise((resolve, reject) => {
       this.stream.write(chunk, (error) => {
         if (error) {
-          // The callback is called before the event.
+          // The write callback runs before the stream's `error` event.
           this.failure ??= failureOf(error);
           reject(this.failure);
         } else resolve();
@@ -78,5 +78,5 @@ export class Output {
 }
 
 function failureOf(error: Error): Error {
-  return isReaderGone(error) ? new OutputClosed('the reader has gone') : error;
+  return isReaderGone(error) ? new OutputClosed('the output pipe is closed') : error;
 }

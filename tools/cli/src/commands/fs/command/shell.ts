@@ -14,7 +14,7 @@ export interface Shell {
   readonly systems: FileSystems;
   readonly settings: Settings;
   readonly clock: Clock;
-  /** Print the answer as JSON, if the command supports it. */
+  /** Print the response as JSON, if the command supports it. */
   readonly json: boolean;
   /** Files with temporary names. They must be deleted when the command ends. */
   readonly unfinished: Set<Item>;

@@ -9,7 +9,8 @@ export class TaskPool {
   }
 
   /**
-   * Resolves when the task has started. If an earlier task has failed, its error is thrown here or by {@link finish}.
+   * Resolves when the task has started. If an earlier task has failed, its error is thrown by this method or by {@link
+   * finish}.
    */
   async run(work: () => Promise<void>): Promise<void> {
     while (this.running.size >= this.width) await Promise.race(this.running);

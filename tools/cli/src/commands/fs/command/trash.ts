@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import { checkpointName, checkpointTime } from '@rfs/base/java-text';
+import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
 import type { ShellFiles } from '../files/contract.js';
 import { qualify } from '../model/item.js';
 import { baseName, join, parentOf } from '../model/name.js';
@@ -10,8 +10,8 @@ const MS_PER_MINUTE = 60_000;
 const PRIVATE_MODE = 0o700;
 
 /**
- * `.Trash` in the home directory, and one in each snapshottable directory if the namenode has that switched on. Deleted files
- * are in `Current`, and older ones in checkpoints that are named after their time (TrashPolicyDefault).
+ * The user's trash (TrashPolicyDefault): `.Trash` in the home directory, and one in each snapshottable directory if the
+ * namenode enables that. Deleted files are in `Current`, and older ones in checkpoints that are named after their time.
  */
 export class Trash {
   private readonly shell: Shell;
@@ -64,7 +64,7 @@ export class Trash {
     const { files } = this;
     const current = `${root}/Current`;
     if ((await files.status(current)) === undefined) return;
-    const base = `${root}/${checkpointName(this.shell.clock.nowMs())}`;
+    const base = `${root}/${trashCheckpointName(this.shell.clock.nowMs())}`;
     let target = base;
     for (let attempt = 1; (await files.status(target)) !== undefined; attempt++) target = `${base}-${attempt}`;
     if (!(await files.rename(current, target))) throw new ShellError(`Failed to checkpoint trash: ${target}`);
@@ -88,14 +88,14 @@ export class Trash {
     }
     for (const path of found) {
       if (baseName(path) === 'Current') continue;
-      const time = checkpointTime(baseName(path));
+      const time = trashCheckpointTime(baseName(path));
       if (time === undefined && cleans) await files.remove(path, true);
       else if (time === undefined) this.shell.err.line(`Unexpected item in trash: ${path}. Ignoring.`);
       else if (immediately || this.shell.clock.nowMs() - kept > time) await files.remove(path, true);
     }
   }
 
-  /** How long deleted files are kept: the server's setting, or else our own; 0 without a trash. */
+  /** How long deleted files are kept: the server's setting, or else the client's; 0 without a trash. */
   private async keptMs(): Promise<number> {
     const minutes =
       (await this.files.serverTrashMinutes()) || Number.parseFloat(this.shell.settings('fs.trash.interval') ?? '0');

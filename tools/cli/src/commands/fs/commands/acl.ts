@@ -19,9 +19,9 @@ export const getfaclInfo: CommandInfo = {
   name: 'getfacl',
   usage: '[-R] <path>',
   help:
-    'Shows the access control list: the owner, the group, others, and all other entries. If the mask limits one,\n' +
-    'the remaining permissions are shown after #effective.\n' +
-    '  -R  Also shows everything below.',
+    'Shows the access control list (ACL) of files and directories. If the mask restricts an entry,\n' +
+    'its effective permissions are shown after #effective.\n' +
+    '  -R  Lists recursively.',
 };
 
 export class GetFacl extends Command {
@@ -60,14 +60,14 @@ export const setfaclInfo: CommandInfo = {
   name: 'setfacl',
   usage: '[-R] [{-b|-k} {-m|-x <acl_spec>} <path>]|[--set <acl_spec> <path>]',
   help:
-    'Changes an access control list. <acl_spec> has entries with commas between them: user:ann:r-x, group::r--, mask::rwx,\n' +
+    'Changes an access control list. <acl_spec> is a comma-separated list: user:ann:r-x, group::r--, mask::rwx,\n' +
     'other::---. Entries that start with default: are inherited by new files in a directory.\n' +
     '  -b  Removes all entries except those of the owner, the group and others.\n' +
     '  -k  Removes the default entries.\n' +
     '  -m  Adds entries, or changes existing ones.\n' +
     '  -x  Removes entries; they are given without permissions.\n' +
     '  --set  Replaces the whole list.\n' +
-    '  -R  Also changes everything below.',
+    '  -R  Applies the change recursively.',
 };
 
 const CHANGES = ['b', 'k', 'm', 'x', '-set'] as const;
@@ -93,7 +93,7 @@ export class SetFacl extends Command {
     const attributes = attributesOf(item);
     if (this.change === 'b') return attributes.removeAcl(item.path);
     if (this.change === 'k') return attributes.removeDefaultAcl(item.path);
-    // Files below the directory inherit nothing to others, so they get only the access entries.
+    // Files cannot have default ACL entries, so they get only the access entries.
     const onlyAccess = this.recursive && item.existing().kind !== 'directory';
     const entries = onlyAccess ? entriesOf(this.entries, AclScope.ACCESS) : this.entries;
     if (entries.length === 0) return;

@@ -17,9 +17,9 @@ export const setrepInfo: CommandInfo = {
   name: 'setrep',
   usage: '[-R] [-w] <rep> <path> ...',
   help:
-    'Sets the number of replicas of files. For a directory, this applies to all files below it.\n' +
-    '  -w  Waits until the replicas exist.\n' +
-    '  -R  Has no effect any more.',
+    'Sets the replication factor of files. For a directory, it applies to all files below it.\n' +
+    '  -w  Waits for replication to complete.\n' +
+    '  -R  Accepted for compatibility; has no effect.',
 };
 
 export class SetRep extends Command {

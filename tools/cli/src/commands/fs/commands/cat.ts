@@ -6,7 +6,7 @@ import type { Item } from '../model/item.js';
 export const catInfo: CommandInfo = {
   name: 'cat',
   usage: '[-ignoreCrc] <src> ...',
-  help: 'Writes files to standard output.\n  -ignoreCrc  Does not compare checksums.',
+  help: 'Writes files to standard output.\n  -ignoreCrc  Skips checksum verification.',
 };
 
 export class Cat extends Command {

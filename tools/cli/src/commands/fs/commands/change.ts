@@ -20,7 +20,7 @@ export const chmodInfo: CommandInfo = {
   help:
     'Changes permissions: u+x,g=rw,o-w with the letters rwxXt, or 754, or 1777 with the sticky bit.\n' +
     'Without u, g, o or a, the change applies to all of them, and the umask is ignored.\n' +
-    '  -R  Also changes everything below.',
+    '  -R  Applies the change recursively.',
 };
 
 export class Chmod extends Command {
@@ -45,7 +45,7 @@ const GROUP = new RegExp(`^\\s*(${NAME}+)\\s*$`);
 export const chownInfo: CommandInfo = {
   name: 'chown',
   usage: '[-R] [OWNER][:[GROUP]] PATH...',
-  help: 'Changes the owner, the group or both.\n  -R  Also changes everything below.',
+  help: 'Changes the owner, the group or both.\n  -R  Applies the change recursively.',
 };
 
 export class Chown extends Command {
@@ -79,7 +79,7 @@ export class Chown extends Command {
 export const chgrpInfo: CommandInfo = {
   name: 'chgrp',
   usage: '[-R] GROUP PATH...',
-  help: 'Changes the group.\n  -R  Also changes everything below.',
+  help: 'Changes the group.\n  -R  Applies the change recursively.',
 };
 
 export class Chgrp extends Chown {

@@ -13,12 +13,12 @@ export const putInfo: CommandInfo = {
   name: 'put',
   usage: PUT_USAGE,
   help:
-    'Copies files from this machine into the filesystem; - reads standard input.\n' +
+    'Copies local files into the file system; - reads standard input.\n' +
     '  -f  Replaces existing files.\n' +
     '  -p  Preserves times, owner, group and permissions.\n' +
-    '  -t  The number of files that are copied at the same time (1).\n' +
-    '  -l  Lets a datanode first keep the file in memory, with one replica.\n' +
-    '  -d  Writes directly to the final name and not to <dst>._COPYING_.',
+    '  -t  Number of files to copy concurrently (default 1).\n' +
+    '  -l  Allows the datanode to persist the file lazily; forces a replication factor of 1.\n' +
+    '  -d  Writes directly to the final name instead of <dst>._COPYING_.',
 };
 export const copyFromLocalInfo: CommandInfo = { name: 'copyFromLocal', usage: PUT_USAGE, help: 'The same as put.' };
 
@@ -53,12 +53,12 @@ export const getInfo: CommandInfo = {
   name: 'get',
   usage: GET_USAGE,
   help:
-    'Copies files to this machine; - writes to standard output.\n' +
+    'Copies files to the local file system; - writes to standard output.\n' +
     '  -f  Replaces existing files.\n' +
     '  -p  Preserves times, owner, group and permissions.\n' +
     '  -crc  Also writes a checksum file for each file.\n' +
-    '  -ignoreCrc  Does not compare checksums.\n' +
-    '  -t  The number of files that are copied at the same time (1).',
+    '  -ignoreCrc  Skips checksum verification.\n' +
+    '  -t  Number of files to copy concurrently (default 1).',
 };
 export const copyToLocalInfo: CommandInfo = { name: 'copyToLocal', usage: GET_USAGE, help: 'The same as get.' };
 
@@ -94,12 +94,13 @@ export const cpInfo: CommandInfo = {
   name: 'cp',
   usage: '[-f] [-p | -p[topax]] [-d] [-t <thread count>] [-q <thread pool queue size>] <src> ... <dst>',
   help:
-    'Copies files within a filesystem, or between two filesystems.\n' +
+    'Copies files within a file system, or between two file systems.\n' +
     '  -f  Replaces existing files.\n' +
-    '  -p[topax]  Preserves times (t), owner and group (o), permissions (p), access control lists (a) and extended\n' +
+    '  -p[topax]  Preserves times (t), owner and group (o), permissions (p), access control lists (a) and ' +
+    'extended\n' +
     '      attributes (x). Without a letter, the first three.\n' +
-    '  -d  Writes directly to the final name and not to <dst>._COPYING_.\n' +
-    '  -t  The number of files that are copied at the same time (1).',
+    '  -d  Writes directly to the final name instead of <dst>._COPYING_.\n' +
+    '  -t  Number of files to copy concurrently (default 1).',
 };
 
 export class Cp extends CopyCommand {
@@ -179,7 +180,7 @@ export const getmergeInfo: CommandInfo = {
   name: 'getmerge',
   usage: '[-nl] [-skip-empty-file] <src> <localdst>',
   help:
-    'Joins all matching files, and the files in matching directories, into one local file.\n' +
+    'Concatenates all matching files, and the files in matching directories, into one local file.\n' +
     '  -nl  Adds a newline after each file.\n' +
     '  -skip-empty-file  Adds no newline after an empty file.',
 };

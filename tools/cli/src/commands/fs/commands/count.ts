@@ -14,13 +14,13 @@ export const countInfo: CommandInfo = {
     'Counts directories, files and bytes: DIR_COUNT FILE_COUNT CONTENT_SIZE PATHNAME.\n' +
     '  -q  Also shows quotas, before the counts: QUOTA REM_QUOTA SPACE_QUOTA REM_SPACE_QUOTA.\n' +
     '  -u  Shows only quotas.\n' +
-    '  -t  With -q or -u: shows quotas by storage type (all types, or a list with commas).\n' +
-    '  -h  Shows sizes with K, M, G.\n' +
+    '  -t  With -q or -u: shows quotas by storage type (all types, or a comma-separated list).\n' +
+    '  -h  Shows human-readable sizes.\n' +
     '  -v  Shows a header.\n' +
-    '  -x  Does not count snapshots.\n' +
+    '  -x  Excludes snapshots.\n' +
     '  -e  Shows the erasure coding policy.\n' +
     '  -s  Shows the counts of snapshots.\n' +
-    '  --json  Prints an array of objects.',
+    '  --json  Prints a JSON array.',
 };
 
 const QUOTA_WIDTHS = [12, 15, 15, 15];

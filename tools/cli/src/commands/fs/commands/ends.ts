@@ -45,10 +45,7 @@ export class Head extends OneFile {
 export const tailInfo: CommandInfo = {
   name: 'tail',
   usage: '[-f] [-s <sleep interval>] <file>',
-  help:
-    'Shows the last 1024 bytes.\n' +
-    '  -f  Then continues to show what is appended.\n' +
-    '  -s  The time between two checks, in ms (5000).',
+  help: 'Shows the last 1024 bytes.\n  -f  Follows the file as it grows.\n  -s  Polling interval in ms (default 5000).',
 };
 
 export class Tail extends OneFile {

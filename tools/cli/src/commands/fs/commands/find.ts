@@ -10,7 +10,7 @@ export const findInfo: CommandInfo = {
   usage: '<path> ... <expression> ...',
   help:
     'Finds all paths for which an expression is true. Prints them, unless the expression contains an action.\n' +
-    '  -name pattern, -iname pattern  True if the name matches. iname ignores upper and lower case.\n' +
+    '  -name pattern, -iname pattern  True if the name matches. iname is case-insensitive.\n' +
     '  -print, -print0  Always true. Prints the path with a newline or a NUL after it.\n' +
     '  expression -a expression, expression -and expression, expression expression  True if both are true.\n' +
     '  ( expression )  Groups.',

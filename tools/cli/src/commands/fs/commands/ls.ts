@@ -15,16 +15,16 @@ export const lsInfo: CommandInfo = {
     'Lists files and the content of directories. The default path is /user/<you>.\n' +
     'Each line has the permissions, replication (- for directories), owner, group, bytes, date, time and path.\n' +
     '  -C  Shows only the paths.\n' +
-    '  -d  Shows a directory itself and not its content.\n' +
-    '  -h  Shows sizes with K, M, G.\n' +
-    '  -q  Shows ? for characters that cannot be printed.\n' +
-    '  -R  Also shows everything below.\n' +
-    '  -t  Sorts by time, the newest first.\n' +
-    '  -S  Sorts by size, the largest first.\n' +
+    '  -d  Shows a directory itself instead of its content.\n' +
+    '  -h  Shows human-readable sizes.\n' +
+    '  -q  Shows ? for non-printable characters.\n' +
+    '  -R  Lists recursively.\n' +
+    '  -t  Sorts by time, newest first.\n' +
+    '  -S  Sorts by size, largest first.\n' +
     '  -r  Reverses the order.\n' +
-    '  -u  Uses the time of the last access and not of the last change.\n' +
+    '  -u  Uses the access time instead of the modification time.\n' +
     '  -e  Shows the erasure coding policy.\n' +
-    '  --json  Prints an array of objects.',
+    '  --json  Prints a JSON array.',
 };
 
 interface Widths {

@@ -8,7 +8,7 @@ import { Get, Put } from './copy.js';
 export const mvInfo: CommandInfo = {
   name: 'mv',
   usage: '<src> ... <dst>',
-  help: 'Moves or renames files within a filesystem. For several sources, the target must be a directory.',
+  help: 'Moves or renames files within a file system. For several sources, the target must be a directory.',
 };
 
 export class Mv extends CopyCommand {
@@ -49,7 +49,7 @@ export class MoveFromLocal extends Put {
 export const moveToLocalInfo: CommandInfo = {
   name: 'moveToLocal',
   usage: '<src> <localdst>',
-  help: 'Like get, but then deletes the copied files in the filesystem.',
+  help: 'Like get, but then deletes the source files.',
 };
 
 export class MoveToLocal extends Get {

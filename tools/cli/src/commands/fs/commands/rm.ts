@@ -14,8 +14,8 @@ export const rmInfo: CommandInfo = {
   help:
     'Deletes files. If fs.trash.interval is set, they are moved to the trash.\n' +
     '  -f  Ignores files that do not exist.\n' +
-    '  -r, -R  Also deletes directories with everything below.\n' +
-    '  -skipTrash  Deletes at once.\n' +
+    '  -r, -R  Deletes directories recursively.\n' +
+    '  -skipTrash  Bypasses the trash.\n' +
     '  -safely  Asks before deleting more files than hadoop.shell.safely.delete.limit.num.files.',
 };
 
@@ -105,7 +105,7 @@ export class Rmr extends Rm {
 export const rmdirInfo: CommandInfo = {
   name: 'rmdir',
   usage: '[--ignore-fail-on-non-empty] <dir> ...',
-  help: 'Removes empty directories.\n  --ignore-fail-on-non-empty  Ignores the others without a message.',
+  help: 'Removes empty directories.\n  --ignore-fail-on-non-empty  Silently skips directories that are not empty.',
 };
 
 export class Rmdir extends Command {

@@ -6,7 +6,7 @@ import type { Item } from '../model/item.js';
 export const createSnapshotInfo: CommandInfo = {
   name: 'createSnapshot',
   usage: '<snapshotDir> [<snapshotName>]',
-  help: 'Creates a snapshot of a directory. The default name is made from the time.',
+  help: 'Creates a snapshot of a directory. The default name is a timestamp.',
 };
 
 export const renameSnapshotInfo: CommandInfo = {

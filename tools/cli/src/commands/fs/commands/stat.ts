@@ -11,11 +11,12 @@ export const statInfo: CommandInfo = {
   name: 'stat',
   usage: '[format] <path> ...',
   help:
-    'Prints information about files in a format. The default is %y. %a octal permissions, %A permissions, %b bytes,\n' +
-    '%F type, %g group, %n name, %o block size, %r replication, %u owner, %x and %X last access in UTC and\n' +
-    'in ms since 1970, %y and %Y last change likewise.\n' +
-    '  -R  Also shows everything below.\n' +
-    '  --json  Prints an array of objects.',
+    'Prints information about files in a format. The default is %y. %a octal permissions, %A permissions, %b ' +
+    'bytes,\n' +
+    '%F type, %g group, %n name, %o block size, %r replication, %u owner, %x and %X access time in UTC and\n' +
+    'in ms since 1970, %y and %Y modification time likewise.\n' +
+    '  -R  Lists recursively.\n' +
+    '  --json  Prints a JSON array.',
 };
 
 const KINDS: Record<FileStatus['kind'], string> = { directory: 'directory', file: 'regular file', link: 'symlink' };

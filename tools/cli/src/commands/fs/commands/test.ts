@@ -7,14 +7,14 @@ export const testInfo: CommandInfo = {
   name: 'test',
   usage: '-[defswrz] <path>',
   help:
-    'Answers a question with the exit code: 0 for yes, 1 for no.\n' +
-    '  -d  Is it a directory?\n' +
-    '  -e  Does it exist?\n' +
-    '  -f  Is it a file?\n' +
-    '  -s  Is it larger than 0 bytes?\n' +
-    '  -w  May I write to it?\n' +
-    '  -r  May I read it?\n' +
-    '  -z  Is it empty?',
+    'Tests a path. The exit code is 0 if the condition is true, and 1 otherwise.\n' +
+    '  -d  The path is a directory.\n' +
+    '  -e  The path exists.\n' +
+    '  -f  The path is a file.\n' +
+    '  -s  The path is not empty.\n' +
+    '  -w  The path is writable.\n' +
+    '  -r  The path is readable.\n' +
+    '  -z  The file has zero length.',
 };
 
 export class Test extends Command {

@@ -15,7 +15,7 @@ export const textInfo: CommandInfo = {
 
 export class Text extends Cat {
   protected override async show(item: Item, source: ByteSource): Promise<void> {
-    // These load native libraries, which no other command needs.
+    // Imported on demand, because these modules load native libraries that no other command needs.
     const { avroFileLines } = await import('../records/avro-file.js');
     const { sequenceFileLines } = await import('../records/sequence-file.js');
     const { ChunkReader, codecOfName, gunzip } = await import('@rfs/client/compression');

@@ -40,10 +40,11 @@ export const touchInfo: CommandInfo = {
   name: 'touch',
   usage: '[-a] [-m] [-t TIMESTAMP (yyyyMMdd:HHmmss) ] [-c] <path> ...',
   help:
-    'Sets the times of the last access and change to now. Creates an empty file if it does not exist.\n' +
-    '  -a  Sets only the time of the access.\n' +
-    '  -m  Sets only the time of the change.\n' +
-    '  -t  Uses this time and not the present one.\n' +
+    'Sets the access and modification times to the current time. Creates an empty file if the file does not ' +
+    'exist.\n' +
+    '  -a  Sets only the access time.\n' +
+    '  -m  Sets only the modification time.\n' +
+    '  -t  Uses this timestamp instead of the current time.\n' +
     '  -c  Does not create a file.',
 };
 

@@ -13,10 +13,12 @@ export const undeleteInfo: CommandInfo = {
   name: 'undelete',
   usage: '[-list | -id <id> | -since <time>] <path> ...',
   help:
-    'Brings back what was last deleted or replaced at a path, if rfs.delete.retention is set. It never overwrites.\n' +
-    '  -list  Shows what was deleted from a directory, and by whom.\n' +
-    '  -id  Brings back this entry of the list. The path may be another one.\n' +
-    '  -since  Also brings back all below the path that was deleted in this time, such as 30m, and whose name is free.',
+    'Restores the entry that was last deleted or replaced at a path. Requires rfs.delete.retention. Never ' +
+    'overwrites.\n' +
+    '  -list  Lists the entries deleted from a directory, and who deleted them.\n' +
+    '  -id  Restores this entry of the list, optionally to a different path.\n' +
+    '  -since  Also restores all entries below the path that were deleted within this period (such as 30m), if ' +
+    'their names are free.',
 };
 
 export class Undelete extends Command {
@@ -30,17 +32,17 @@ export class Undelete extends Command {
     const [id, since] = [options.value('id'), options.value('since')];
     this.lists = options.has('list');
     if ([this.lists, id, since].filter(Boolean).length > 1)
-      throw new UsageError('Give only one of -list, -id and -since.');
+      throw new UsageError('Specify only one of -list, -id and -since.');
     if (id !== undefined && (!/^\d{1,15}$/.test(id) || args.length > 1))
       throw new UsageError('-id needs a number and one path.');
     this.fileId = id === undefined ? undefined : Number(id);
     this.sinceMs = /[a-z]$/.test(since ?? '') ? types.duration('ms').parse(since as string) : undefined;
     if (since !== undefined && this.sinceMs === undefined)
-      throw new UsageError(`-since needs a time with a unit, such as 30m, not ${since}.`);
+      throw new UsageError(`-since needs a duration with a unit, such as 30m, not ${since}.`);
     this.startedMs = this.shell.clock.monotonicMs();
   }
 
-  /** Wildcards would only find what exists. */
+  /** Does not expand wildcards, which would match only existing paths. */
   protected override async expand(arg: string): Promise<Item[]> {
     const name = parseName(arg);
     const item = new Item(this.shell.systems.of(name), name, undefined);
@@ -63,7 +65,7 @@ export class Undelete extends Command {
         if (count++ === 0) this.shell.out.line(DELETED_HEADER);
         this.shell.out.line(deletedLine(entry));
       }
-      if (count === 0) this.shell.out.line(`Nothing that was deleted from ${item} is retained (rfs.delete.retention).`);
+      if (count === 0) this.shell.out.line(`No deleted entries are retained for ${item} (rfs.delete.retention).`);
     } else if (this.sinceMs !== undefined && item.existing().kind === 'directory')
       await this.undeleteBelow(item, item.path, this.sinceMs);
     // The namenode's refusal says what to do.
@@ -75,7 +77,10 @@ export class Undelete extends Command {
     this.shell.out.line(`Undeleted ${path}`);
   }
 
-  /** For a tree that was deleted entry by entry, as over S3 and the mount. Of each name, the newest entry comes back. */
+  /**
+   * Restores a tree that was deleted entry by entry, as the S3 gateway and the FUSE mount do. For each name, the newest
+   * entry is restored.
+   */
   private async undeleteBelow(item: Item, directory: string, sinceMs: number): Promise<void> {
     const newest = new Map<string, RfsDeletedProto>();
     for await (const entry of deletedOf(item).list(directory)) {

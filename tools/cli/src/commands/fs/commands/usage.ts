@@ -9,12 +9,12 @@ export const duInfo: CommandInfo = {
   name: 'du',
   usage: '[-s] [-h] [-v] [-x] <path> ...',
   help:
-    'Shows the bytes of files, and their bytes on disk with all replicas, for one level of a directory.\n' +
-    '  -s  Shows one sum for each path.\n' +
-    '  -h  Shows sizes with K, M, G.\n' +
+    'Shows the size of each entry of a directory, and its disk usage including all replicas.\n' +
+    '  -s  Shows one total for each path.\n' +
+    '  -h  Shows human-readable sizes.\n' +
     '  -v  Shows a header.\n' +
-    '  -x  Does not count snapshots.\n' +
-    '  --json  Prints an array of objects.',
+    '  -x  Excludes snapshots.\n' +
+    '  --json  Prints a JSON array.',
 };
 
 export class Du extends Command {
@@ -67,7 +67,7 @@ export class Dus extends Du {
 export const dfInfo: CommandInfo = {
   name: 'df',
   usage: '[-h] [<path> ...]',
-  help: 'Shows the space of a filesystem.\n  -h  Shows sizes with K, M, G.\n  --json  Prints an array of objects.',
+  help: 'Shows the capacity, used space and free space of a file system.\n  -h  Shows human-readable sizes.\n  --json  Prints a JSON array.',
 };
 
 export class Df extends Command {

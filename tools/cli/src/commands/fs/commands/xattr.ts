@@ -20,7 +20,7 @@ export const getfattrInfo: CommandInfo = {
     '  -n  Shows the attribute with this name.\n' +
     '  -d  Shows all attributes that you may see.\n' +
     '  -e  The encoding of values: text (in quotes), hex (after 0x) or base64 (after 0s).\n' +
-    '  -R  Also shows everything below.',
+    '  -R  Lists recursively.',
 };
 
 const ENCODINGS: readonly string[] = ['TEXT', 'HEX', 'BASE64'] satisfies XAttrEncoding[];
@@ -58,8 +58,8 @@ export const setfattrInfo: CommandInfo = {
   usage: '{-n name [-v value] | -x name} <path>',
   help:
     'Sets or removes an extended attribute, such as user.colour.\n' +
-    '  -n  Its name.\n' +
-    '  -v  Its value: text with or without quotes, hexadecimal after 0x, or base64 after 0s.\n' +
+    '  -n  The attribute name.\n' +
+    '  -v  The attribute value: text with or without quotes, hexadecimal after 0x, or base64 after 0s.\n' +
     '  -x  The name of the attribute to remove.',
 };
 

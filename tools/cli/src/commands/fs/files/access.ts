@@ -1,9 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 
-/**
- * Waits for a question about the access to a path. False when this user does not have the access, or when nothing is at
- * the path.
- */
+/** Awaits an access check. Returns false if access is denied or the path does not exist. */
 export async function isAllowed(question: Promise<unknown>): Promise<boolean> {
   try {
     await question;

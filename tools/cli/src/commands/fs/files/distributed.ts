@@ -111,7 +111,7 @@ export class DistributedFiles implements ShellFiles {
     const addZones = async (): Promise<void> => {
       for await (const { path } of this.client.encryption.zones()) directories.add(path);
     };
-    // Only superusers may list the zones. The namenode empties the trash of the others.
+    // Only superusers may list the zones. For other users, the namenode empties the trash in the zones.
     if (await this.hasZones()) await isAllowed(addZones());
     return [this.homeTrash, ...[...directories].map((each) => this.trashIn(each))];
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkpointName, checkpointTime } from '@rfs/base/java-text';
+import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
 import type { FileStatus } from '@rfs/client/dfs';
 import { humanSize } from '../../../text/size.js';
 import { ModeChange, octalMode, showMode } from './mode.js';
@@ -70,8 +70,8 @@ test('times', () => {
   const local = new Date(2026, 0, 2, 3, 4, 5).getTime();
   assert.equal(parseTouchTime('20260102:030405'), local);
   assert.equal(parseTouchTime('2026'), undefined);
-  assert.equal(checkpointTime(checkpointName(local)), local);
-  assert.equal(checkpointTime(`${checkpointName(local)}-2`), local);
-  assert.equal(checkpointTime('2601020304'), local - 5000);
-  assert.equal(checkpointTime('Current'), undefined);
+  assert.equal(trashCheckpointTime(trashCheckpointName(local)), local);
+  assert.equal(trashCheckpointTime(`${trashCheckpointName(local)}-2`), local);
+  assert.equal(trashCheckpointTime('2601020304'), local - 5000);
+  assert.equal(trashCheckpointTime('Current'), undefined);
 });

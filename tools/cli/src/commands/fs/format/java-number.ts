@@ -5,7 +5,7 @@ export function doubleText(value: number): string {
   return javaText(value, value.toExponential());
 }
 
-/** The same for a float, with as many digits as are needed to distinguish it from its neighbours. */
+/** Like `doubleText` for a float, with as many digits as are needed to distinguish it from its neighbours. */
 export function floatText(value: number): string {
   for (let digits = 1; digits < MANTISSA_DIGITS_OF_FLOAT; digits++) {
     const text = value.toExponential(digits - 1);

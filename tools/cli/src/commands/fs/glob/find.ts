@@ -47,7 +47,7 @@ async function matchOne(files: ShellFiles, path: string): Promise<{ found: FileS
     if (candidates.length === 0 && sawWild) break;
     if (!pattern.isWild) {
       const name = unescaped(step);
-      // HDFS has no names with colons. Hadoop's Path refuses them here, before the namenode is asked.
+      // HDFS has no names with colons. Hadoop's Path rejects them on the client, before any call to the namenode.
       if (files.scheme !== 'file') parseName(name);
       candidates = candidates.map(({ path: directory }) => ({ path: join(directory, name), status: undefined }));
       if (isLast) candidates = await existing(files, candidates);

@@ -22,7 +22,7 @@ const CODECS: ReadonlyMap<string, BlockCodec> = new Map<string, BlockCodec>([
 /** The records of an Avro data file as JSON, with one record per line. Throws MalformedBytes. */
 export async function* avroFileLines(input: ChunkReader): AsyncGenerator<string, void> {
   const magic = await input.take(MAGIC_BYTES);
-  if (magic[3] !== 1) throw new MalformedBytes(`an Avro file of version ${magic[3]}`);
+  if (magic[3] !== 1) throw new MalformedBytes(`unsupported Avro file version ${magic[3]}`);
   const { schema, decompress } = await readHeader(input);
   const type = avroType(schema);
   while (!(await input.atEnd())) {
@@ -65,7 +65,7 @@ async function text(input: ChunkReader): Promise<string> {
 
 async function bytes(input: ChunkReader): Promise<Uint8Array> {
   const length = await long(input);
-  if (length < 0) throw new MalformedBytes(`a length of ${length}`);
+  if (length < 0) throw new MalformedBytes(`invalid length ${length}`);
   return input.take(length);
 }
 

@@ -2,7 +2,7 @@ import { MalformedBytes } from '@rfs/base/bytes';
 import avro from 'avsc';
 import { doubleText, floatText } from '../format/java-number.js';
 
-/** The library's own long is a double. */
+/** A long type without loss of precision. The library's own long is a double. */
 const EXACT_LONG = avro.types.LongType.__with({
   fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
   toBuffer: (value: bigint) => Buffer.from(BigInt64Array.of(value).buffer),
@@ -31,7 +31,7 @@ export function* avroRecords(type: avro.Type, block: Uint8Array, count: number):
     try {
       found = type.decode(bytes, at);
     } catch (error) {
-      throw new MalformedBytes(`an Avro record is damaged: ${(error as Error).message}`);
+      throw new MalformedBytes(`an Avro record is corrupt: ${(error as Error).message}`);
     }
     if (found.offset < 0) throw new MalformedBytes('an Avro block ends within a record');
     at = found.offset;

@@ -2,7 +2,7 @@ import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { type ChunkReader, type Codec, codecOfClass, decompressAll } from '@rfs/client/compression';
 import { readVint, type Writable, writableOf } from './writables.js';
 
-/** The first version that names classes in the present way, and the newest version. */
+/** The oldest supported version, which introduced the current class names, and the newest version. */
 const OLDEST_VERSION = 4;
 const NEWEST_VERSION = 6;
 const SYNC_BYTES = 16;
@@ -31,7 +31,9 @@ async function readHeader(input: ChunkReader): Promise<Header> {
   const start = await input.take(4);
   const version = start[3]!;
   if (version < OLDEST_VERSION || version > NEWEST_VERSION) {
-    throw new MalformedBytes(`a sequence file of version ${version}, known are ${OLDEST_VERSION} to ${NEWEST_VERSION}`);
+    throw new MalformedBytes(
+      `unsupported sequence file version ${version}; versions ${OLDEST_VERSION} to ${NEWEST_VERSION} are supported`,
+    );
   }
   const key = shower(await text(input));
   const value = shower(await text(input));
@@ -63,7 +65,7 @@ async function* linesOfRecords(input: ChunkReader, { key, value, codec }: Header
       continue;
     }
     const keyLength = (await input.reader(4)).uint32();
-    if (keyLength > length) throw new MalformedBytes('a record whose key is longer than itself');
+    if (keyLength > length) throw new MalformedBytes("a record's key is longer than the record");
     const record = await input.take(length);
     const valueBytes = await decompressed(codec, record.subarray(keyLength));
     yield `${key(new ByteReader(record, 0, keyLength))}\t${value(new ByteReader(valueBytes))}\n`;

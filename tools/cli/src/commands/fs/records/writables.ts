@@ -38,10 +38,10 @@ function readVlong(reader: ByteReader): bigint {
   return negative ? ~value : value;
 }
 
-/** The same for a count. */
+/** Like `readVlong`, for a count. */
 export function readVint(reader: ByteReader): number {
   const value = Number(readVlong(reader));
-  if (value < 0 || value > 2 ** 31) throw new MalformedBytes(`a length of ${value}`);
+  if (value < 0 || value > 2 ** 31) throw new MalformedBytes(`invalid length ${value}`);
   return value;
 }
 

@@ -23,5 +23,5 @@ async function readWithout(dead: readonly string[]): Promise<string> {
 
 test('a read goes to another datanode when one does not answer, and fails when none does', async () => {
   assert.equal(await readWithout(['a:1', 'b:1']), 'c:1');
-  await assert.rejects(readWithout(DATANODES), /no answer from a:1/);
+  await assert.rejects(readWithout(DATANODES), /no response from a:1/);
 });

@@ -2,7 +2,7 @@ import type { Address } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { SpanKind, type Tracer } from '@rfs/base/tracing';
-import { type HttpClient, noAnswer, refusalIn } from '@rfs/client/http';
+import { type HttpClient, noResponse, refusalIn } from '@rfs/client/http';
 import type { ClientSettings } from '@rfs/client/settings';
 import { causesFailover, failure } from '@rfs/protocol/exceptions';
 
@@ -22,19 +22,19 @@ export interface WebCallsOptions {
 }
 
 /**
- * The requests of a WebHDFS client. They throw a FailureError with HDFS's exception when the server refuses them. If there
- * are several namenodes, another one is asked when one does not answer or is not active.
+ * The requests of a WebHDFS client. They throw a FailureError with HDFS's exception when the server refuses them. If
+ * there are several namenodes, another one is tried when one does not respond or is not active.
  */
 export class WebCalls {
   private readonly options: WebCallsOptions;
-  /** The position of the namenode that has answered last. */
+  /** The index of the namenode that responded last. */
   private current = 0;
 
   constructor(options: WebCallsOptions) {
     this.options = options;
   }
 
-  /** Returns the JSON of an operation; undefined when the answer is empty. */
+  /** Returns the JSON of an operation; undefined when the response is empty. */
   async json<T>(method: Method, op: string, path: string, parameters: Parameters = {}): Promise<T> {
     const response = await this.askNamenode(method, op, path, parameters);
     const text = await response.text();
@@ -52,8 +52,8 @@ export class WebCalls {
   }
 
   /**
-   * Lets `read` ask a datanode. One that does not answer is excluded, and the namenode names another: it may not know yet
-   * that the datanode is dead (WebHdfsFileSystem.AbstractRunner.connect).
+   * Runs `read` against a datanode. An unresponsive datanode is excluded and the namenode selects another, because it
+   * may not know yet that the datanode is dead (WebHdfsFileSystem.AbstractRunner.connect).
    */
   async fromDatanode<T>(op: string, path: string, read: (url: URL) => Promise<T>): Promise<T> {
     const silent = new Map<string, FailureError>();
@@ -115,18 +115,18 @@ export class WebCalls {
   }
 }
 
-/** The answer to a request. Throws a FailureError when it is refused or gets no answer. */
+/** The response to a request. Throws a FailureError when it is refused or gets no response. */
 async function checked(url: URL, answer: Promise<Response>): Promise<Response> {
   let response: Response;
   try {
     response = await answer;
   } catch (error) {
-    throw new FailureError(noAnswer(error, url.host));
+    throw new FailureError(noResponse(error, url.host));
   }
   if (response.status < 400) return response;
-  const refusal = refusalIn(await response.text(), `${url.host} answers ${response.status}`);
+  const refusal = refusalIn(await response.text(), `${url.host} responded with status ${response.status}`);
   if (response.status !== 401) throw new FailureError(refusal);
-  // Apache's client also takes this for a refusal (WebHdfsFileSystem.validateResponse).
+  // Apache's client also treats this as a refusal (WebHdfsFileSystem.validateResponse).
   const text = refusal.code === 'AuthenticationException' ? refusal.message : response.statusText;
   throw new FailureError(failure('AccessControlException', text));
 }

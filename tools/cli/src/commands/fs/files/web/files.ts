@@ -1,6 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import type { ContentSummary, FileChecksum, FileStatus, QuotaUsage } from '@rfs/client/dfs';
-import { noAnswer } from '@rfs/client/http';
+import { noResponse } from '@rfs/client/http';
 import type { ClientSettings } from '@rfs/client/settings';
 import { isMissing } from '../../command/errors.js';
 import { parseName } from '../../model/name.js';
@@ -130,8 +130,8 @@ export class WebFiles implements ShellFiles {
 
   /** The datanode checks the checksums, whatever the options say. */
   open(path: string, { fromByte = 0, lengthBytes }: OpenOptions = {}): Promise<ByteSource> {
-    // A namenode refuses to start at the end, and does not know how long an open file is now. So only the datanode is
-    // told where to start.
+    // A namenode refuses to start at the end, and does not know how long an open file is now. So only the datanode gets
+    // the offset.
     return this.calls.fromDatanode('OPEN', path, (url) => {
       url.searchParams.set('offset', String(fromByte));
       if (lengthBytes !== undefined) url.searchParams.set('length', String(lengthBytes));
@@ -151,7 +151,7 @@ export class WebFiles implements ShellFiles {
     return new Upload(this.calls, 'PUT', url);
   }
 
-  /** WebHDFS cannot append a new block. Like in Apache's client, this wish has no effect. */
+  /** WebHDFS cannot append to a new block. As in Apache's client, that option is ignored. */
   async append(path: string): Promise<ByteSink> {
     return new Upload(this.calls, 'POST', await this.calls.dataUrl('POST', 'APPEND', path));
   }
@@ -206,7 +206,7 @@ export class WebFiles implements ShellFiles {
   }
 }
 
-/** The mode of something new, with and without the umask. Below a default access control list, the second one counts. */
+/** The mode of a new file or directory, with and without the umask. Under a default ACL, the unmasked mode applies. */
 function modes(mode: number, umask: number): { readonly permission: string; readonly unmaskedpermission: string } {
   return { permission: (mode & ~umask).toString(8), unmaskedpermission: mode.toString(8) };
 }
@@ -220,7 +220,7 @@ async function download(calls: WebCalls, url: URL): Promise<ByteSource> {
       try {
         yield* response.body as AsyncIterable<Uint8Array>;
       } catch (error) {
-        throw new FailureError(noAnswer(error, url.host));
+        throw new FailureError(noResponse(error, url.host));
       }
     },
     close: async () => stop.abort(),

@@ -21,7 +21,7 @@ export class Upload implements ByteSink {
   constructor(calls: WebCalls, method: Method, url: URL) {
     const body = this.body() as unknown as NonNullable<RequestInit['body']>;
     const headers = { 'content-type': 'application/octet-stream' };
-    // Node.js wants "half" for a body that it cannot send at once.
+    // Node.js requires `duplex: 'half'` for a streamed body.
     const request = { body, headers, signal: this.stop.signal, duplex: 'half' } as RequestInit;
     this.answer = calls.askData(method, url, request).finally(() => {
       this.isAnswered = true;
@@ -32,13 +32,13 @@ export class Upload implements ByteSink {
   }
 
   async write(piece: Uint8Array): Promise<void> {
-    // The caller uses its memory again, and `slice` of a Buffer would not copy it.
+    // Copies the piece, because the caller reuses its buffer and `slice` of a Buffer does not copy.
     this.piece = Buffer.from(piece);
     this.wake();
     while (this.piece !== undefined && !this.isAnswered) await this.change();
     if (!this.isAnswered) return;
     await this.answer;
-    throw new FailureError(failure('IOException', 'the server has answered before it had the whole file'));
+    throw new FailureError(failure('IOException', 'the server responded before the upload was complete'));
   }
 
   async close(): Promise<void> {

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { told } from '@rfs/cli/commands/told.fixture';
+import { COMMANDS, dispatch } from './index.js';
+
+const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
+const rfs = (...words: readonly string[]) => told({ run: dispatch }, ...words);
+
+test('rfs dfs is the shell', () => {
+  const args = [PROGRAM, 'dfs', '-ls', '-C', `file://${PROGRAM}`];
+  const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  assert.deepEqual({ status, stdout }, { status: 0, stdout: `file://${PROGRAM}\n` });
+});
+
+test('the help lists each command once, in the section that hdfs has for it', async () => {
+  const { code, out } = await rfs('--help');
+  assert.equal(code, 0);
+  const sections = [...out.matchAll(/^(\w+) Commands:\n((?: {2}.*\n)+)/gm)].map(([, heading, lines]) => ({
+    heading,
+    names: [...lines!.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name),
+  }));
+  assert.deepEqual(
+    sections.map(({ heading }) => heading),
+    ['Admin', 'Client', 'Daemon'],
+  );
+  assert.deepEqual(sections.flatMap(({ names }) => names).sort(), Object.keys(COMMANDS).sort());
+  const inHdfs = {
+    Admin: ['cacheadmin', 'crypto', 'debug', 'dfsadmin', 'ec', 'fsck', 'haadmin'],
+    Client: ['dfs', 'getconf', 'groups', 'lsSnapshot', 'lsSnapshottableDir', 'snapshotDiff', 'version'],
+    Daemon: ['balancer', 'datanode', 'journalnode', 'namenode'],
+  };
+  for (const [heading, names] of Object.entries(inHdfs))
+    for (const name of names) assert.equal(sections.find((each) => each.names.includes(name))?.heading, heading, name);
+});
+
+test('an unknown command suggests the nearest one', async () => {
+  const suggestions = {
+    dfsadmn: 'dfsadmin',
+    NameNod: 'namenode',
+    fcsk: 'fsck',
+    journal: 'journalnode',
+    ls: 'dfs -ls',
+    '-copyfromlocal': 'dfs -copyFromLocal',
+  };
+  for (const [typed, meant] of Object.entries(suggestions)) {
+    const err = `rfs: unknown command "${typed}". Did you mean "rfs ${meant}"?\nRun "rfs --help" for the list of commands.\n`;
+    assert.deepEqual(await rfs(typed), { code: 2, out: '', err });
+  }
+});
+
+test('a word that resembles no command gets no suggestion', async () => {
+  for (const typed of ['frobnicate', 'xy']) {
+    const err = `rfs: unknown command "${typed}".\nRun "rfs --help" for the list of commands.\n`;
+    assert.deepEqual(await rfs(typed), { code: 2, out: '', err });
+  }
+});
