@@ -2,17 +2,20 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.zip.CRC32C;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
- * NativeIo URI MEGABYTES ROUNDS: writes and reads a file with Hadoop's own client. Prints a line "write|read MB/s" for
- * each.
+ * NativeIo URI MEGABYTES ROUNDS SECONDS: writes and reads files of that size with Hadoop's own client. Each round writes for at least
+ * that many seconds and then reads for as long, and prints the lines "write MB/s" and "read MB/s".
  */
 public class NativeIo {
   private static final int MB = 1 << 20;
+  /** The checksum of the last file that was written. */
+  private static long written;
 
   public static void main(String[] args) throws Exception {
     int megabytes = Integer.parseInt(args[1]);
@@ -24,20 +27,28 @@ public class NativeIo {
     FileSystem fs = FileSystem.get(URI.create(args[0]), conf);
     byte[] piece = new byte[MB];
     new Random(1).nextBytes(piece);
+    Path path = new Path("/io");
     for (int round = 0; round <= rounds; round++) {
-      Path path = new Path("/io-" + round);
-      long began = System.nanoTime();
-      long written = write(fs, path, piece, megabytes);
-      long wrote = System.nanoTime();
-      long read = read(fs, path, megabytes);
-      long ended = System.nanoTime();
-      if (written != read) throw new IllegalStateException("what was read is not what was written");
-      fs.delete(path, false);
-      if (round == 0) continue; // the first round warms both sides up
-      System.out.printf("write %.1f%n", megabytes / ((wrote - began) / 1e9));
-      System.out.printf("read %.1f%n", megabytes / ((ended - wrote) / 1e9));
+      // The first round is a shorter warm-up.
+      double seconds = Double.parseDouble(args[3]) / (round == 0 ? 2 : 1);
+      double writeRate = megabytes * perSecond(seconds, () -> written = write(fs, path, piece, megabytes));
+      double readRate = megabytes * perSecond(seconds, () -> {
+        if (read(fs, path, megabytes) != written) throw new IllegalStateException("what was read is not what was written");
+        return null;
+      });
+      if (round > 0) System.out.printf("write %.1f%nread %.1f%n", writeRate, readRate);
     }
     fs.close();
+  }
+
+  /** Repeats the work for at least that long, and returns the repetitions per second. */
+  private static double perSecond(double seconds, Callable<?> work) throws Exception {
+    long began = System.nanoTime();
+    for (int count = 1; ; count++) {
+      work.call();
+      double elapsed = (System.nanoTime() - began) / 1e9;
+      if (elapsed >= seconds) return count / elapsed;
+    }
   }
 
   /** A sum over the first bytes of every megabyte. A sum over all bytes would take too much time itself. */

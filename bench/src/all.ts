@@ -25,8 +25,8 @@ const HEADLINES: readonly (readonly [text: string, command: string, ...rows: str
   ['TestDFSIO writes and reads, three replicas', 'cluster/jobs.js', 'TestDFSIO write', 'TestDFSIO read'],
   ["Hadoop's client writes and reads one file", 'data/native-io.js', 'write', 'read'],
   ["Hadoop's client writes and reads files of 4 KB", 'data/small-files.js', 'write', 'read'],
-  ['getFileInfo and a listing, on one core', 'metadata/metadata.js', 'getFileInfo', 'getListing'],
-  ['create and rename through three replicas', 'metadata/quorum.js', 'create', 'rename'],
+  ["Hadoop's client gets a status and a listing", 'metadata/metadata.js', 'getFileInfo', 'getListing'],
+  ["Hadoop's client creates and renames, three voters", 'metadata/quorum.js', 'create', 'rename'],
 ];
 
 mkdirSync('bench/runs', { recursive: true });
@@ -85,7 +85,7 @@ function headlines(): string {
     const column = cellsOf(lines.find((line) => line.startsWith('|'))).indexOf('rfs / apache');
     const ratios = names.map((name) => cellsOf(lines.find((line) => line.startsWith(`| ${name}`)))[column]);
     if (ratios.includes(undefined)) throw new Error(`${PAGE} lacks ${names.join(' or ')}: npm run bench -- ${command}`);
-    return [text, `${ratios.map((ratio) => Number(ratio).toFixed(1)).join(' and ')} times`];
+    return [text, `${ratios.map((ratio) => `${Number(ratio).toFixed(1)}x`).join(' and ')}`];
   });
-  return `\n${table([['', 'rfs is faster by'], ...rows])}`;
+  return `\n${table([['', 'Throughput relative to HDFS'], ...rows])}`;
 }

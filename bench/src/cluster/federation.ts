@@ -204,7 +204,7 @@ async function besideRouter(scratch: string, forwarded: Side, stops: (() => Prom
     (await shell('-cp', '-p', '-t', '16', '/near/tree', '/far/tree')) - (await shell('-test', '-d', '/near'));
   process.stdout.write(`- Router: a rename between nameservices is ${answer}\n`);
   process.stdout.write(
-    `- Router: ${((1000 * COPIED_FILES) / copyMs).toFixed(0)} empty files a second are copied, by 16 threads\n`,
+    `- Router: ${((1000 * COPIED_FILES) / copyMs).toFixed(0)} empty files/s are copied, by 16 threads\n`,
   );
 }
 
@@ -217,7 +217,7 @@ async function renamesAndMove(near: Daemon, daemons: readonly Daemon[]): Promise
     await sleep(tookMs);
     const cpuUs = (1000 * (usedMs(daemons) - beforeMs)) / count;
     process.stdout.write(
-      `- rfs: ${what}: ${((1000 * count) / tookMs).toFixed(0)} files a second, ${cpuUs.toFixed(0)} us of CPU each\n`,
+      `- rfs: ${what}: ${((1000 * count) / tookMs).toFixed(0)} files/s, ${cpuUs.toFixed(0)} us of CPU each\n`,
     );
   };
   const load = await open(near, 1, 8);

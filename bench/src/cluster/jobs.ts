@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
@@ -13,12 +13,12 @@ import {
   type Peer,
   runProgram,
 } from '../peers/index.js';
-import { jsonOf, median, ratioTable, table } from '../report/index.js';
+import { jsonOf, median, type Rounds, roundsTable, table } from '../report/index.js';
 
 /**
  * How fast are whole jobs? Hadoop's TestDFSIO writes and reads files, and Spark a table with many partitions. Both run in
- * local mode, beside one namenode and three datanodes with three replicas. The peers take turns with TestDFSIO, and the median
- * of the rounds after the first counts. A second table says who has used the CPU time. All processes may use both cores.
+ * local mode, with one namenode and three datanodes with three replicas. The peers alternate in each round, after a
+ * warm-up. A second table shows the CPU time of the datanodes and of the job. All processes may use both cores.
  */
 const { values } = parseArgs({
   options: {
@@ -32,6 +32,7 @@ const { values } = parseArgs({
 });
 const REPLICAS = 3;
 const WAYS = ['write', 'read'] as const;
+type Way = (typeof WAYS)[number];
 /** Free memory for the job and the sockets. */
 const SPARE_MEGABYTES = 2048;
 const SPARK = '3.5.9';
@@ -61,10 +62,13 @@ await onAllPeers(
     }
     const middle = (all: readonly Cost[], figure: keyof Cost): number =>
       median(all.slice(1).map((each) => each[figure]));
-    const results = new Map<string, Map<string, number>>();
-    for (const side of sides) {
-      const rates = WAYS.map((way) => [`TestDFSIO ${way}, MB/s`, middle(side[way], 'perSecond')] as const);
-      results.set(side.peer.name, new Map([...rates, ...(await spark(side.peer))]));
+    const results = new Map<string, Rounds>();
+    const sparkRates = await spark(peers);
+    for (const [index, side] of sides.entries()) {
+      const rates = WAYS.map(
+        (way) => [`TestDFSIO ${way}, MB/s`, side[way].slice(1).map(({ perSecond }) => perSecond)] as const,
+      );
+      results.set(side.peer.name, new Map([...rates, ...sparkRates[index]!]));
     }
     const costs = WAYS.flatMap((way) =>
       sides.map((side) => [
@@ -73,17 +77,19 @@ await onAllPeers(
       ]),
     );
     const costTable = table([['CPU seconds of TestDFSIO', 'the datanodes', 'the job'], ...costs]);
-    process.stdout.write(values.json ? jsonOf(results) : ratioTable('whole jobs', results) + costTable);
+    process.stdout.write(values.json ? jsonOf(results) : roundsTable('whole jobs', results) + costTable);
   },
 );
 
 /** The throughput is the one that the job itself reports. */
-async function testDfsIo(peer: Peer, way: (typeof WAYS)[number]): Promise<Cost> {
+async function testDfsIo(peer: Peer, way: Way): Promise<Cost> {
   const datanodesMs = (): number => peer.datanodePids.reduce((sum, pid) => sum + cpuMs(pid), 0);
   const classes = await classPath(peer.conf);
   const [datanodesBeforeMs, jobsBeforeMs] = [datanodesMs(), endedProgramsMs()];
   const scratch = dirname(peer.conf);
   const result = join(scratch, `dfsio-${way}.txt`);
+  // TestDFSIO appends to this file.
+  rmSync(result, { force: true });
   await runProgram('java', [
     ...['-Xmx1g', '-cp', classes, 'org.apache.hadoop.fs.TestDFSIO'],
     ...['-D', `hadoop.tmp.dir=${scratch}/mapreduce`, '-D', `mapreduce.jobtracker.staging.root.dir=${scratch}/staging`],
@@ -98,11 +104,13 @@ async function testDfsIo(peer: Peer, way: (typeof WAYS)[number]): Promise<Cost> 
   };
 }
 
-async function spark(peer: Peer): Promise<[string, number][]> {
-  const output = await runProgram(python, [PARTITIONS, `hdfs://${peer.rpc}/spark`, values.partitions]);
-  const tookMs = JSON.parse(output.trim().split('\n').at(-1)!) as Record<string, number>;
-  return Object.entries(tookMs).map(([way, ms]) => [
-    `Spark ${way}, partitions/s`,
-    (1000 * Number(values.partitions)) / ms,
-  ]);
+/** For each peer, the rates of all rounds. */
+async function spark(peers: readonly Peer[]): Promise<Rounds[]> {
+  const roots = peers.map(({ rpc }) => `hdfs://${rpc}/spark`);
+  const output = await runProgram(python, [PARTITIONS, values.partitions, values.rounds, ...roots]);
+  const durationsMs = JSON.parse(output.trim().split('\n').at(-1)!) as Record<Way, number>[][];
+  const rate = (ms: number): number => (1000 * Number(values.partitions)) / ms;
+  return durationsMs.map(
+    (rounds) => new Map(WAYS.map((way) => [`Spark ${way}, partitions/s`, rounds.map((round) => rate(round[way]))])),
+  );
 }

@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { QUICK_DELETIONS } from '../operations/index.js';
 import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from '../peers/index.js';
-import { jsonOf, median, ratioTable } from '../report/index.js';
+import { jsonOf, type Rounds, roundsTable } from '../report/index.js';
 
 /**
  * How fast does Hadoop's own client write and read a file with one replica? One namenode and one datanode run on one
@@ -11,7 +12,8 @@ import { jsonOf, median, ratioTable } from '../report/index.js';
 const { values } = parseArgs({
   options: {
     peers: { type: 'string', default: 'apache,rfs' },
-    megabytes: { type: 'string', default: '1024' },
+    megabytes: { type: 'string', default: '256' },
+    seconds: { type: 'string', default: '10' },
     rounds: { type: 'string', default: '3' },
     /** With block tokens, and AES on the data port. */
     encrypted: { type: 'boolean', default: false },
@@ -30,23 +32,22 @@ const results = await onEachPeer(
   {
     peers: values.peers.split(','),
     datanodes: 1,
-    properties: { 'dfs.replication': '1', ...(values.encrypted && ENCRYPTION) },
+    properties: { 'dfs.replication': '1', ...QUICK_DELETIONS, ...(values.encrypted && ENCRYPTION) },
   },
   measurePeer,
 );
-process.stdout.write(values.json ? jsonOf(results) : ratioTable('1 replica, MB/s', results));
+process.stdout.write(values.json ? jsonOf(results) : roundsTable('1 replica, MB/s', results));
 
-/** The median of the rounds for each way to write or read. */
-async function measurePeer(peer: Peer): Promise<Map<string, number>> {
+/** The rates in MB/s of all rounds, for writing and for reading. */
+async function measurePeer(peer: Peer): Promise<Rounds> {
   const classes = await classPath(peer.conf);
   const output = await runProgram('java', [
-    ...['-Xmx1g', '-cp', classes, PROGRAM, `hdfs://${peer.rpc}`, values.megabytes, values.rounds],
+    ...['-Xmx1g', '-cp', classes, PROGRAM, `hdfs://${peer.rpc}`, values.megabytes, values.rounds, values.seconds],
   ]);
   const rates = new Map<string, number[]>();
   for (const line of output.trim().split('\n')) {
     const [way, rate] = line.split(' ') as [string, string];
     rates.set(way, [...(rates.get(way) ?? []), Number(rate)]);
   }
-  process.stderr.write(`${peer.name} ${JSON.stringify(Object.fromEntries(rates))}\n`);
-  return new Map([...rates].map(([way, all]) => [way, median(all)]));
+  return rates;
 }

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { BOTH_CORES, classPath, cpuMs, onAllPeers, type Peer, runProgram, threadSeconds } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import { median, table, withRange } from '../report/index.js';
 
 /**
  * What does a file of 4 KB with three replicas cost the servers? Hadoop's client writes and reads with 16 threads. The peers take
@@ -12,7 +12,7 @@ import { median, table } from '../report/index.js';
  */
 const { values } = parseArgs({
   options: {
-    peers: { type: 'string', default: 'apache,rfs' },
+    peers: { type: 'string', default: 'apache,rfs,rfs@26' },
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '10' },
     /** Both peers get faster for about this many files. */
@@ -56,9 +56,9 @@ process.stdout.write(await runProgram(process.execPath, [FLOOR]));
 
 async function compare(peers: readonly Peer[], client: Client): Promise<void> {
   const names = peers.map(({ name }) => name);
-  const ratioName = `${names.at(-1)} / ${names[0]}`;
-  const rates = [['files/s: median (range)', ...names, ratioName]];
-  const costs = [['CPU time per file, µs', ...names, ratioName]];
+  const ratioNames = names.slice(1).map((name) => `${name} / ${names[0]}`);
+  const rates = [['files/s: median (range)', ...names, ...ratioNames]];
+  const costs = [['CPU time per file, µs', ...names, ...ratioNames]];
   for (const operation of OPERATIONS) {
     for (const peer of peers) {
       for (let files = 0; files < Number(values['warm-up']); ) files += await client(peer, operation);
@@ -67,14 +67,10 @@ async function compare(peers: readonly Peer[], client: Client): Promise<void> {
     for (let round = 0; round < Number(values.rounds); round++) {
       for (const [at, peer] of peers.entries()) rounds[at]!.push(await measure(peer, operation, client));
     }
-    const figures = (key: keyof Round) =>
-      rounds.map((all) => all.map((each) => Math.round(each[key])).sort((a, b) => a - b));
+    const figures = (key: keyof Round) => rounds.map((all) => all.map((each) => each[key]));
     const cells = (key: keyof Round): string[] => {
       const all = figures(key);
-      return [
-        ...all.map((each) => `${median(each)} (${each[0]}-${each.at(-1)})`),
-        (median(all.at(-1)!) / median(all[0]!)).toFixed(2),
-      ];
+      return [...all.map(withRange), ...all.slice(1).map((each) => (median(each) / median(all[0]!)).toFixed(2))];
     };
     rates.push([operation, ...cells('rate')]);
     for (const key of ['servers', 'namenode', 'datanodes'] as const)
@@ -82,7 +78,7 @@ async function compare(peers: readonly Peer[], client: Client): Promise<void> {
     for (const kind of THREAD_KINDS) {
       costs.push([
         `${operation}: datanodes, ${kind}`,
-        ...figures(kind).map((each, at) => (names[at] === 'apache' ? '' : String(median(each)))),
+        ...figures(kind).map((each, at) => (names[at] === 'apache' ? '' : String(Math.round(median(each))))),
       ]);
     }
   }

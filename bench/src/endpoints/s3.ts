@@ -4,7 +4,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { S3Client } from '../http/index.js';
 import { cpuMs, inScratch, peakMb, pinLoad, type S3Peer, startRfsS3, startSeaweed } from '../peers/index.js';
-import { jsonOf, median, ratioTable } from '../report/index.js';
+import { jsonOf, type Rounds, roundsTable } from '../report/index.js';
 
 /**
  * How fast is the S3 gateway? rfs (gateway, namenode, datanode) and SeaweedFS each have one replica, and take turns on
@@ -15,7 +15,10 @@ const { values } = parseArgs({
   options: {
     weed: { type: 'string', default: 'weed' },
     megabytes: { type: 'string', default: '512' },
-    objects: { type: 'string', default: '1000' },
+    /** The duration of a round of small requests. */
+    seconds: { type: 'string', default: '10' },
+    /** Only the rows that contain this text. */
+    only: { type: 'string', default: '' },
     rounds: { type: 'string', default: '3' },
     json: { type: 'boolean', default: false },
   },
@@ -23,10 +26,11 @@ const { values } = parseArgs({
 const MB = 1 << 20;
 const SMALL_BYTES = 4096;
 const CONNECTIONS = 16;
-const LISTINGS = 64;
+/** Reads and listings use this many objects, which are stored at the start. */
+const OBJECTS = 1000;
 /** An entry of a listing is longer than this. */
 const MIN_ENTRY_BYTES = 100;
-const [megabytes, objects] = [Number(values.megabytes), Number(values.objects)];
+const megabytes = Number(values.megabytes);
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 
 /** Each does some work in the directory `at`, and returns how much. */
@@ -39,22 +43,16 @@ const FIGURES: Readonly<Record<string, (client: S3Client, at: string) => Promise
     expect((await client.send('GET', `/bench/${at}-large`)) === megabytes * MB);
     return megabytes;
   },
-  'Put of 4 KB, objects/s': (client, at) =>
-    share(objects, (index) => client.send('PUT', `/bench/${at}/${index}`, [piece.subarray(0, SMALL_BYTES)])),
-  'Get of 4 KB, objects/s': (client, at) =>
-    share(3 * objects, async (index) =>
-      expect((await client.send('GET', `/bench/${at}/${index % objects}`)) === SMALL_BYTES),
-    ),
-  'Head, objects/s': (client, at) =>
-    share(10 * objects, (index) => client.send('HEAD', `/bench/${at}/${index % objects}`)),
-  'ListObjectsV2, keys/s': async (client, at) => {
-    const keys = Math.min(objects, 1000);
-    const target = `/bench?delimiter=%2F&list-type=2&prefix=${at}%2F`;
-    return (
-      keys * (await share(LISTINGS, async () => expect((await client.send('GET', target)) > keys * MIN_ENTRY_BYTES)))
-    );
+  'Put of 4 KB, objects/s': (client, at) => repeat((index) => putSmall(client, `${at}/${index}`)),
+  'Get of 4 KB, objects/s': (client) =>
+    repeat(async (index) => expect((await client.send('GET', `/bench/stored/${index % OBJECTS}`)) === SMALL_BYTES)),
+  'Head, objects/s': (client) => repeat((index) => client.send('HEAD', `/bench/stored/${index % OBJECTS}`)),
+  'ListObjectsV2, keys/s': async (client) => {
+    const target = '/bench?delimiter=%2F&list-type=2&prefix=stored%2F';
+    return OBJECTS * (await repeat(async () => expect((await client.send('GET', target)) > OBJECTS * MIN_ENTRY_BYTES)));
   },
 };
+const chosen = Object.entries(FIGURES).filter(([figure]) => figure.includes(values.only));
 
 pinLoad();
 await inScratch('s3', async (directory) => {
@@ -76,9 +74,13 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
     // SeaweedFS makes its volumes now. In its first large Put it may lose the connection to its own master.
     const warmUp = () => client.send('PUT', '/bench/first', Array<Buffer>(megabytes).fill(piece));
     await warmUp().catch(warmUp);
+    await share(
+      (index) => index < OBJECTS,
+      (index) => putSmall(client, `stored/${index}`),
+    );
   }
   for (let round = 0; round <= Number(values.rounds); round++) {
-    for (const [figure, work] of Object.entries(FIGURES)) {
+    for (const [figure, work] of chosen) {
       for (const { peer, client } of sides) {
         const usedMs = (): number => peer.pids.reduce((sum, pid) => sum + cpuMs(pid), 0);
         const [startMs, usedBeforeMs] = [performance.now(), usedMs()];
@@ -89,26 +91,41 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
     }
   }
   for (const { client } of sides) client.close();
-  const mediansOf = (peer: S3Peer, kind: 'byClock' | 'byCpu') =>
-    Object.keys(FIGURES).map((figure) => {
-      const all = samples.filter((each) => each.peer === peer && each.figure === figure).map((each) => each[kind]);
-      return [figure, median(all)] as const;
-    });
-  const results = (kind: 'byClock' | 'byCpu') =>
-    new Map(peers.map((peer) => [peer.name, new Map(mediansOf(peer, kind))]));
+  const roundsOf = (peer: S3Peer, kind: 'byClock' | 'byCpu'): Rounds =>
+    new Map(
+      chosen.map(([figure]) => [
+        figure,
+        samples.filter((each) => each.peer === peer && each.figure === figure).map((each) => each[kind]),
+      ]),
+    );
+  const results = (kind: 'byClock' | 'byCpu') => new Map(peers.map((peer) => [peer.name, roundsOf(peer, kind)]));
   const memory = peers.map((peer) => `${peer.name} ${peakMb(peer.pids[0] as number).toFixed(0)} MB`).join(', ');
-  const tables = [ratioTable('over S3', results('byClock')), ratioTable('by CPU time', results('byCpu'))];
+  const tables = [roundsTable('over S3', results('byClock')), roundsTable('by CPU time', results('byCpu'))];
   const text = `${tables.join('')}The most memory of the process that serves S3: ${memory}\n`;
   process.stdout.write(values.json ? jsonOf(results('byClock')) : text);
 }
 
-async function share(count: number, work: (index: number) => Promise<unknown>): Promise<number> {
+function putSmall(client: S3Client, key: string): Promise<unknown> {
+  return client.send('PUT', `/bench/${key}`, [piece.subarray(0, SMALL_BYTES)]);
+}
+
+/** Repeats the work for one round, and returns how often. */
+function repeat(work: (index: number) => Promise<unknown>): Promise<number> {
+  const endMs = performance.now() + 1000 * Number(values.seconds);
+  return share(() => performance.now() < endMs, work);
+}
+
+/** Repeats the work on all connections while `continues` is true, and returns how often. */
+async function share(
+  continues: (index: number) => boolean,
+  work: (index: number) => Promise<unknown>,
+): Promise<number> {
   let next = 0;
   const connection = async (): Promise<void> => {
-    while (next < count) await work(next++);
+    while (continues(next)) await work(next++);
   };
   await Promise.all(Array.from({ length: CONNECTIONS }, connection));
-  return count;
+  return next;
 }
 
 function expect(isRight: boolean): void {

@@ -36,7 +36,13 @@ export class ReportingDatanode {
   private constructor(index: number, directories: StorageDirectories) {
     const port = FIRST_PORT + 3 * index;
     const ports = { transferPort: port, infoPort: port + 1, infoSecurePort: 0, ipcPort: port + 2 };
-    const events = { receiving: ignore, received: ignore, digestComputed: ignore, deleted: ignore, mistaken: ignore };
+    const events = {
+      receiving: ignore,
+      received: ignore,
+      digestComputed: ignore,
+      deleted: ignore,
+      reportAgain: ignore,
+    };
     this.service = new BlockPoolService({
       log: silentLogger,
       nowMs: () => systemClock.monotonicMs(),

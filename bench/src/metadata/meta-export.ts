@@ -94,8 +94,8 @@ async function measurePeer(peer: Peer): Promise<readonly (readonly [string, Meas
       ? { 'oiv -p Delimited': () => convertImage(file, peer) }
       : {
           ...Object.fromEntries(FORMATS.map((format) => [format, () => exportTo(file, peer, format)])),
-          'first answer': () => firstAnswer(file, peer),
-          'next answer': () => answer(file, peer),
+          'first response': () => firstAnswer(file, peer),
+          'next response': () => answer(file, peer),
         };
   for (const [what, work] of Object.entries(works)) {
     let tookMs = Number.POSITIVE_INFINITY;

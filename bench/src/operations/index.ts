@@ -10,7 +10,7 @@ export {
   remove,
   rename,
 } from './calls.js';
-export { anyReply, fileStatusReply, locationsReply, trueReply } from './checks.js';
+export { anyReply, fileStatusReply, listingReply, locationsReply, trueReply } from './checks.js';
 export { emptyDirectory, QUICK_DELETIONS } from './empty-directory.js';
 export { FileTree } from './file-tree.js';
 export { makeFilesWithBlocks } from './files-with-blocks.js';

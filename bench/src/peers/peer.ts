@@ -25,19 +25,25 @@ export interface PeerOptions {
   readonly cores: readonly number[];
 }
 
-/** What `--peers` names: `apache`, `rfs`, or `NAME=DIRECTORY` for a built checkout of another version of rfs. */
+/**
+ * What `--peers` names: `apache`, `rfs`, `rfs@MAJOR` for rfs on another version of Node.js, or `NAME=DIRECTORY` for a built
+ * checkout of another version of rfs.
+ */
 export interface PeerName {
   readonly name: string;
   /** The directory of the checkout; undefined stands for this one. */
   readonly checkout?: string | undefined;
+  /** The major version of Node.js; undefined stands for the running one. */
+  readonly nodeVersion?: string | undefined;
 }
 
 export function parsePeer(text: string): PeerName {
   const [name = '', checkout] = text.split('=');
-  if (checkout === undefined && name !== 'apache' && name !== 'rfs') {
-    throw new Error(`--peers: ${text} is not apache, rfs or NAME=DIRECTORY`);
+  const nodeVersion = /^rfs@(\d+)$/.exec(name)?.[1];
+  if (checkout === undefined && nodeVersion === undefined && name !== 'apache' && name !== 'rfs') {
+    throw new Error(`--peers: ${text} is not apache, rfs, rfs@MAJOR or NAME=DIRECTORY`);
   }
-  return { name, checkout };
+  return { name, checkout, nodeVersion };
 }
 
 /** The core for the servers; the load runs on the other one. */

@@ -70,7 +70,7 @@ export function runProgram(program: string, args: readonly string[], log?: strin
       output += text;
     });
     child.once('error', reject);
-    child.once('exit', (code) => (code === 0 ? resolve(output) : reject(new Error(`${program} ended with ${code}`))));
+    child.once('exit', (code) => (code === 0 ? resolve(output) : reject(new Error(`${program} exited with ${code}`))));
   });
 }
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Peer, PeerName, PeerOptions } from './peer.js';
-import { endProcess } from './processes.js';
+import { endProcess, runProgram } from './processes.js';
 
 const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
 /** The rfs command of this checkout. */
@@ -51,11 +51,12 @@ export function describeNow(directory: string): Description {
 }
 
 /** Starts rfs up. */
-export async function startRfs(options: PeerOptions, { name, checkout }: PeerName): Promise<Peer> {
+export async function startRfs(options: PeerOptions, { name, checkout, nodeVersion }: PeerName): Promise<Peer> {
   const properties = Object.entries(options.properties).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   const { directory, datanodes } = options;
   const args = ['--no-restart', '--dir', directory, '--datanodes', String(datanodes), ...properties];
-  const { description, stop } = await rfsUp(args, options.cores, checkout);
+  const node = nodeVersion === undefined ? undefined : await installNode(nodeVersion);
+  const { description, stop } = await rfsUp(args, options.cores, checkout, node);
   return {
     name,
     rpc: description.hdfs.slice('hdfs://'.length),
@@ -68,13 +69,20 @@ export async function startRfs(options: PeerOptions, { name, checkout }: PeerNam
   };
 }
 
+/** Downloads a version of Node.js into npm's cache, and returns the path of its binary. */
+async function installNode(version: string): Promise<string> {
+  const args = ['exec', '--yes', `--package=node@${version}`, '--', 'node', '--print', 'process.execPath'];
+  return (await runProgram('npm', args)).trim();
+}
+
 /** Starts `rfs up` of a checkout on `cores`; resolves when it serves. */
 export function rfsUp(
   args: readonly string[],
   cores: readonly number[],
   checkout = THIS_CHECKOUT,
+  node = process.execPath,
 ): Promise<{ readonly description: Description; readonly pid: number; readonly stop: () => Promise<void> }> {
-  const program = [process.execPath, ...nodeFlags(), programIn(checkout), 'up', '--json', ...args];
+  const program = [node, ...nodeFlags(), programIn(checkout), 'up', '--json', ...args];
   const child = spawn('taskset', ['-c', cores.join(','), ...program], {
     // The channel closes when this process ends for any reason, and then rfs up stops.
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
@@ -82,7 +90,7 @@ export function rfsUp(
   const pid = child.pid as number;
   return new Promise((resolveUp, reject) => {
     let output = '';
-    child.once('exit', (code) => reject(new Error(`rfs up ended with ${code}`)));
+    child.once('exit', (code) => reject(new Error(`rfs up exited with ${code}`)));
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       output += text;
       if (!output.includes('\n')) return;

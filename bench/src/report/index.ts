@@ -1,43 +1,5 @@
-import type { Measure } from '../load/index.js';
-
 export { chart } from './chart.js';
 export { hottestFunctions } from './profile.js';
-
-/** A measurement with the CPU time that the server needed. */
-export interface ServerMeasure extends Measure {
-  /** CPU time of the server per call, in microseconds. */
-  readonly cpuUs: number;
-  /** The same for all other members of its group together. */
-  readonly othersUs?: number;
-}
-
-/** One line per operation: the rate and latencies of each peer, and the ratio of the second to the first. */
-export function metadataTable(results: ReadonlyMap<string, ReadonlyMap<string, ServerMeasure>>): string {
-  const peers = [...results.keys()];
-  const operations = [...new Set(peers.flatMap((peer) => [...(results.get(peer)?.keys() ?? [])]))];
-  const isGroup = [...results.values()].some((all) => [...all.values()].some(({ othersUs }) => othersUs !== undefined));
-  const costs = isGroup ? ['cpu us', 'others us'] : ['cpu us'];
-  const header = [
-    'operation',
-    ...peers.flatMap((peer) => [`${peer} ops/s`, 'p50 ms', 'p99 ms', ...costs]),
-    peers.toReversed().join(' / '),
-    'by cpu',
-  ];
-  const rows = operations.map((operation) => {
-    const cells = peers.flatMap((peer) => {
-      const measure = results.get(peer)?.get(operation);
-      if (measure === undefined) return ['-', '-', '-', ...costs.map(() => '-')];
-      const { perSecond, p50Ms, p99Ms, cpuUs, othersUs } = measure;
-      const rate = Math.round(perSecond).toLocaleString('en');
-      const spent = isGroup ? [cpuUs, othersUs ?? 0] : [cpuUs];
-      return [rate, p50Ms.toFixed(2), p99Ms.toFixed(2), ...spent.map((us) => us.toFixed(1))];
-    });
-    const measures = peers.map((peer) => results.get(peer)?.get(operation));
-    const rate = ratio(measures.map((measure) => measure?.perSecond));
-    return [operation, ...cells, rate, ratio(measures.map((measure) => measure && 1 / costUs(measure)))];
-  });
-  return table([header, ...rows]);
-}
 
 /** One line per figure: the rate of each peer, and the ratio of the second to the first. */
 export function ratioTable(title: string, results: ReadonlyMap<string, ReadonlyMap<string, number>>): string {
@@ -65,10 +27,6 @@ export function table(rows: readonly (readonly string[])[]): string {
   return `${[header, rule, ...body].map(line).join('')}\n`;
 }
 
-function costUs({ cpuUs, othersUs = 0 }: ServerMeasure): number {
-  return cpuUs + othersUs;
-}
-
 /** The second value divided by the first. */
 function ratio([first, second]: readonly (number | undefined)[]): string {
   return first === undefined || second === undefined ? '-' : (second / first).toFixed(2);
@@ -77,4 +35,24 @@ function ratio([first, second]: readonly (number | undefined)[]): string {
 /** The middle one of at least one value; of an even number of them, the upper one. */
 export function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[values.length >> 1] as number;
+}
+
+/** The median of at least one figure, and their range in parentheses. */
+export function withRange(figures: readonly number[]): string {
+  const text = (figure: number): string => (figure < 10 ? figure.toFixed(1) : Math.round(figure).toLocaleString('en'));
+  return `${text(median(figures))} (${text(Math.min(...figures))}-${text(Math.max(...figures))})`;
+}
+
+/** The figures of all rounds, for each row of a table. */
+export type Rounds = ReadonlyMap<string, readonly number[]>;
+
+/** Like {@link ratioTable}, with the median and the range of each peer's rounds. */
+export function roundsTable(title: string, results: ReadonlyMap<string, Rounds>): string {
+  const peers = [...results.values()];
+  const rows = [...(peers[0]?.keys() ?? [])].map((row) => {
+    const figures = peers.map((rounds) => rounds.get(row)!);
+    return [row, ...figures.map(withRange), ratio(figures.map(median))];
+  });
+  const names = [...results.keys()];
+  return table([[`${title}: median (range)`, ...names, names.toReversed().join(' / ')], ...rows]);
 }

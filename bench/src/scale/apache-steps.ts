@@ -53,7 +53,7 @@ export class ApacheSteps implements ScalePeer {
     await writeNameDirectory(join(directory, 'name'), files);
     const words = await this.commandLine(heapBytes);
     await meter.startClient(namenode.rpc);
-    await meter.phase('start: first answer', () => {
+    await meter.phase('start: first response', () => {
       meter.watch(namenode.start(words));
       return namenode.untilItAnswers();
     });

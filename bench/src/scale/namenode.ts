@@ -155,7 +155,7 @@ export class Namenode {
     const [startMs, copiesBefore] = [performance.now(), datanodes.copies];
     await meter.phase(`... ${REPAIR_MS / 1000} s of the repair`, () => sleep(REPAIR_MS));
     meter.facts['blocks with a replica in the rack'] = blocks;
-    meter.facts['replicas copied a second'] =
+    meter.facts['replicas copied per second'] =
       (1000 * (datanodes.copies - copiesBefore)) / (performance.now() - startMs);
   }
 

@@ -84,7 +84,7 @@ export class RfsSteps implements ScalePeer {
     if (existsSync(join(this.directory, 'jn1'))) this.start('jn1');
     this.leader = nn1;
     await meter.startClient(nn1.rpc);
-    await meter.phase('start after kill -9: first answer', () => {
+    await meter.phase('start after kill -9: first response', () => {
       meter.watch(this.start('nn1'));
       return nn1.untilItAnswers();
     });
@@ -104,7 +104,7 @@ export class RfsSteps implements ScalePeer {
     const script = `timeout ${seconds} "$@" | wc -c; echo $PIPESTATUS`;
     await meter.phase('backup into a pipe', async () => {
       const [bytes, status] = (await runProgram('bash', ['-c', script, 'bash', ...words])).split('\n');
-      if (status !== '0' && status !== '124') throw new Error(`rfs backup has ended with ${status}`);
+      if (status !== '0' && status !== '124') throw new Error(`rfs backup exited with ${status}`);
       meter.facts[status === '0' ? 'backup, GB' : 'backup until it was broken off, GB'] = Number(bytes) / 1e9;
     });
     await this.notePause(this.leader, meter, 'the backup');

@@ -1,0 +1,135 @@
+import process from 'node:process';
+import { protocols } from '@rfs/protocol/rpc';
+import { startFakeDatanodes } from '../../fake-datanodes/index.js';
+import { Load } from '../../load/index.js';
+import { makeHome } from '../../operations/index.js';
+import { cpuMs, sleep } from '../../peers/index.js';
+import { median, table, withRange } from '../../report/index.js';
+import { type Client, hadoopClient, pipelinedClient, type Target } from './clients.js';
+import { type Operation, prepareTrees, USER } from './operations.js';
+
+/** The options of `parseArgs` that `compareInRounds` needs. */
+export const ROUND_OPTIONS = {
+  peers: { type: 'string', default: 'apache,rfs' },
+  /** Names of operations, separated by commas. */
+  only: { type: 'string' },
+  rounds: { type: 'string', default: '3' },
+  seconds: { type: 'string', default: '10' },
+  threads: { type: 'string', default: '16' },
+  /** Measures with the load generator, which keeps 256 calls in flight, instead of Hadoop's client. */
+  pipelined: { type: 'boolean', default: false },
+} as const;
+
+interface RoundOptions {
+  readonly only?: string | undefined;
+  readonly rounds: string;
+  readonly seconds: string;
+  readonly threads: string;
+  readonly pipelined: boolean;
+}
+
+/** The namenode that serves the calls, and the other members of its group. */
+interface Subject {
+  readonly name: string;
+  readonly rpc: string;
+  readonly pid: number;
+  readonly otherPids: readonly number[];
+}
+
+/** CPU times are in µs per operation. */
+type Round = Record<'perSecond' | 'p50Ms' | 'p99Ms' | 'namenodeUs' | 'othersUs', number>;
+/** The rounds of one operation, for each subject. */
+type Result = readonly [title: string, rounds: readonly Round[][]];
+
+/** The load generator warms a server up sooner than Hadoop's client can. The client of the rounds then warms itself up. */
+const WARM_UP_SECONDS = { pipelined: 2, client: 5 };
+/** A pause after each round, so that the round includes the CPU time of the store's last flush. */
+const SETTLE_MS = 400;
+
+/** Measures each operation in rounds, in which the subjects take turns. Returns the tables. */
+export async function compareInRounds(
+  subjects: readonly Subject[],
+  operations: readonly Operation[],
+  fakeDatanodes: number,
+  options: RoundOptions,
+): Promise<string> {
+  const chosen = choose(operations, options);
+  const pipelined = pipelinedClient();
+  const client = options.pipelined ? pipelined : await hadoopClient(Number(options.threads));
+  const closers = [client.close];
+  try {
+    const targets: (Subject & Target)[] = [];
+    for (const subject of subjects) {
+      await makeHome(subject.rpc, USER);
+      const load = await Load.open(subject.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+      const datanodes = await startFakeDatanodes(subject.rpc, fakeDatanodes);
+      closers.push(() => load.close(), ...datanodes.map((datanode) => () => datanode.stop()));
+      await prepareTrees(load, datanodes);
+      targets.push({ ...subject, load });
+    }
+    const results: Result[] = [];
+    for (const operation of chosen) {
+      for (const target of targets) {
+        await pipelined.run(target, operation, WARM_UP_SECONDS.pipelined);
+        await client.run(target, operation, WARM_UP_SECONDS.client);
+      }
+      const rounds = targets.map((): Round[] => []);
+      for (let round = 0; round < Number(options.rounds); round++) {
+        for (const [at, target] of targets.entries())
+          rounds[at]!.push(await measure(client, target, operation, Number(options.seconds)));
+      }
+      results.push([operation.title ?? operation.name, rounds]);
+    }
+    return tablesOf(subjects, results);
+  } finally {
+    for (const close of closers) close();
+  }
+}
+
+function choose(operations: readonly Operation[], { only, pipelined }: RoundOptions): Operation[] {
+  const possible = operations.filter(({ periodMs }) => !pipelined || periodMs === undefined);
+  const names = possible.map(({ name }) => name);
+  const wanted = only?.split(',') ?? names;
+  if (wanted.some((name) => !names.includes(name))) throw new Error(`--only must be some of ${names}`);
+  return possible.filter(({ name }) => wanted.includes(name));
+}
+
+async function measure(
+  client: Client,
+  target: Subject & Target,
+  operation: Operation,
+  seconds: number,
+): Promise<Round> {
+  const othersMs = (): number => target.otherPids.reduce((sum, pid) => sum + cpuMs(pid), 0);
+  const [namenodeBeforeMs, othersBeforeMs] = [cpuMs(target.pid), othersMs()];
+  const { count, perSecond, p50Ms, p99Ms } = await client.run(target, operation, seconds);
+  await sleep(SETTLE_MS);
+  process.stderr.write(`${target.name} ${operation.name} ${Math.round(perSecond)}/s\n`);
+  const namenodeUs = (1000 * (cpuMs(target.pid) - namenodeBeforeMs)) / count;
+  return { perSecond, p50Ms, p99Ms, namenodeUs, othersUs: (1000 * (othersMs() - othersBeforeMs)) / count };
+}
+
+function tablesOf(subjects: readonly Subject[], results: readonly Result[]): string {
+  const names = subjects.map(({ name }) => name);
+  const header = (title: string): string[] => [title, ...names, `${names.at(-1)} / ${names[0]}`];
+  const rowsOf = (key: keyof Round, suffix = ''): string[][] =>
+    results.map(([title, rounds]) => {
+      const figures = rounds.map((all) => all.map((round) => round[key]));
+      return [title + suffix, ...figures.map(withRange), (median(figures.at(-1)!) / median(figures[0]!)).toFixed(2)];
+    });
+  const isGroup = subjects.some(({ otherPids }) => otherPids.length > 0);
+  const costs = isGroup
+    ? [...rowsOf('namenodeUs', ': active namenode'), ...rowsOf('othersUs', ': other members')]
+    : rowsOf('namenodeUs');
+  const latencies = results.map(([title, rounds]) => [
+    title,
+    ...rounds.map((all) =>
+      (['p50Ms', 'p99Ms'] as const).map((key) => median(all.map((round) => round[key])).toFixed(2)).join('; '),
+    ),
+  ]);
+  return (
+    table([header('ops/s: median (range)'), ...rowsOf('perSecond')]) +
+    table([header('CPU time per operation, µs'), ...costs]) +
+    table([['latency, ms: p50; p99', ...names], ...latencies])
+  );
+}

@@ -1,0 +1,2 @@
+export { compareInRounds, ROUND_OPTIONS } from './compare.js';
+export { CHANGES, OPERATIONS, REPLICAS } from './operations.js';
