@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import type { FileSystem } from '../store/index.js';
+import { type FileSystem, systemFiles } from '../store/index.js';
 import { block, bytes, content, stored } from '../store/store.fixture.js';
 import { dataPath } from '../transfer/client.fixture.js';
 import { TestNode } from '../transfer/node.fixture.js';
@@ -52,7 +52,6 @@ test('an empty volume gets half of the replicas, and then nothing moves any more
 
 test('damaged replicas are reported and stay, and errors of the target do not blame the source', async (t) => {
   const node = await lopsided();
-  const { store } = node;
   for (let id = 1; id <= 8; id++) fs.writeFileSync(dataPath(node, id), bytes(20_000, 99));
   const balancer = new DiskBalancer(node.pool, SETTINGS);
   for (let round = 0; round < 3; round++) await balancer.balance();
@@ -60,14 +59,14 @@ test('damaged replicas are reported and stay, and errors of the target do not bl
   await node.end();
 
   const other = await lopsided();
-  const inOrder = store.files.inOrder!.bind(store.files);
+  t.after(() => other.end());
+  const inOrder = systemFiles.inOrder!;
   const readOnly = Object.assign(new Error('read-only'), { code: 'EROFS' });
-  t.mock.method(store.files as Required<FileSystem>, 'inOrder', (steps: Parameters<typeof inOrder>[0]) =>
+  t.mock.method(systemFiles as Required<FileSystem>, 'inOrder', (steps: Parameters<typeof inOrder>[0]) =>
     steps.some((step) => step.kind === 'open' && step.mode === 'create') ? Promise.reject(readOnly) : inOrder(steps),
   );
   await new DiskBalancer(other.pool, SETTINGS).balance();
   await other.store.serialized(1 as BlockId, () => Promise.resolve());
   const failures = other.store.volumes.map(({ failure }) => failure?.message);
   assert.deepEqual([failures, other.bad], [[undefined, 'read-only'], []]);
-  await other.end();
 });

@@ -101,7 +101,8 @@ export class TestNode {
   /** The data ports that are not in the node's cluster. */
   readonly foreignPorts = new Set<number>();
   private server!: Server;
-  files!: QueuedFiles;
+  /** The disk queues of the main thread and of the worker. */
+  private queues: readonly QueuedFiles[] = [];
   private taker!: DigestQueue;
   private listeners: (() => void)[] = [];
 
@@ -126,8 +127,22 @@ export class TestNode {
     const thread = { index: 0, channel, connectionCount: 0, exited };
     node.hang = () => channel.close('the worker hangs');
     const workers = new Workers(() => thread);
+    const latencies = declareLatencies(new Metrics());
+    const queuesOf = (thread: number): QueuedFiles =>
+      new QueuedFiles({
+        files: systemFiles,
+        clock: systemClock,
+        timeouts: { stallMs: 600_000, failureMs: 600_000 },
+        latencies: latencies.disks,
+        threads: 64,
+        workers: 1,
+        thread,
+      });
+    const [mainFiles, files] = [queuesOf(0), queuesOf(1)];
+    node.queues = [mainFiles, files];
+    mainFiles.addDisk(node.root);
     const directories = await StorageDirectories.open({
-      files: systemFiles,
+      files: mainFiles,
       random: seededRandom(node.root),
       locations: types.map((storageType, i) => ({ directory: join(node.root, `data${i}`), storageType })),
       reservation: { bytes: 0, percent: 0 },
@@ -135,7 +150,7 @@ export class TestNode {
       toleratedFailures: 0,
     });
     const store = await openStore(directories, NAMESPACE, {
-      files: systemFiles,
+      files: mainFiles,
       clock,
       choice: new RoundRobinPolicy(),
       runJob: workers.runJob,
@@ -179,19 +194,6 @@ export class TestNode {
       refused: (cause: string) => node.refusals.push(cause),
     };
     channel.serve(mainCalls(deps, thread));
-    const latencies = declareLatencies(new Metrics());
-    const timeouts = { stallMs: 600_000, failureMs: 600_000 };
-    const files = new QueuedFiles({
-      files: systemFiles,
-      clock: systemClock,
-      timeouts,
-      latencies: latencies.disks,
-      threads: 64,
-      workers: 1,
-      thread: 1,
-    });
-    files.addDisk(node.root);
-    node.files = files;
     node.worker = new DataWorker({
       ...{ main, workers: 1, thread: 1, clock, network, files, log, tracer: undefined, settings, keptReplicas: 100 },
       shared: { counters: node.counterCells, balancing: balancing.state, traffic: newTrafficThrottles(clock) },
@@ -205,7 +207,7 @@ export class TestNode {
     node.server = await listen((socket) => network.wrap?.(socket, accept) ?? accept(socket));
     node.port = (node.server.address() as AddressInfo).port;
     node.worker.calls.update({
-      disks: files.disks,
+      disks: mainFiles.disks,
       keys: testAccess(security, clock, () => undefined).knownKeys,
       revocations: new Map(),
       pool: { poolId: POOL_ID, datanodeUuid: name, dataPort: node.port, versions: store.versions.cells },
@@ -216,6 +218,11 @@ export class TestNode {
 
   get store(): ReplicaStore {
     return this.pool.store;
+  }
+
+  /** True while a disk call of the store or of the worker is running. */
+  get usesDisk(): boolean {
+    return this.queues.some((files) => files.isBusy);
   }
 
   get context(): TransferContext {
@@ -261,7 +268,7 @@ export class TestNode {
     this.worker.close();
     await this.taker.stop();
     await this.store.close();
-    this.files.stop();
+    for (const files of this.queues) files.stop();
     fs.rmSync(this.root, { recursive: true });
   }
 

@@ -68,8 +68,8 @@ function atFirst(cluster: SmallCluster, method: string, work: () => Promise<void
 
 for (const fault of ['dies', 'refuses', 'hangs'] as const) {
   for (const index of [0, 1, 2]) {
-    test(`datanode ${index} of a pipeline ${fault} while it is set up again without another datanode`, async () => {
-      const cluster = await SmallCluster.start(5);
+    test(`datanode ${index} of a pipeline ${fault} while it is set up again without another datanode`, async (t) => {
+      const cluster = await SmallCluster.start(t, 5);
       const first = (index + 1) % 3;
       atFirst(cluster, 'updateBlockForPipeline', async () => cluster[fault](index));
       await cluster.during(
@@ -81,12 +81,11 @@ for (const fault of ['dies', 'refuses', 'hangs'] as const) {
       );
       assert.deepEqual(cluster.leftOut, [`dn${first}`, `dn${index}`]);
       assert.equal(cluster.sources(DATA).length, 3);
-      await cluster.end();
     });
   }
 
-  test(`a new datanode for a pipeline ${fault}: another one is used`, async () => {
-    const cluster = await SmallCluster.start(5);
+  test(`a new datanode for a pipeline ${fault}: another one is used`, async (t) => {
+    const cluster = await SmallCluster.start(t, 5);
     atFirst(cluster, 'getAdditionalDatanode', async () => cluster[fault](3));
     await cluster.during(
       (async () => {
@@ -97,13 +96,12 @@ for (const fault of ['dies', 'refuses', 'hangs'] as const) {
     );
     assert.deepEqual(cluster.leftOut, ['dn1', 'dn3']);
     assert.deepEqual(cluster.sources(DATA).sort(), ['dn0', 'dn2', 'dn4']);
-    await cluster.end();
   });
 }
 
 for (const fault of ['dies', 'hangs'] as const) {
-  test(`a datanode that must copy a block to another one ${fault}: only that datanode is left out`, async () => {
-    const cluster = await SmallCluster.start(5);
+  test(`a datanode that must copy a block to another one ${fault}: only that datanode is left out`, async (t) => {
+    const cluster = await SmallCluster.start(t, 5);
     atFirst(cluster, 'getAdditionalDatanode', async () => cluster[fault](0));
     await cluster.during(
       (async () => {
@@ -114,18 +112,16 @@ for (const fault of ['dies', 'hangs'] as const) {
     );
     assert.deepEqual(cluster.leftOut, ['dn1', 'dn0']);
     assert.deepEqual(cluster.sources(DATA).sort(), ['dn2', 'dn3', 'dn4']);
-    await cluster.end();
   });
 }
 
-test('when the client is silent for too long, no datanode is blamed for the one after it', async () => {
-  const cluster = await SmallCluster.start(4);
+test('when the client is silent for too long, no datanode is blamed for the one after it', async (t) => {
+  const cluster = await SmallCluster.start(t, 4);
   const out = await begun(cluster);
   await cluster.clientSleeps();
   await rest(out, FLUSHED_BYTES);
   assert.deepEqual(cluster.leftOut, ['dn0']);
   assert.equal(cluster.sources(DATA).length, 3);
-  await cluster.end();
 });
 
 const REPLACE = 'dfs.client.block.write.replace-datanode-on-failure';
@@ -136,8 +132,8 @@ for (const [policy, bestEffort, goesOn] of [
   ['NEVER', 'false', true],
 ] as const) {
   const outcome = goesOn ? 'continues with two datanodes' : 'fails';
-  test(`without a replacement, with ${policy} and best effort ${bestEffort}, an append ${outcome}`, async () => {
-    const cluster = await SmallCluster.start(3);
+  test(`without a replacement, with ${policy} and best effort ${bestEffort}, an append ${outcome}`, async (t) => {
+    const cluster = await SmallCluster.start(t, 3);
     await rest(cluster.writer(), 0, FLUSHED_BYTES);
     await cluster.dies(1);
     const out = cluster.writer(true, { [`${REPLACE}.policy`]: policy, [`${REPLACE}.best-effort`]: bestEffort });
@@ -146,37 +142,33 @@ for (const [policy, bestEffort, goesOn] of [
       await appended;
       assert.deepEqual(cluster.sources(DATA), ['dn0', 'dn2']);
     } else await assert.rejects(appended, /Failed to replace a bad datanode .* no more good datanodes being available/);
-    await cluster.end();
   });
 }
 
-test('without a replacement for a datanode, a new file continues with two until it is flushed', async () => {
-  const cluster = await SmallCluster.start(3);
+test('without a replacement for a datanode, a new file continues with two until it is flushed', async (t) => {
+  const cluster = await SmallCluster.start(t, 3);
   const out = cluster.writer();
   atFirst(cluster, 'addBlock', async () => cluster.dies(2));
   await rest(out, 0);
   assert.deepEqual(cluster.sources(DATA), ['dn0', 'dn1']);
-  await cluster.end();
 });
 
 for (const [stage, work] of Object.entries(stages)) {
   for (const index of [0, 1, 2]) {
     for (const fault of ['dies', 'refuses', 'hangs'] as const) {
-      test(`datanode ${index} of a pipeline ${fault} at ${stage}: only it is left out, no data is lost`, async () => {
-        const cluster = await SmallCluster.start(4);
+      test(`datanode ${index} of a pipeline ${fault} at ${stage}: only it is left out, no data is lost`, async (t) => {
+        const cluster = await SmallCluster.start(t, 4);
         await cluster.during(work(cluster, async () => cluster[fault](index)));
         assert.deepEqual(cluster.leftOut, [`dn${index}`]);
         assert.equal(cluster.sources(DATA).length, 3);
-        await cluster.end();
       });
     }
   }
 
-  test(`a datanode that answers slowly at ${stage} stays in its pipeline`, async () => {
-    const cluster = await SmallCluster.start(3);
+  test(`a datanode that answers slowly at ${stage} stays in its pipeline`, async (t) => {
+    const cluster = await SmallCluster.start(t, 3);
     await cluster.during(work(cluster, () => cluster.pauses(1)));
     assert.deepEqual(cluster.leftOut, []);
     assert.equal(cluster.sources(DATA).length, 3);
-    await cluster.end();
   });
 }

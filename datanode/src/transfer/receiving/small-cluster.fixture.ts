@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import type { TestContext } from 'node:test';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { VirtualClock } from '@rfs/base/system';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
@@ -44,13 +45,16 @@ export class SmallCluster {
   private nodes: DatanodeInfoProto[] = [];
   private stamp = 1001;
 
-  static async start(datanodes: number): Promise<SmallCluster> {
+  /** The cluster ends with the test, also if that fails. */
+  static async start(t: TestContext, datanodes: number): Promise<SmallCluster> {
     const starting = Array.from({ length: datanodes }, async (_, i) => {
       const network = new HangingNetwork();
       const clock = new VirtualClock();
       return { node: await TestNode.start(`dn${i}`, ['DISK'], { network, clock }), network, clock };
     });
-    return new SmallCluster(await Promise.all(starting));
+    const cluster = new SmallCluster(await Promise.all(starting));
+    t.after(() => cluster.end());
+    return cluster;
   }
 
   private constructor(members: readonly Member[]) {
@@ -151,7 +155,7 @@ export class SmallCluster {
     });
   }
 
-  async end(): Promise<void> {
+  private async end(): Promise<void> {
     for (const { network } of this.members) if (network.isHanging) network.goOn();
     await Promise.all(this.members.map(({ node }) => node.end()));
   }
@@ -165,10 +169,7 @@ export class SmallCluster {
 
   /** A sync can take long on a busy machine, and must not look like a datanode that hangs. */
   private get usesDisk(): boolean {
-    return (
-      this.members.some(({ node }) => node.files.isBusy) ||
-      process.getActiveResourcesInfo().some((name) => /^(FS|Close)Req/.test(name))
-    );
+    return this.members.some(({ node }) => node.usesDisk);
   }
 
   /** Resolves when everybody waits. */
@@ -176,7 +177,6 @@ export class SmallCluster {
     const events = (): number => this.members.reduce((sum, { network }) => sum + network.events, 0);
     for (let calm = 0, seen = events(); calm < CALM_TURNS; calm++) {
       await fs.promises.stat('.');
-      // That request is listed as active until the next iteration of the event loop.
       await new Promise((resolve) => setImmediate(resolve));
       if (events() !== seen || this.usesDisk) calm = 0;
       seen = events();
