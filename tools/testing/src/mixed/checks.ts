@@ -38,7 +38,8 @@ export async function checkDeletion(run: Run): Promise<void> {
   for (const name of model.snapshots) await dfs.snapshots.remove(SNAPSHOTTABLE, name);
   await run.eventually(async () => {
     // /system has the copies of conversions and the locks of balancers that were killed.
-    for (const path of [ROOT, '/system']) await dfs.delete(path, true);
+    // /lost+found has the blocks that the last `fsck -salvage` has copied.
+    for (const path of [ROOT, '/system', '/lost+found']) await dfs.delete(path, true);
     const [left] = run.daemons.datanodes.flatMap(({ dir }) => replicaFiles(dir));
     const { usedBytes } = await dfs.fsStats();
     return left === undefined && usedBytes === 0 ? undefined : `${usedBytes} bytes are used, and ${left} is left`;
