@@ -10,11 +10,12 @@ DEAD_PEER_LIMIT_S=30
 
 address_of() { awk -v name="$1" '$2 == name { print $1 }' "$HOSTS_DIR/zone"; }
 
-# start_program JOB TEXT: runs a module on the host `client`, in which `fs` is a TypeScript client that knows only node1
+# start_program JOB TEXT [SETTINGS]: runs a module on the host `client`, in which `fs` is a TypeScript client that knows
+# only node1. SETTINGS are the members of its `config` object.
 start_program() {
   (cd "$project" && hosts start client "$1" node --input-type=module --eval "import { connect } from 'rfs-hdfs-client';
     import { setTimeout as sleep } from 'node:timers/promises';
-    const fs = await connect('hdfs://node1:8020'); $2")
+    const fs = await connect('hdfs://node1:8020', { config: { ${3:-} } }); $2")
 }
 
 # diagnosed PATTERN NAME: checks that rfs doctor prints such a line on the host `client`
@@ -48,7 +49,9 @@ name_server() {
   same "$(client fs -cat /file)" text "with a dead name server, a namenode and a datanode restart, and new clients connect"
   diagnosed 'A name server in /etc/resolv.conf is probably down' "the dead name server"
 
-  start_program reader "for (;;) { await sleep(1000); console.log(await fs.readFile('/file', 'utf8')); }"
+  # On a busy machine, the restart of node1 can take longer than the default retries, which end after 7 s.
+  start_program reader "for (;;) { await sleep(1000); console.log(await fs.readFile('/file', 'utf8')); }" \
+    "'ipc.client.connect.max.retries': 60"
   await_log client reader text
   hosts signal dns2 dns STOP
   hosts signal node1 namenode KILL
