@@ -1,7 +1,7 @@
 import { namenodeOptions } from '@rfs/base/config';
 import { withFlight } from '@rfs/flight/listener';
 import { startJournalNode, startNamenode } from '@rfs/namenode/node';
-import type { Command, NamenodeFlag } from '../contract/index.js';
+import type { Command, CommandContext, NamenodeFlag } from '../contract/index.js';
 import { settingsOfFeatures } from '../contract/index.js';
 import { configure, namenodeSettings, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 import { refuse, UsageError } from '../options/index.js';
@@ -23,46 +23,61 @@ const NO_FORMAT =
 export const namenode: Command = {
   async run(args, context) {
     if (args.includes('-format')) return refuse('rfs namenode', new UsageError(NO_FORMAT), context.terminal);
-    const { features, terminal } = context;
-    const flags = [...features.map((each) => each.namenodeFlags ?? {}), CORE_FLAGS].flatMap((each) =>
+    const flags = [...context.features.map((each) => each.namenodeFlags ?? {}), CORE_FLAGS].flatMap((each) =>
       Object.entries(each),
     );
-    const settings = namenodeSettings(features);
-    const configured = await configure({ name: 'namenode', ...settings, ...helpTextsOf(flags) }, args, context);
-    if (typeof configured === 'number') return configured;
-    const { config, reread, switches, parameters } = configured;
-    const given = flags.filter(([name]) => switches.has(name) || parameters[name] !== undefined);
-    const conflict = conflictIn(given);
-    if (conflict !== undefined) return refuse('rfs namenode', new UsageError(conflict), terminal);
-    const env = {
-      ...(await systemEnv(config, 'namenode', features)),
-      reread,
-      featureSettings: settingsOfFeatures(features),
-    };
-    const invocation = { config, env, switches, parameters, terminal };
-    for (const [, { instead }] of given) if (instead) return instead(invocation);
-    const refusal = (error: unknown): string => `rfs namenode: ${reasonOf(error, settings.table, config)}`;
-    try {
-      for (const [, { before }] of given) await before?.(invocation);
-    } catch (error) {
-      env.flush();
-      terminal.err(`${refusal(error)}\n`);
-      return 1;
-    }
-    const loaded = await Promise.all(features.flatMap((each) => each.namenode?.() ?? []));
-    const start = (_end: unknown, roleChanged: () => void) =>
-      config.get(namenodeOptions.role) === 'journal'
-        ? startJournalNode(config, env)
-        : withFlight(config, env.log, () =>
-            startNamenode(config, { ...env, roleChanged }, loaded, switches.has('bootstrap')),
-          );
-    const code = await runInForeground(start, refusal, env.clock, terminal);
-    await env.tracer?.close();
-    env.flush();
-    env.endIfHeld();
-    return code;
+    return runMember('namenode', flags, args, context);
   },
 };
+
+/** `rfs journalnode`: a namenode that only votes and keeps the journal. It has no flags that act on a namespace. */
+export const journalnode: Command = {
+  run: (args, context) => runMember('journalnode', [], ['--role', 'journal', ...args], context),
+};
+
+/** Runs a member of a Raft group as the command `name`, and returns its exit code. */
+async function runMember(
+  name: string,
+  flags: Flags,
+  args: readonly string[],
+  context: CommandContext,
+): Promise<number> {
+  const { features, terminal } = context;
+  const settings = namenodeSettings(features);
+  const configured = await configure({ name, ...settings, ...helpTextsOf(flags) }, args, context);
+  if (typeof configured === 'number') return configured;
+  const { config, reread, switches, parameters } = configured;
+  const given = flags.filter(([flag]) => switches.has(flag) || parameters[flag] !== undefined);
+  const conflict = conflictIn(given);
+  if (conflict !== undefined) return refuse(`rfs ${name}`, new UsageError(conflict), terminal);
+  const env = {
+    ...(await systemEnv(config, 'namenode', features)),
+    reread,
+    featureSettings: settingsOfFeatures(features),
+  };
+  const invocation = { config, env, switches, parameters, terminal };
+  for (const [, { instead }] of given) if (instead) return instead(invocation);
+  const refusal = (error: unknown): string => `rfs ${name}: ${reasonOf(error, settings.table, config)}`;
+  try {
+    for (const [, { before }] of given) await before?.(invocation);
+  } catch (error) {
+    env.flush();
+    terminal.err(`${refusal(error)}\n`);
+    return 1;
+  }
+  const loaded = await Promise.all(features.flatMap((each) => each.namenode?.() ?? []));
+  const start = (_end: unknown, roleChanged: () => void) =>
+    config.get(namenodeOptions.role) === 'journal'
+      ? startJournalNode(config, env)
+      : withFlight(config, env.log, () =>
+          startNamenode(config, { ...env, roleChanged }, loaded, switches.has('bootstrap')),
+        );
+  const code = await runInForeground(start, refusal, env.clock, terminal);
+  await env.tracer?.close();
+  env.flush();
+  env.endIfHeld();
+  return code;
+}
 
 /** Names an option that would be ignored because of the others. */
 function conflictIn(given: Flags): string | undefined {
@@ -80,8 +95,3 @@ function helpTextsOf(flags: Flags) {
   }
   return texts;
 }
-
-/** `rfs journalnode`: a namenode that only votes and keeps the journal. */
-export const journalnode: Command = {
-  run: (args, context) => namenode.run(['--role', 'journal', ...args], context),
-};
