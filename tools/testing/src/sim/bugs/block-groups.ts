@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import { dispatcherOf, unitCountsOf } from '../members/inside.js';
+import { dispatcherOf, internalBlockCountsOf } from '../members/inside.js';
 import type { SimMember } from '../world/types.js';
 
 /** A datanode sends each decoded internal block to the target of another one. */
@@ -33,7 +33,7 @@ export function leaveOutSource({ running }: SimMember): void {
 export function countUnitTwice({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
-  const counts = unitCountsOf(blocks);
+  const counts = internalBlockCountsOf(blocks);
   const count = counts.count.bind(counts);
   counts.count = (context, slot) => {
     count(context, slot);

@@ -32,9 +32,9 @@ export function stopAtHopelessBlock({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const work = reconstructionSchedulerOf(blocks);
-  const orderFor = work.orderFor.bind(work);
-  work.orderFor = (slot) => {
-    const outcome = orderFor(slot);
+  const scheduleWork = work.scheduleWork.bind(work);
+  work.scheduleWork = (slot) => {
+    const outcome = scheduleWork(slot);
     if (outcome === 'no target') work.blocksLeft = 0;
     return outcome;
   };

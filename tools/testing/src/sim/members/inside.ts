@@ -59,7 +59,7 @@ export function reconstructionSchedulerOf(blocks: BlockManager): InnerWork {
 
 interface InnerWork {
   blocksLeft: number;
-  orderFor(slot: number): string;
+  scheduleWork(slot: number): string;
 }
 
 /** The part of a block manager that keeps reports about blocks that are not in its log yet. */
@@ -83,7 +83,7 @@ interface InnerCopyOnWrite {
 }
 
 /** The part of a block manager that counts the internal blocks of a block group, in sets of bits. */
-export function unitCountsOf(blocks: BlockManager): InnerInternalBlockCounts {
+export function internalBlockCountsOf(blocks: BlockManager): InnerInternalBlockCounts {
   return (blocks as unknown as { redundancy: { internalBlocks: InnerInternalBlockCounts } }).redundancy.internalBlocks;
 }
 
