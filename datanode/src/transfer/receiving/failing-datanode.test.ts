@@ -80,7 +80,7 @@ for (const fault of ['dies', 'refuses', 'hangs'] as const) {
         })(),
       );
       assert.deepEqual(cluster.leftOut, [`dn${first}`, `dn${index}`]);
-      assert.equal(cluster.sources(DATA).length, 3);
+      assert.equal(cluster.locations(DATA).length, 3);
     });
   }
 
@@ -95,7 +95,7 @@ for (const fault of ['dies', 'refuses', 'hangs'] as const) {
       })(),
     );
     assert.deepEqual(cluster.leftOut, ['dn1', 'dn3']);
-    assert.deepEqual(cluster.sources(DATA).sort(), ['dn0', 'dn2', 'dn4']);
+    assert.deepEqual(cluster.locations(DATA).sort(), ['dn0', 'dn2', 'dn4']);
   });
 }
 
@@ -111,7 +111,7 @@ for (const fault of ['dies', 'hangs'] as const) {
       })(),
     );
     assert.deepEqual(cluster.leftOut, ['dn1', 'dn0']);
-    assert.deepEqual(cluster.sources(DATA).sort(), ['dn2', 'dn3', 'dn4']);
+    assert.deepEqual(cluster.locations(DATA).sort(), ['dn2', 'dn3', 'dn4']);
   });
 }
 
@@ -121,7 +121,7 @@ test('when the client is silent for too long, no datanode is blamed for the one 
   await cluster.clientSleeps();
   await rest(out, FLUSHED_BYTES);
   assert.deepEqual(cluster.leftOut, ['dn0']);
-  assert.equal(cluster.sources(DATA).length, 3);
+  assert.equal(cluster.locations(DATA).length, 3);
 });
 
 const REPLACE = 'dfs.client.block.write.replace-datanode-on-failure';
@@ -140,7 +140,7 @@ for (const [policy, bestEffort, goesOn] of [
     const appended = rest(out, FLUSHED_BYTES);
     if (goesOn) {
       await appended;
-      assert.deepEqual(cluster.sources(DATA), ['dn0', 'dn2']);
+      assert.deepEqual(cluster.locations(DATA), ['dn0', 'dn2']);
     } else await assert.rejects(appended, /Failed to replace a bad datanode .* no more good datanodes being available/);
   });
 }
@@ -150,7 +150,7 @@ test('without a replacement for a datanode, a new file continues with two until 
   const out = cluster.writer();
   atFirst(cluster, 'addBlock', async () => cluster.dies(2));
   await rest(out, 0);
-  assert.deepEqual(cluster.sources(DATA), ['dn0', 'dn1']);
+  assert.deepEqual(cluster.locations(DATA), ['dn0', 'dn1']);
 });
 
 for (const [stage, work] of Object.entries(stages)) {
@@ -160,7 +160,7 @@ for (const [stage, work] of Object.entries(stages)) {
         const cluster = await SmallCluster.start(t, 4);
         await cluster.during(work(cluster, async () => cluster[fault](index)));
         assert.deepEqual(cluster.leftOut, [`dn${index}`]);
-        assert.equal(cluster.sources(DATA).length, 3);
+        assert.equal(cluster.locations(DATA).length, 3);
       });
     }
   }
@@ -169,6 +169,6 @@ for (const [stage, work] of Object.entries(stages)) {
     const cluster = await SmallCluster.start(t, 3);
     await cluster.during(work(cluster, () => cluster.pauses(1)));
     assert.deepEqual(cluster.leftOut, []);
-    assert.equal(cluster.sources(DATA).length, 3);
+    assert.equal(cluster.locations(DATA).length, 3);
   });
 }

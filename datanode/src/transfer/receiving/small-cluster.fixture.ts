@@ -145,7 +145,7 @@ export class SmallCluster {
   }
 
   /** The datanodes that have all of `data` in a finalized replica with the block's newest generation stamp. */
-  sources(data: Buffer): string[] {
+  locations(data: Buffer): string[] {
     return this.nodes.map(({ id }) => {
       const { store } = this.members[Number(id.datanodeUuid.slice(2))]!.node;
       const view = store.view(this.block.blockId as never)!;
