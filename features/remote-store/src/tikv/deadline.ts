@@ -7,6 +7,8 @@ export class Deadline {
   readonly timeoutMs: number;
   private readonly clock: Clock;
   private readonly endMs: number;
+  /** Why the first attempt failed. The last attempt has little time left, so it often fails only with a timeout. */
+  private firstCause: string | undefined;
 
   constructor(clock: Clock, timeoutMs: number) {
     this.clock = clock;
@@ -21,11 +23,14 @@ export class Deadline {
 
   /** Throws if the deadline has expired. `cause` says what the time was spent on. */
   check(cause: string, neededMs = 0): void {
-    if (this.remainingMs <= neededMs) throw new Error(`TiKV: gave up after ${this.timeoutMs} ms: ${cause}`);
+    if (this.remainingMs > neededMs) return;
+    const first = (this.firstCause ?? cause) === cause ? '' : ` (first failure: ${this.firstCause})`;
+    throw new Error(`TiKV: gave up after ${this.timeoutMs} ms: ${cause}${first}`);
   }
 
   /** Exponential backoff after `attempt`, which counts from 0. The first retry is immediate. Throws like `check`. */
   async backOff(attempt: number, cause: string): Promise<void> {
+    this.firstCause ??= cause;
     const delayMs = Math.min(2 ** attempt - 1, MAX_BACKOFF_MS);
     this.check(cause, delayMs);
     if (delayMs > 0) await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));

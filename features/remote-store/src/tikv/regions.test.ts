@@ -105,6 +105,15 @@ test('at its deadline a read fails with the last cause', async () => {
   assert.ok(cluster.time.monotonicMs() <= 10_000 && cluster.requests('KvBatchGet').length < 40);
 });
 
+test('at its deadline a read also names a first failure that had another cause', async () => {
+  const cluster = await knownCluster();
+  cluster.script('KvBatchGet', () => {
+    cluster.down.add('store1');
+    return { region_error: { message: 'busy' } };
+  });
+  await assert.rejects(get(cluster, 'a'), /: store1 is down \(first failure: region 0: busy\)$/);
+});
+
 test('an answer that comes after the deadline is not believed', async () => {
   const cluster = await knownCluster();
   cluster.script('KvBatchGet', () => {
