@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
 # without_features.sh [NAME...]: deletes these optional features, by default all, from a copy of the project. The rest must
-# build, pass its tests, and survive a failover under Hadoop's client. TESTS="TEXT..." runs only the test files whose paths match.
+# build, pass its tests, and survive a failover under Hadoop's client.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-[ $# != 0 ] || set -- $(cd "$project/features" && dirname -- */package.json)
+# The other tests cannot load a feature. They run with all features and with none, and are not repeated for each one.
+tests=(client/ features/ gateways/ tools/)
+if [ $# = 0 ]; then
+  tests=()
+  set -- $(cd "$project/features" && dirname -- */package.json)
+fi
 
 mkdir "$work/project"
 cd "$work/project"
@@ -14,7 +19,7 @@ for name in "$@"; do
   sed -i "\,'@rfs/$name',d" tools/rfs/src/features.ts
 done
 
-npm test -- ${TESTS:-} > "$work/test.log" 2>&1 || wrong "npm test without $*: $(tail -n 100 "$work/test.log")"
+npm test -- "${tests[@]}" > "$work/test.log" 2>&1 || wrong "npm test without $*: $(tail -n 100 "$work/test.log")"
 grep '^needed a second try' "$work/test.log" || true
 ok "without $*: the project builds; tests: $(tail -n 1 "$work/test.log")"
 bash tools/testing/clients/failover/scenario.sh kill 3
