@@ -71,25 +71,23 @@ export class GroupChecker {
     }
   }
 
-  /** A leader says that `node` is decommissioned, so each of its internal blocks must be on one of `others`. */
-  checkSpared(node: SimDatanode, others: readonly SimDatanode[]): void {
-    for (const group of this.groups) {
-      if (group.state !== 'complete') continue;
-      const left = rightUnits(group, others).map(({ id }) => id);
-      const lost = rightUnits(group, [node]).find(({ id }) => !left.includes(id) && !this.excused.has(id));
-      must(
-        !lost,
-        'decommission',
-        () => `only ${node.id.datanodeUuid} has internal block ${lost?.index} of ${this.describe(group)}`,
-      );
-    }
+  /** A leader reports `node` as decommissioned, so each of its internal blocks of `group` must be on one of `others`. */
+  checkSpared(group: ModelBlock, node: SimDatanode, others: readonly SimDatanode[]): void {
+    const left = validInternalBlocks(group, others).map(({ id }) => id);
+    const lost = validInternalBlocks(group, [node]).find(({ id }) => !left.includes(id) && !this.excused.has(id));
+    must(
+      !lost,
+      'decommission',
+      () => `only ${node.id.datanodeUuid} has internal block ${lost?.index} of ${this.describe(group)}`,
+    );
   }
 
   /** True when each group on the disk can do without it, and without one more internal block. */
   mayLose(node: SimDatanode): boolean {
     const others = this.world.datanodes.filter((other) => other !== node && !this.world.leaving.has(other));
     return this.groups.every(
-      (group) => rightUnits(group, [node]).length === 0 || rightUnits(group, others).length > minimumOf(group),
+      (group) =>
+        validInternalBlocks(group, [node]).length === 0 || validInternalBlocks(group, others).length > minimumOf(group),
     );
   }
 
@@ -106,7 +104,7 @@ export class GroupChecker {
 
   /** The datanode of each right copy of an internal block. */
   holdersOf(group: ModelBlock): SimDatanode[] {
-    return this.world.datanodes.flatMap((node) => rightUnits(group, [node]).map(() => node));
+    return this.world.datanodes.flatMap((node) => validInternalBlocks(group, [node]).map(() => node));
   }
 
   /** After the faults, each internal block must be on exactly one of the `serving` datanodes, and each on another one. */
@@ -115,7 +113,7 @@ export class GroupChecker {
       if (this.isUnfinished(group)) continue;
       const wanted = internalBlocksOf(group.id, group.lengthBytes).length;
       const holders = this.holdersOf(group).filter((node) => serving.includes(node));
-      const counts = [rightUnits(group, serving).length, holders.length, new Set(holders).size];
+      const counts = [validInternalBlocks(group, serving).length, holders.length, new Set(holders).size];
       if (group.state !== 'complete' || counts.some((count) => count !== wanted)) return this.describe(group);
     }
     return undefined;
@@ -152,12 +150,12 @@ export class GroupChecker {
   private checkReadable(group: ModelBlock): void {
     const { datanodes } = this.world;
     must(
-      rightUnits(group, datanodes).length >= minimumOf(group),
+      validInternalBlocks(group, datanodes).length >= minimumOf(group),
       'durability',
       () => `too few internal blocks: ${this.describe(group)}`,
     );
     for (const node of datanodes) {
-      for (const { id, lengthBytes } of rightUnits(group, [node])) {
+      for (const { id, lengthBytes } of validInternalBlocks(group, [node])) {
         const { text } = node.replicas.get(id)!;
         must(
           text === unitText(id, lengthBytes),
@@ -190,7 +188,7 @@ function unitIn(group: ModelBlock, id: number): ModelInternalBlock | undefined {
 }
 
 /** The internal blocks of which at least one of the datanodes has a right copy. */
-function rightUnits(group: ModelBlock, nodes: readonly SimDatanode[]): ModelInternalBlock[] {
+function validInternalBlocks(group: ModelBlock, nodes: readonly SimDatanode[]): ModelInternalBlock[] {
   return internalBlocksOf(group.id, group.lengthBytes).filter((blockIndex) =>
     nodes.some((node) => isRightAt(group, blockIndex, node)),
   );

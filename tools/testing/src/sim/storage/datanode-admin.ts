@@ -1,6 +1,8 @@
+import type { BlockId } from '@rfs/base/ids';
 import type { Datanode } from '@rfs/namenode/blocks';
 import { HostSet, NO_HOSTS } from '@rfs/namenode/datanodes';
 import { widthOf } from '@rfs/protocol/erasure-coding';
+import type { ModelBlock } from '../model/model-files.js';
 import { SIM_POLICY } from '../model/model-groups.js';
 import { BLOCKS } from '../settings.js';
 import { must } from '../world/failure.js';
@@ -118,23 +120,36 @@ export class DatanodeAdmin {
 
   /** For each block of the datanode, there must be enough replicas on other datanodes in service. */
   private checkSpared(server: SimServer, node: SimDatanode): void {
-    const { datanodes, blockChecker, history } = this.world;
-    const serving = new Set(
-      [...server.blocks.datanodes.all()].filter(({ inService }) => inService).map(({ uuid }) => uuid),
-    );
-    const others = datanodes.filter(({ id }) => serving.has(id.datanodeUuid));
-    // Replicas that were lost with a disk still count until the namenode notices that their datanode is gone.
-    const unnoticed = serving.size - others.length;
-    if (unnoticed === 0) this.world.groupChecker.checkSpared(node, others);
+    const { datanodes, blockChecker, groupChecker, history } = this.world;
     for (const block of history.blocks.byId.values()) {
-      if (block.file.isStriped) continue;
-      if (block.state !== 'complete' || !blockChecker.isRightAt(block, node)) continue;
+      if (block.state !== 'complete') continue;
+      const serving = this.inServiceFor(block, server);
+      const others = datanodes.filter(({ id }) => serving.has(id.datanodeUuid));
+      // Replicas that were lost with a disk still count until the namenode notices that their datanode is gone.
+      const unnoticed = serving.size - others.length;
+      if (block.file.isStriped) {
+        if (unnoticed === 0) groupChecker.checkSpared(block, node, others);
+        continue;
+      }
+      if (!blockChecker.isRightAt(block, node)) continue;
       const count = others.filter((other) => blockChecker.isRightAt(block, other)).length;
       const wanted = Math.min(block.file.replication, BLOCKS.defaultReplication) - unnoticed;
       must(count >= wanted, 'decommission', () => {
-        const what = `${node.id.datanodeUuid} to be empty, and of block ${block.id}_${block.stamp}, which it has`;
-        return `${server.name} says ${what}, there are ${count} right replicas in service, not ${wanted}`;
+        const replica = `${node.id.datanodeUuid} as decommissioned, but its block ${block.id}_${block.stamp}`;
+        return `${server.name} reports ${replica} has ${count} valid replicas in service instead of ${wanted}`;
       });
     }
+  }
+
+  /**
+   * The UUIDs of the datanodes that are in service according to the namenode that is responsible for the block. In a
+   * federation that may be another leader, which still counts a datanode that went down before `server` started.
+   */
+  private inServiceFor({ id }: ModelBlock, server: SimServer): Set<string> {
+    const leaders = this.world.everyMember.map(({ running }) =>
+      running?.replicator.leading ? running.server : undefined,
+    );
+    const { blocks } = [server, ...leaders].find((each) => each?.blocks.pool.has(id as BlockId)) ?? server;
+    return new Set([...blocks.datanodes.all()].filter(({ inService }) => inService).map(({ uuid }) => uuid));
   }
 }

@@ -285,7 +285,7 @@ interface BlockCheckerView {
 interface GroupCheckerView {
   decoded(): void;
   excuse(id: number): void;
-  checkSpared(node: SimDatanode, others: readonly SimDatanode[]): void;
+  checkSpared(group: ModelBlock, node: SimDatanode, others: readonly SimDatanode[]): void;
 }
 
 /** What the other parts use of `LeaseChecker`. */
