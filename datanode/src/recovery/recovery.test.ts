@@ -209,7 +209,7 @@ test('nothing is committed when no replica could be updated', async () => {
  * Recovers a group of XOR-2-1 with cells of 1024 bytes, whose internal blocks have these lengths. -1 is a silent
  * datanode.
  */
-async function recoverUnits(t: TestContext, lengths: readonly number[], ackedBytes = 0) {
+async function recoverGroup(t: TestContext, lengths: readonly number[], ackedBytes = 0) {
   const nodes = await cluster();
   t.after(() => Promise.all(nodes.map((node) => node.end())));
   for (const [index, length] of lengths.entries()) {
@@ -233,12 +233,12 @@ async function recoverUnits(t: TestContext, lengths: readonly number[], ackedByt
 }
 
 test('a block group keeps the whole stripes that enough internal blocks have', async (t) => {
-  assert.deepEqual(await recoverUnits(t, [4096, 1500, 2500]), {
+  assert.deepEqual(await recoverGroup(t, [4096, 1500, 2500]), {
     length: 4096,
     holders: [0, -1, 2],
     finalized: [2048, 0, 2048],
   });
-  assert.deepEqual(await recoverUnits(t, [1024, 3000, -1]), {
+  assert.deepEqual(await recoverGroup(t, [1024, 3000, -1]), {
     length: 2048,
     holders: [0, 1, -1],
     finalized: [1024, 1024, 0],
@@ -246,13 +246,13 @@ test('a block group keeps the whole stripes that enough internal blocks have', a
 });
 
 test('the cells of a partial last stripe are not taken for a whole one', async (t) => {
-  assert.equal((await recoverUnits(t, [2048, 1500, 2048])).length, 2048);
-  assert.equal((await recoverUnits(t, [2048, -1, 2048])).length, 2048, 'the silent datanode may have a short cell');
-  assert.equal((await recoverUnits(t, [2048, -1, 2048], 4096)).length, 4096, 'the writer has told the namenode');
-  assert.equal((await recoverUnits(t, [1024, 500, 1024])).length, 'deleted');
+  assert.equal((await recoverGroup(t, [2048, 1500, 2048])).length, 2048);
+  assert.equal((await recoverGroup(t, [2048, -1, 2048])).length, 2048, 'the silent datanode may have a short cell');
+  assert.equal((await recoverGroup(t, [2048, -1, 2048], 4096)).length, 4096, 'the writer has told the namenode');
+  assert.equal((await recoverGroup(t, [1024, 500, 1024])).length, 'deleted');
 });
 
 test('a block group without a whole stripe is deleted, unless a silent datanode may complete one', async (t) => {
-  assert.equal((await recoverUnits(t, [1024, 500, 0])).length, 'deleted');
-  await assert.rejects(recoverUnits(t, [1024, 500, -1]), /1 datanodes that may have stripes/);
+  assert.equal((await recoverGroup(t, [1024, 500, 0])).length, 'deleted');
+  await assert.rejects(recoverGroup(t, [1024, 500, -1]), /1 datanodes that may have stripes/);
 });

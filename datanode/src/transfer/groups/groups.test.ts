@@ -111,7 +111,7 @@ class Group {
 
   async assertGets(node: number, index: number): Promise<void> {
     await this.nodes[node]!.told(`received ${internalBlockId(ID, index)}_1001 ${this.internalBlocks[index]!.length}`);
-    assert.ok(fs.readFileSync(this.fileOf(node, index)).equals(this.internalBlocks[index]!), `unit ${index}`);
+    assert.ok(fs.readFileSync(this.fileOf(node, index)).equals(this.internalBlocks[index]!), `internal block ${index}`);
   }
 
   async checksum(sources: number[], requestedNumBytes: number, blockChecksumType: BlockChecksumTypeProto) {
@@ -222,8 +222,8 @@ test('the checksums of a group and of its beginnings are the same when internal 
 test('an internal block is served only to a reader that knows the layout of its group', async (t) => {
   const groupBytes = CELL + 1;
   const { nodes } = await Group.start(t, groupBytes);
-  const ofUnit = withLengths(EMPTY_TOKEN, CELL, groupBytes);
-  const read = async (numBytes: number, token = ofUnit) => {
+  const ofInternalBlock = withLengths(EMPTY_TOKEN, CELL, groupBytes);
+  const read = async (numBytes: number, token = ofInternalBlock) => {
     const connection = await connectToPeer(nodes[6]!.service, nodes[0]!.info.id, token, 60_000);
     const block = { poolId: POOL_ID, blockId: ID, generationStamp: 1001, numBytes };
     const header = { baseHeader: { block, token }, clientName: 'reader' };
@@ -232,8 +232,9 @@ test('an internal block is served only to a reader that knows the layout of its 
   };
   assert.equal((await read(CELL)).status, Status.SUCCESS, "Hadoop's client names the length of the internal block");
   assert.equal((await read(groupBytes)).status, Status.SUCCESS, 'hdfs-native names the length of the group');
-  const [asReplicated, withMoreUnits] = [await read(CELL, asGroupToken(EMPTY_TOKEN)), await read(CELL / 2)];
-  for (const { message } of [asReplicated, withMoreUnits]) assert.match(message!, /the reader expects another layout/);
+  const [asReplicated, withOtherLayout] = [await read(CELL, asGroupToken(EMPTY_TOKEN)), await read(CELL / 2)];
+  for (const { message } of [asReplicated, withOtherLayout])
+    assert.match(message!, /the reader expects another layout/);
   const inSnapshot = await read(CELL / 2, withLengths(EMPTY_TOKEN, CELL / 2, CELL));
   assert.equal(inSnapshot.status, Status.SUCCESS, 'a snapshot has the lengths from before the group grew');
 });

@@ -136,7 +136,7 @@ function tryAll(bug: PlantedBug): void {
 
 function lineOf(report: SimReport): string {
   const { seed, events, simulatedMs, committed, changes, reads, blocks, blockReads, keptBlocks, emptied } = report;
-  const { groups, decodedUnits, leaders, movedRanges, coordinatedChanges, trace, violation } = report;
+  const { groups, decodedBlocks, leaders, movedRanges, coordinatedChanges, trace, violation } = report;
   const across =
     values.nameservices === undefined
       ? ''
@@ -144,6 +144,6 @@ function lineOf(report: SimReport): string {
   const outcome = violation === undefined ? 'well' : `${violation.check} at event ${violation.atEvent}`;
   return (
     `seed ${seed}: ${outcome}; ${events} events, ${Math.round(simulatedMs / 1000)} s simulated, ${committed} entries, ` +
-    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedUnits} internal blocks decoded, ${emptied} datanodes emptied, ${report.jumps} jumps to a checkpoint, ${report.restoredBackups} backups restored, ${leaders} leaders, ${across}trace ${trace}`
+    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedBlocks} internal blocks decoded, ${emptied} datanodes emptied, ${report.jumps} jumps to a checkpoint, ${report.restoredBackups} backups restored, ${leaders} leaders, ${across}trace ${trace}`
   );
 }

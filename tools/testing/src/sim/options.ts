@@ -64,7 +64,7 @@ export interface SimReport {
   readonly blockReads: number;
   /** Number of block groups that were completed, and of internal blocks that datanodes have decoded. */
   readonly groups: number;
-  readonly decodedUnits: number;
+  readonly decodedBlocks: number;
   /** Number of blocks that only snapshots had for some time. */
   readonly keptBlocks: number;
   /** How often a leader reported that a datanode is decommissioned. */

@@ -66,7 +66,7 @@ export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimRepor
     blocks: world.blockChecker.completedCount,
     blockReads: world.blockChecker.readCount,
     groups: world.groupChecker.completedCount,
-    decodedUnits: world.groupChecker.decodedCount,
+    decodedBlocks: world.groupChecker.decodedCount,
     keptBlocks: world.history.blocks.keptCount,
     emptied: world.leaving.emptied,
     jumps: world.remote?.jumps ?? 0,

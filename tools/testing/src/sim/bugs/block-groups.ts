@@ -5,7 +5,7 @@ import { dispatcherOf, internalBlockCountsOf } from '../members/inside.js';
 import type { SimMember } from '../world/types.js';
 
 /** A datanode sends each decoded internal block to the target of another one. */
-export function swapDecodedUnits(texts: string[]): void {
+export function swapDecodedBlocks(texts: string[]): void {
   texts.reverse();
 }
 
@@ -30,7 +30,7 @@ export function leaveOutSource({ running }: SimMember): void {
 }
 
 /** Takes the second copy of an internal block for one that is lost. */
-export function countUnitTwice({ running }: SimMember): void {
+export function countInternalBlockTwice({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const counts = internalBlockCountsOf(blocks);
@@ -45,7 +45,7 @@ export function countUnitTwice({ running }: SimMember): void {
 }
 
 /** When a group has too many replicas, deletes any of them, as if they were copies of each other. */
-export function deleteAnyUnit({ running }: SimMember): void {
+export function deleteAnyInternalBlock({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const dispatcher = dispatcherOf(blocks);

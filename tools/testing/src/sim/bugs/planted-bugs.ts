@@ -1,6 +1,6 @@
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
-import { countUnitTwice, deleteAnyUnit, leaveOutSource, swapDecodedUnits } from './block-groups.js';
+import { countInternalBlockTwice, deleteAnyInternalBlock, leaveOutSource, swapDecodedBlocks } from './block-groups.js';
 import {
   dropEarlyReports,
   keepCached,
@@ -320,7 +320,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'an internal block is rebuilt under the wrong index by its datanode',
     events: 60_000,
     options: GROUP_FAULTS,
-    bugHooks: { decoded: swapDecodedUnits },
+    bugHooks: { decoded: swapDecodedBlocks },
   },
   {
     name: 'an internal block is rebuilt under the wrong index because the command lacks a source',
@@ -332,13 +332,13 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'an internal block with two copies is counted twice',
     events: 200_000,
     options: GROUP_FAULTS,
-    bugHooks: { inside: countUnitTwice },
+    bugHooks: { inside: countInternalBlockTwice },
   },
   {
     name: 'the last copy of an internal block is deleted as surplus',
     events: 60_000,
     options: GROUP_FAULTS,
-    bugHooks: { inside: deleteAnyUnit },
+    bugHooks: { inside: deleteAnyInternalBlock },
   },
   {
     name: 'renames are missing in the events',

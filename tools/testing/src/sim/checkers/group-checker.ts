@@ -2,7 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { isStripedId, owningBlockId, usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import { sweeperOf } from '../members/inside.js';
 import type { ModelBlock } from '../model/model-files.js';
-import { internalBlocksOf, type ModelInternalBlock, SIM_POLICY, unitText } from '../model/model-groups.js';
+import { internalBlocksOf, internalBlockText, type ModelInternalBlock, SIM_POLICY } from '../model/model-groups.js';
 import { isWhole } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { SimDatanode, SimServer, World } from '../world/types.js';
@@ -43,7 +43,7 @@ export class GroupChecker {
    */
   deleting(node: SimDatanode, id: number): void {
     const group = this.groupOf(id);
-    const blockIndex = group?.state === 'complete' ? unitIn(group, id) : undefined;
+    const blockIndex = group?.state === 'complete' ? internalBlockIn(group, id) : undefined;
     if (blockIndex === undefined || !isRightAt(group!, blockIndex, node) || this.excused.has(id)) return;
     must(
       this.world.datanodes.some((other) => other !== node && isRightAt(group!, blockIndex, other)),
@@ -125,7 +125,7 @@ export class GroupChecker {
       for (const [id, { state, stamp }] of node.replicas) {
         const group = this.groupOf(id);
         if (!isStripedId(id as BlockId) || (group !== undefined && this.isUnfinished(group))) continue;
-        const blockIndex = group && unitIn(group, id);
+        const blockIndex = group && internalBlockIn(group, id);
         if (blockIndex !== undefined && isRightAt(group!, blockIndex, node)) continue;
         return `${node.id.datanodeUuid} keeps ${state} ${id}_${stamp} of ${group ? this.describe(group) : 'no group'}`;
       }
@@ -158,9 +158,9 @@ export class GroupChecker {
       for (const { id, lengthBytes } of validInternalBlocks(group, [node])) {
         const { text } = node.replicas.get(id)!;
         must(
-          text === unitText(id, lengthBytes),
+          text === internalBlockText(id, lengthBytes),
           'bytes',
-          () => `unit ${id} at ${node.id.datanodeUuid} is "${text.slice(0, 20)}"`,
+          () => `internal block ${id} at ${node.id.datanodeUuid} is "${text.slice(0, 20)}"`,
         );
       }
     }
@@ -171,7 +171,8 @@ export class GroupChecker {
       const internalBlocks = [...node.replicas]
         .filter(([blockIndex]) => owningBlockId(blockIndex as BlockId) === id)
         .map(
-          ([blockIndex, replica]) => `unit ${id - blockIndex} ${replica.state} ${replica.stamp} ${replica.text.length}`,
+          ([blockIndex, replica]) =>
+            `internal block ${id - blockIndex} ${replica.state} ${replica.stamp} ${replica.text.length}`,
         );
       return `${node.id.datanodeUuid}${node.isOn ? '' : ' (down)'} [${internalBlocks.join(', ')}]`;
     });
@@ -183,7 +184,7 @@ function minimumOf({ lengthBytes }: ModelBlock): number {
   return usedDataBlocks(SIM_POLICY, lengthBytes);
 }
 
-function unitIn(group: ModelBlock, id: number): ModelInternalBlock | undefined {
+function internalBlockIn(group: ModelBlock, id: number): ModelInternalBlock | undefined {
   return internalBlocksOf(group.id, group.lengthBytes).find((blockIndex) => blockIndex.id === id);
 }
 

@@ -2,7 +2,7 @@ import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { internalBlockBytes, internalBlockId, NO_DATANODE, policyMessage, widthOf } from '@rfs/protocol/erasure-coding';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
-import { internalBlocksOf, SIM_POLICY, STRIPE_BYTES, unitText } from '../model/model-groups.js';
+import { internalBlocksOf, internalBlockText, SIM_POLICY, STRIPE_BYTES } from '../model/model-groups.js';
 import { must } from '../world/failure.js';
 import type { SimDatanode } from '../world/types.js';
 import { ask, atDatanodes, type Block, blockOf, type Job, nodesOf, proto, type Worker } from './steps.js';
@@ -46,7 +46,11 @@ export function* readGroup({ world }: Worker, located: LocatedBlockProto): Job {
     if (blockIndex === undefined) continue;
     const { id, lengthBytes } = blockIndex;
     const [text] = yield* atDatanodes([node], ({ work }) => work.read({ id, stamp }, lengthBytes));
-    must(text === undefined || text === unitText(id, lengthBytes), 'bytes', () => `unit ${id} is read as "${text}"`);
+    must(
+      text === undefined || text === internalBlockText(id, lengthBytes),
+      'bytes',
+      () => `internal block ${id} is read as "${text}"`,
+    );
   }
 }
 
@@ -67,10 +71,10 @@ class GroupWriter {
   /** Sends the cells that make the group `length` bytes long. An internal block is only created with its first cell. */
   *stripe(length: number): Job<boolean> {
     const { stamp, length: before } = this.block;
-    const isWell = yield* this.atUnits(length, ({ work }, id, lengthBytes, index) => {
+    const isWell = yield* this.atInternalBlocks(length, ({ work }, id, lengthBytes, index) => {
       const offset = internalBlockBytes(SIM_POLICY, before, index);
       if (offset === 0 && !work.create({ id, stamp })) return false;
-      return work.packet({ id, stamp }, offset, unitText(id, lengthBytes).slice(offset));
+      return work.packet({ id, stamp }, offset, internalBlockText(id, lengthBytes).slice(offset));
     });
     this.block = { ...this.block, length };
     return isWell || (yield* this.renew('recover'));
@@ -78,7 +82,9 @@ class GroupWriter {
 
   *finish(): Job<boolean> {
     const { stamp, length } = this.block;
-    const isWell = yield* this.atUnits(length, ({ work }, id, lengthBytes) => work.finish({ id, stamp }, lengthBytes));
+    const isWell = yield* this.atInternalBlocks(length, ({ work }, id, lengthBytes) =>
+      work.finish({ id, stamp }, lengthBytes),
+    );
     return isWell || (yield* this.renew('close'));
   }
 
@@ -92,7 +98,7 @@ class GroupWriter {
       });
       if (isFailure(stamped)) return false;
       const stamp = stamped.block.b.generationStamp;
-      const isWell = yield* this.atUnits(block.length, ({ work }, id, lengthBytes) =>
+      const isWell = yield* this.atInternalBlocks(block.length, ({ work }, id, lengthBytes) =>
         work[how]({ id, stamp: block.stamp }, stamp, lengthBytes),
       );
       if (!isWell) continue;
@@ -117,7 +123,7 @@ class GroupWriter {
    * Works on the internal blocks that are not empty in a group of `length`. Returns false if one has failed. It is
    * dropped.
    */
-  private *atUnits(
+  private *atInternalBlocks(
     length: number,
     work: (node: SimDatanode, id: number, lengthBytes: number, index: number) => boolean,
   ): Job<boolean> {

@@ -29,6 +29,6 @@ export function internalBlocksOf(group: number, groupBytes: number): ModelIntern
 }
 
 /** The right bytes of an internal block. They only say which internal block it is: the coder has its own tests. */
-export function unitText(id: number, lengthBytes: number): string {
+export function internalBlockText(id: number, lengthBytes: number): string {
   return `unit ${id} `.padEnd(lengthBytes, '.').slice(0, lengthBytes);
 }

@@ -1,6 +1,6 @@
 import { usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import type { BlockECReconstructionInfoProto } from '@rfs/protocol/messages';
-import { internalBlocksOf, SIM_POLICY, unitText } from '../model/model-groups.js';
+import { internalBlocksOf, internalBlockText, SIM_POLICY } from '../model/model-groups.js';
 import type { SimDatanode, World } from '../world/types.js';
 import type { BlockName } from './replica.js';
 import { call } from './rpc.js';
@@ -26,7 +26,7 @@ export function decodeInternalBlocks(
     .slice(0, targetDnInfos.datanodes.length);
   let unread = usedDataBlocks(SIM_POLICY, numBytes);
   const decode = (): void => {
-    const texts = lost.map(({ id, lengthBytes }) => unitText(id, lengthBytes));
+    const texts = lost.map(({ id, lengthBytes }) => internalBlockText(id, lengthBytes));
     world.bugHooks.decoded?.(texts);
     for (const [i, { id }] of lost.entries()) {
       world.groupChecker.decoded();
