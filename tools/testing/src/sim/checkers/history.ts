@@ -88,7 +88,6 @@ const REMEMBERED: readonly number[] = [
   CommandKind.ADD_CACHE_DIRECTIVE,
   CommandKind.MODIFY_CACHE_DIRECTIVE,
   CommandKind.REMOVE_CACHE_DIRECTIVE,
-  CommandKind.ADD_EC_POLICIES,
   CommandKind.SET_EC_POLICY_STATE,
 ];
 /** For these kinds, the answer false is remembered too, because it means that the work has begun. */
