@@ -37,6 +37,11 @@ import type { ReplicaFinder } from './report-scope.js';
 const SPACE_FRESH_MS = 1000;
 /** The maximum number of failed pulls queued for a nameservice that has no active namenode. */
 const MAX_FAILED_PULLS = 1024;
+/**
+ * The maximum number of damaged replicas that are remembered, and that are queued for one namenode. Readers and the
+ * block scanner rediscover the rest.
+ */
+export const MAX_BAD_BLOCKS = 4096;
 
 /** Finds the active namenode of the nameservice that issued a command; undefined while it has none. */
 export type IssuerLookup = () => RpcCaller | undefined;
@@ -124,6 +129,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   private opening: Promise<ReplicaStore> | null = null;
   private opened: ReplicaStore | null = null;
   private readonly nameservices = new Map<string, Nameservice>();
+  /** The local replicas that were reported as damaged and have not changed since, by block id. */
+  private readonly damaged = new Map<number, { readonly block: Block; readonly volume: Volume }>();
   private spaceMs = Number.NEGATIVE_INFINITY;
   private shuttingDown = false;
 
@@ -264,7 +271,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     this.checkSplit(actor, state === HaState.ACTIVE ? incarnationId : undefined);
     const { choice } = this.nameserviceOf(actor);
     const believed = choice.believedTxid;
+    const wasActive = choice.active === actor;
     const verdict = choice.onHeartbeatResponse(actor, state === HaState.ACTIVE, txid);
+    if (!wasActive) this.repeatBadBlocks(actor);
     const facts = { namenode: actor.name, txid, believed };
     if (verdict === 'older')
       options.log.warn(
@@ -327,6 +336,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   received(block: Block, volume: Volume, digest: Uint8Array | null, deleteHint: string): void {
+    this.damaged.delete(block.blockId);
     this.report(volume, receivedInfo(block, digest, deleteHint));
   }
 
@@ -337,6 +347,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   /** Reports that a replica has passed the verification that a namenode requested. */
   verified(block: Block, volume: Volume, digest: Uint8Array): void {
+    this.damaged.delete(block.blockId);
     const info = { ...receivedInfo(block, digest, ''), rfsVerified: true };
     for (const actor of this.actors) actor.queueDigest(volume, info);
   }
@@ -364,6 +375,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   deleted(blockId: number, generationStamp: number, volume: Volume): void {
+    this.damaged.delete(blockId);
     this.report(volume, { block: { blockId, genStamp: generationStamp, numBytes: 0 }, status: BlockStatus.DELETED });
   }
 
@@ -381,14 +393,22 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   /** Reports a damaged replica to every namenode. The active one handles it. */
   reportBad(block: Block, volume: Volume): void {
-    this.broadcastBadBlock(block, { id: datanodeId(this.options.address()), location: '/default-rack' }, [
-      volume.storageId,
-    ]);
+    if (this.damaged.size < MAX_BAD_BLOCKS) this.damaged.set(block.blockId, { block, volume });
+    for (const actor of this.actors) actor.queueBadBlock(this.localBadBlock(block, volume));
+  }
+
+  /**
+   * Reports the damaged replicas again, if the namenode is active. A namenode discards such a report while it is a
+   * standby or does not know the replica yet, which is the usual case when a whole cluster starts after a power loss.
+   */
+  repeatBadBlocks(actor: Actor): void {
+    if (!this.isActive(actor)) return;
+    for (const { block, volume } of this.damaged.values()) actor.queueBadBlock(this.localBadBlock(block, volume));
   }
 
   /** Reports a damaged replica of another datanode, on any of its storages. */
   reportRemoteBad(block: Block, holder: DatanodeInfoProto): void {
-    this.broadcastBadBlock(block, holder, []);
+    for (const actor of this.actors) actor.queueBadBlock(badBlock(block, holder, []));
   }
 
   /** @param incarnationId undefined unless the namenode claims to be active */
@@ -420,19 +440,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     return known;
   }
 
-  private broadcastBadBlock(block: Block, holder: DatanodeInfoProto, storageIDs: string[]): void {
-    const bad: LocatedBlockProto = {
-      b: blockToProto(block),
-      offset: 0,
-      locs: [holder],
-      corrupt: false,
-      blockToken: EMPTY_TOKEN,
-      isCached: [],
-      storageTypes: [],
-      storageIDs,
-      blockTokens: [],
-    };
-    for (const actor of this.actors) actor.queueBadBlock(bad);
+  private localBadBlock(block: Block, { storageId }: Volume): LocatedBlockProto {
+    return badBlock(block, { id: datanodeId(this.options.address()), location: '/default-rack' }, [storageId]);
   }
 
   /** As in full reports, a recovery that is under way does not change the state. */
@@ -455,5 +464,19 @@ function receivedInfo(block: Block, digest: Uint8Array | null, deleteHint: strin
     status: BlockStatus.RECEIVED,
     ...(deleteHint === '' ? {} : { deleteHint }),
     ...(digest === null ? {} : { rfsDigest: digest }),
+  };
+}
+
+function badBlock(block: Block, holder: DatanodeInfoProto, storageIDs: string[]): LocatedBlockProto {
+  return {
+    b: blockToProto(block),
+    offset: 0,
+    locs: [holder],
+    corrupt: false,
+    blockToken: EMPTY_TOKEN,
+    isCached: [],
+    storageTypes: [],
+    storageIDs,
+    blockTokens: [],
   };
 }

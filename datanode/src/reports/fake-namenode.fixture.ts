@@ -5,6 +5,7 @@ import type {
   BlockReportRequestProto,
   DatanodeCommandProto,
   HeartbeatRequestProto,
+  LocatedBlockProto,
   RfsReplicaChecksProto,
 } from '@rfs/protocol/messages';
 import {
@@ -20,6 +21,8 @@ export class FakeNamenode implements RpcCaller {
   readonly heartbeats: HeartbeatRequestProto[] = [];
   readonly reports: BlockReportRequestProto[] = [];
   readonly increments: BlockReceivedAndDeletedRequestProto[] = [];
+  /** The ids of the blocks that were reported as damaged while this namenode was active. */
+  readonly badBlocks: number[] = [];
   state: HaState = HaState.ACTIVE;
   txid = 1;
   incarnationId = 0;
@@ -111,6 +114,10 @@ export class FakeNamenode implements RpcCaller {
         return {};
       case 'blockReceivedAndDeleted':
         this.increments.push(request as BlockReceivedAndDeletedRequestProto);
+        return {};
+      case 'reportBadBlocks':
+        if (this.state !== HaState.ACTIVE) return failure('StandbyException', 'not active');
+        this.badBlocks.push(...(request as { blocks: LocatedBlockProto[] }).blocks.map(({ b }) => b.blockId));
         return {};
       default:
         return {};

@@ -16,7 +16,7 @@ import {
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { Volume } from '../store/index.js';
 import type { ActorOptions, ReportLatencies } from './actor-options.js';
-import type { Actor, BlockPoolService, NamenodeContact } from './block-pool-service.js';
+import { type Actor, type BlockPoolService, MAX_BAD_BLOCKS, type NamenodeContact } from './block-pool-service.js';
 import { DigestReporter } from './digest-reporter.js';
 import { fullReport, repeatUnowned } from './full-report.js';
 import { heartbeatRequest } from './heartbeat.js';
@@ -38,10 +38,6 @@ const MAX_PENDING_CHANGES = 32_768;
  * (IncrementalBlockReportManager.notifyNamenodeBlock).
  */
 const RECEIVING_DELAY_MS = 200;
-/**
- * The maximum number of corrupt replicas queued for one namenode. Readers and the block scanner rediscover the rest.
- */
-const MAX_PENDING_BAD_BLOCKS = 4096;
 
 /**
  * Serves one namenode (BPServiceActor): handshake, registration, heartbeats and reports. It retries forever, at first
@@ -178,7 +174,7 @@ export class NamenodeActor implements Actor {
   }
 
   queueBadBlock(block: LocatedBlockProto): void {
-    if (this.spare || this.badBlocks.length >= MAX_PENDING_BAD_BLOCKS) return;
+    if (this.spare || this.badBlocks.length >= MAX_BAD_BLOCKS) return;
     this.badBlocks.push(block);
     this.wake();
   }
@@ -425,6 +421,7 @@ export class NamenodeActor implements Actor {
       if (rfsOwnership !== undefined) await this.learn(rfsOwnership);
     }
     this.scope.reportedAll();
+    this.service.repeatBadBlocks(this);
     this.reportAtMs = startedMs;
     this.recordTime('full', startedMs);
     this.fullReportDueMs = startedMs + times.fullReportMs;

@@ -339,6 +339,31 @@ test('a leader that requests a full report gets one soon, and is corrected when 
   await fixture.end();
 });
 
+test('a damaged replica is reported again to a new leader and after a full report, until it is repaired or deleted', async () => {
+  const fixture = new Fixture([5, 6, 7, 8]).start(1, (namenode) => {
+    namenode.state = HaState.STANDBY;
+  });
+  const { service, clock } = fixture;
+  const [namenode] = fixture.namenodes as [FakeNamenode];
+  await namenode.until(() => namenode.reports.length === 1);
+  for (const id of [5, 6, 7, 8]) service.reportBad(block(id), fixture.volume);
+  await namenode.until(() => namenode.count('reportBadBlocks') === 1);
+
+  namenode.state = HaState.ACTIVE;
+  clock.advance(TIMES.heartbeatMs);
+  await namenode.until(() => namenode.badBlocks.length > 0);
+  assert.deepEqual(namenode.badBlocks.splice(0), [5, 6, 7, 8]);
+
+  service.received(block(5), fixture.volume, null, '');
+  service.verified(block(6), fixture.volume, new Uint8Array(0));
+  service.deleted(7, 1001, fixture.volume);
+  service.namenodes[0]!.triggerBlockReport();
+  await namenode.until(() => namenode.badBlocks.length > 0);
+  assert.deepEqual(namenode.badBlocks, [8]);
+  assert.equal(namenode.reports.length, 2);
+  await fixture.end();
+});
+
 test('a namenode that compares digests gets all of them after the full report, and can order checks', async () => {
   const replicas = [5, 6];
   const fixture = new Fixture(replicas).start(2, (namenode, index) => {
