@@ -33,6 +33,13 @@ test('a wrong answer is final, also beside a time-out', async () => {
   assert.equal(summarize([result], [], false).lines[0], 'FAILED: example: reads');
 });
 
+test("a test does not inherit the caller's Hadoop configuration", async (t) => {
+  process.env.HADOOP_CONF_DIR = '/etc/hadoop';
+  t.after(() => delete process.env.HADOOP_CONF_DIR);
+  const result = await run(`test('is isolated', () => { if (process.env.HADOOP_CONF_DIR) throw new Error('set'); });`);
+  assert.deepEqual(summarize([result], [], true).lines, ['1 passed, 0 failed']);
+});
+
 test('a process that hangs has timed out', async () => {
   assert.ok(mayTryAgain(await run('for (;;);', 200)));
 });

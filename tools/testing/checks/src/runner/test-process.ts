@@ -33,15 +33,13 @@ export async function runProcess(
   writeFileSync(resultFile, '');
   const reporters = ['--test-reporter=spec', '--test-reporter-destination=stdout'];
   reporters.push(`--test-reporter=${REPORTER}`, `--test-reporter-destination=${resultFile}`);
-  // The tests of this runner run inside a test, where this variable would replace the reporters.
-  const { NODE_TEST_CONTEXT: _, ...env } = process.env;
 
   const startedMs = performance.now();
   // A file, because a daemon that is left behind would keep a pipe open.
   const output = openSync(outputFile, 'a');
   const child = spawn(process.execPath, [...process.execArgv.filter(isPassedOn), ...reporters, main], {
     stdio: ['ignore', output, output],
-    env: { ...env, ...variables },
+    env: { ...inheritedEnvironment(), ...variables },
     timeout: timeoutMs,
     killSignal: 'SIGKILL',
   });
@@ -63,4 +61,15 @@ export async function runProcess(
 
 function isPassedOn(option: string): boolean {
   return !option.startsWith('--test');
+}
+
+/**
+ * Tests start their own clusters, so Hadoop's variables must not direct them to the caller's cluster or user.
+ * CLIENT_TESTS=environment asks for exactly that cluster (see clients/native/node.sh).
+ */
+function inheritedEnvironment(): NodeJS.ProcessEnv {
+  // The tests of this runner run inside a test, where this variable would replace the reporters.
+  const { NODE_TEST_CONTEXT: _, ...env } = process.env;
+  if (env.CLIENT_TESTS === 'environment') return env;
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('HADOOP_')));
 }
