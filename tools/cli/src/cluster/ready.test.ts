@@ -6,8 +6,8 @@ import { type TestContext, test } from 'node:test';
 import type { Clock } from '@rfs/base/env';
 import { waitUntilServing } from './ready.js';
 
-/** Waits for one datanode at a namenode whose beans stay as given. Returns the warnings. */
-async function waitFor(t: TestContext, bean: object): Promise<string[]> {
+/** Waits for the datanodes at a namenode whose beans stay as given. Returns the warnings. */
+async function waitFor(t: TestContext, bean: object, datanodes = 1): Promise<string[]> {
   const namenode = createServer((_, response) => response.end(JSON.stringify({ beans: [bean] })));
   t.after(() => namenode.close());
   await once(namenode.listen(0, '127.0.0.1'), 'listening');
@@ -25,7 +25,7 @@ async function waitFor(t: TestContext, bean: object): Promise<string[]> {
   const address = `127.0.0.1:${(namenode.address() as AddressInfo).port}`;
   await waitUntilServing(
     [{ address }],
-    1,
+    datanodes,
     clock,
     () => true,
     (text) => warnings.push(text),
@@ -48,4 +48,8 @@ test('blocks that are newer than the namespace end the wait', async (t) => {
 
 test('a datanode that never registers is an error', async (t) => {
   await assert.rejects(waitFor(t, { NumLiveDataNodes: 0, FSState: 'safeMode' }), /not ready after 60 s: 0 live/);
+});
+
+test('a larger cluster has more time to start', async (t) => {
+  await assert.rejects(waitFor(t, { NumLiveDataNodes: 0, FSState: 'safeMode' }, 9), /not ready after 150 s/);
 });

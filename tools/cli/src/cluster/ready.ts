@@ -9,7 +9,9 @@ export interface WebPort {
 }
 
 const POLL_MS = 25;
-const GIVE_UP_MS = 60_000;
+const MIN_TIMEOUT_MS = 60_000;
+/** All daemons start on one machine and share its processors, so a larger cluster takes longer. */
+const TIMEOUT_PER_DAEMON_MS = 15_000;
 /** Safe mode that lasts this long after the last datanode has registered is explained to the user. */
 const EXPLAIN_SAFE_MODE_MS = 5000;
 /** A stopped namenode does not respond, so the wait is limited. */
@@ -37,7 +39,7 @@ const STILL_SAFE_MODE = 'Safe mode is still on, so the file system is read-only.
  * mode. Also resolves when the caller no longer needs the response. Reads /jmx of the namenodes.
  *
  * Safe mode that does not end is a warning and no error: the operator needs a running cluster to end it. Rejects when
- * anything else is not ready within a minute.
+ * anything else is not ready within 15 s for each daemon, and at least a minute.
  */
 export async function waitUntilServing(
   ports: readonly WebPort[],
@@ -46,7 +48,8 @@ export async function waitUntilServing(
   wanted: () => boolean,
   warn: (text: string) => void,
 ): Promise<void> {
-  const deadlineMs = clock.monotonicMs() + GIVE_UP_MS;
+  const timeoutMs = Math.max(MIN_TIMEOUT_MS, (ports.length + datanodes) * TIMEOUT_PER_DAEMON_MS);
+  const deadlineMs = clock.monotonicMs() + timeoutMs;
   let last = 'no response';
   let safeModeSinceMs: number | undefined;
   let explained = false;
@@ -69,7 +72,7 @@ export async function waitUntilServing(
     await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
   }
   if (safeModeSinceMs !== undefined) return warn(STILL_SAFE_MODE);
-  throw new Error(`the cluster is not ready after ${GIVE_UP_MS / 1000} s: ${last}`);
+  throw new Error(`the cluster is not ready after ${timeoutMs / 1000} s: ${last}`);
 }
 
 async function hasBlocksInFuture(ports: readonly WebPort[]): Promise<boolean> {
