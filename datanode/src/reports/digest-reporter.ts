@@ -62,6 +62,8 @@ export class DigestReporter {
     if (store === null || !this.active || this.chunk.length > 0) return;
     this.reading ??= this.read(store).finally(() => {
       this.reading = null;
+      // When a round ends, the next one may begin at once.
+      this.readOn();
     });
   }
 
@@ -83,6 +85,7 @@ export class DigestReporter {
         continue;
       }
       const subdir = this.subdir++;
+      if (!volume.catalog.hasReplicas(subdir)) continue;
       chunk.volume = volume;
       try {
         const records = await volume.catalog.load(subdir);
@@ -97,8 +100,6 @@ export class DigestReporter {
       }
     }
     this.chunk = chunk.protos();
-    // When a round ends, the next one may begin at once.
-    if (this.chunk.length === 0 && this.active) await this.read(store);
   }
 }
 

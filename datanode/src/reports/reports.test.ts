@@ -364,7 +364,7 @@ test('a damaged replica is reported again to a new leader and after a full repor
   await fixture.end();
 });
 
-test('a namenode that compares digests gets all of them after the full report, and can order checks', async () => {
+test('a namenode that compares digests gets all of them after the full report, and can order checks', async (t) => {
   const replicas = [5, 6];
   const fixture = new Fixture(replicas).start(2, (namenode, index) => {
     namenode.comparesDigests = index === 0;
@@ -377,6 +377,7 @@ test('a namenode that compares digests gets all of them after the full report, a
     const record = { ...block(id, 1001, id), digest: Buffer.alloc(32, id) };
     await volume.catalog.append(subdirOf(record.blockId), record);
   }
+  const load = t.mock.method(volume.catalog, 'load');
   fixture.clock.advance(60_000);
   await namenode.until(() => namenode.reports.length === 2);
   namenode.verify.push({ blockId: 6, genStamp: 1001, numBytes: 6 });
@@ -394,6 +395,8 @@ test('a namenode that compares digests gets all of them after the full report, a
   ]);
   assert.equal(reader.remaining, 0);
   assert.deepEqual(fixture.verified, [6]);
+  const loaded = new Set(load.mock.calls.map((call) => call.arguments[0]));
+  assert.deepEqual([...loaded], [subdirOf(block(5).blockId)], 'the catalogs of empty directories are not opened');
 
   fixture.service.digestComputed(block(5), volume, Buffer.alloc(32, 5));
   fixture.service.verified(block(6), volume, Buffer.alloc(32, 6));

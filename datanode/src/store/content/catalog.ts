@@ -60,6 +60,11 @@ export class DigestCatalog {
     this.liveCounts[subdir]! += change;
   }
 
+  /** Whether the directory has a finalized replica. Otherwise none of its records is valid. */
+  hasReplicas(subdir: number): boolean {
+    return this.liveCounts[subdir]! > 0;
+  }
+
   /** All complete records of a directory, oldest first. */
   load(subdir: number): Promise<CatalogRecord[]> {
     const unwritten = [...(this.unwritten.get(subdir) ?? [])];
