@@ -92,14 +92,14 @@ export class DiskQueue {
   /** Set once, when a call has taken too long. The disk is not used again. */
   get failure(): Error | null {
     if (Atomics.load(this.disk.cells, HAS_FAILED) === 0) return null;
-    return this.silence(`a call for ${Math.round(this.timeouts.failureMs / 1000)} s`, 'ETIME');
+    return this.timeoutError(`to a call for ${Math.round(this.timeouts.failureMs / 1000)} s`, 'ETIME');
   }
 
   /** The error for new calls while the disk is stalled or failed; null while it responds. */
   get stall(): Error | null {
     const { failure } = this;
     if (failure !== null || Atomics.load(this.disk.cells, IS_STALLED) === 0) return failure;
-    return this.silence(`for ${Math.round(this.timeouts.stallMs / 1000)} s`, 'EBUSY');
+    return this.timeoutError(`for ${Math.round(this.timeouts.stallMs / 1000)} s`, 'EBUSY');
   }
 
   /** True when a call of any thread has been running for so long that it may never return. */
@@ -155,8 +155,8 @@ export class DiskQueue {
     Atomics.store(this.disk.cells, this.own + STUCK, stuck);
   }
 
-  private silence(what: string, code: 'EBUSY' | 'ETIME'): Error {
-    return new DiskUnresponsive(`the disk with ${this.disk.directory} has not responded to ${what}`, code);
+  private timeoutError(what: string, code: 'EBUSY' | 'ETIME'): Error {
+    return new DiskUnresponsive(`the disk with ${this.disk.directory} has not responded ${what}`, code);
   }
 
   private begin(call: AnyCall): void {
