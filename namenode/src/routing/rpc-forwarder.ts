@@ -7,13 +7,13 @@ import { ReachabilityLog } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type ClientIdentity, type ClusterSecret, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { NO_STATE_ID } from '@rfs/protocol/service';
+import { MEMBER_TIMEOUTS } from '../consensus/peers/index.js';
 import { type Group, type Member, peerAddress } from '../consensus/replicator/index.js';
 import type { ForwardedResponseProto } from '../generated/forward.js';
 import { forwardedCall, forwardProtocol } from './protocol.js';
 import type { RoutedCall } from './routed-call.js';
 import type { ForwardCallback, LeaderForwarder } from './router.js';
 
-const CONNECT_TIMEOUT_MS = 2000;
 /**
  * A call may wait for replicas or scan a large tree, so the timeout is long. When the leader changes, the calls to the
  * old leader fail earlier.
@@ -117,7 +117,7 @@ export class RpcForwarder implements LeaderForwarder {
         protocol: forwardProtocol,
         identity,
         clock,
-        connectTimeoutMs: CONNECT_TIMEOUT_MS,
+        ...MEMBER_TIMEOUTS,
         callTimeoutMs: CALL_TIMEOUT_MS,
         reachability: new ReachabilityLog(log, 'the leader', { address }),
       },

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { systemTcp } from '../system/index.js';
-import { connectTcp } from './connect.js';
+import { systemTcp, VirtualClock } from '../system/index.js';
+import { connectTcp, connectTls } from './connect.js';
 import { isDead } from './dead-peers.js';
 import { listenOn } from './listen.js';
 import { names, resolveUncached } from './resolver.js';
@@ -40,6 +40,18 @@ test('all addresses of a name are tried, and a failure names each of them', asyn
     message: /127\.0\.0\.2.*127\.0\.0\.1/,
   });
   await assert.rejects(once(connectTcp({ host: 'two', port, localAddress: '::1' }), 'connect'), /same family/);
+});
+
+test('a TLS handshake with its own time limit outlasts the connect timeout', async (t) => {
+  const { port, close } = await open('127.0.0.1');
+  t.after(close);
+  const clock = new VirtualClock();
+  const socket = connectTls({ host: '127.0.0.1', port, clock, timeoutMs: 2000, handshakeTimeoutMs: 10_000 }, {});
+  await once(socket, 'connect');
+  clock.advance(9999);
+  assert.equal(socket.destroyed, false);
+  clock.advance(1);
+  await assert.rejects(once(socket, 'secureConnect'), /within 10000 ms/);
 });
 
 test('the kernel reports that the peer of a new connection responds', async (t) => {

@@ -14,7 +14,9 @@ export interface ConnectOptions extends Address {
   readonly avoidsIpv6?: boolean | undefined;
   /** The time limit for the TCP and TLS handshakes. It starts when the name has been resolved. */
   readonly timeoutMs?: number | undefined;
-  /** Measures `timeoutMs`. */
+  /** If set, the TLS handshake has this time limit of its own, and `timeoutMs` applies only to the TCP handshake. */
+  readonly handshakeTimeoutMs?: number | undefined;
+  /** Measures the time limits. */
   readonly clock?: Clock;
   readonly allowHalfOpen?: boolean;
   readonly onread?: net.OnReadOpts;
@@ -53,21 +55,28 @@ export function unconnectedSocket(): net.Socket {
 }
 
 function open<Socket extends net.Socket>(
-  { timeoutMs = CONNECT_TIMEOUT_MS, clock = unrefClock, localAddress, avoidsIpv6, ...options }: ConnectOptions,
+  {
+    timeoutMs = CONNECT_TIMEOUT_MS,
+    handshakeTimeoutMs,
+    clock = unrefClock,
+    localAddress,
+    avoidsIpv6,
+    ...options
+  }: ConnectOptions,
   readyEvent: 'connect' | 'secureConnect',
   connect: (options: net.TcpNetConnectOpts) => Socket,
 ): Socket {
   const { host } = options;
   let timer: Timer | undefined;
-  const startTimer = (addressCount: number): void => {
-    const limitMs = timeoutMs + (addressCount - 1) * ATTEMPT_MS;
+  const startTimer = (limitMs: number): void => {
+    timer?.cancel();
     timer = clock.setTimer(limitMs, () => socket.destroy(new Error(`could not connect within ${limitMs} ms`)));
   };
   const lookup: net.LookupFunction = (_host, { all }, done) => {
     candidates(host, localAddress, avoidsIpv6).then(
       (found) => {
         if (socket.destroyed) return;
-        startTimer(found.length);
+        startTimer(timeoutMs + (found.length - 1) * ATTEMPT_MS);
         if (all) done(null, found);
         else done(null, found[0]!.address, found[0]!.family);
       },
@@ -81,10 +90,11 @@ function open<Socket extends net.Socket>(
     autoSelectFamily: true,
     autoSelectFamilyAttemptTimeout: ATTEMPT_MS,
   });
-  if (net.isIP(host) !== 0) startTimer(1);
+  if (net.isIP(host) !== 0) startTimer(timeoutMs);
   socket.once('connect', () => {
     names.prefer(host, plainAddress(socket.remoteAddress));
     watchPeer(socket.setNoDelay(true));
+    if (handshakeTimeoutMs !== undefined) startTimer(handshakeTimeoutMs);
   });
   socket.once(readyEvent, () => timer?.cancel()).once('close', () => timer?.cancel());
   return socket.once('error', describeAttempts);

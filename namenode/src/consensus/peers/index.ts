@@ -5,7 +5,7 @@ export { JournalNodeTransfer } from './journal-node-transfer.js';
 export { type ElectionTiming, PeerLinks } from './links.js';
 export { describeAll } from './member-calls.js';
 export { MembershipManager } from './membership-manager.js';
-export { groupProtocol, type MemberCaller } from './protocol.js';
+export { groupProtocol, MEMBER_TIMEOUTS, type MemberCaller } from './protocol.js';
 export { checkConflictingGroups, describeIncarnation } from './rival-groups.js';
 export { SnapshotClient } from './snapshot-client.js';
 export { addSnapshotProtocol } from './snapshot-handlers.js';

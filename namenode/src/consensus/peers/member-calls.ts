@@ -2,9 +2,9 @@ import { requireAddress } from '@rfs/base/address';
 import type { Failure } from '@rfs/base/failure';
 import { callAsync, RpcClient } from '@rfs/protocol/rpc';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
-import { groupProtocol, type MemberCaller } from './protocol.js';
+import { groupProtocol, MEMBER_TIMEOUTS, type MemberCaller } from './protocol.js';
 
-const CONNECT_MS = 2000;
+/** Also limits the handshake, because callers wait for all members, and one of them may be frozen. */
 const CALL_MS = 5000;
 
 /** The response of the node at a member address to a `describe` request. */
@@ -36,7 +36,8 @@ export function callMember<T>(
     protocol: groupProtocol,
     identity,
     clock,
-    connectTimeoutMs: CONNECT_MS,
+    connectTimeoutMs: MEMBER_TIMEOUTS.connectTimeoutMs,
+    handshakeTimeoutMs: CALL_MS,
     callTimeoutMs: CALL_MS,
   };
   return new Promise((resolve) => {

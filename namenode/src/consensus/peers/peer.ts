@@ -9,7 +9,7 @@ import type { DeliverRequestProto, PeerMessageProto } from '../../generated/raft
 import type { Message, PeerId } from '../raft/index.js';
 import type { DurableIndexReport } from '../replicator/index.js';
 import { wireBytes, wireMessage } from './codec.js';
-import { type MemberCaller, peerProtocol } from './protocol.js';
+import { MEMBER_TIMEOUTS, type MemberCaller, peerProtocol } from './protocol.js';
 
 /** The context shared by the connections to all members. */
 export interface PeerContext extends MemberCaller {
@@ -34,7 +34,6 @@ export interface PeerContext extends MemberCaller {
 
 const FIRST_PAUSE_MS = 10;
 const MAX_PAUSE_MS = 500;
-const CONNECT_MS = 2000;
 /** Messages are dropped while more than this many bytes are unacknowledged. Raft retransmits the necessary ones. */
 const MAX_UNACKNOWLEDGED_BYTES = 48 << 20;
 /** After this time or this many bytes, the next batch requests an acknowledgement. */
@@ -165,7 +164,7 @@ export class Peer {
         protocol: peerProtocol,
         identity,
         clock,
-        connectTimeoutMs: CONNECT_MS,
+        ...MEMBER_TIMEOUTS,
         onClosed: ({ message }) => {
           if (this.client === null || this.closed) return;
           this.reachability.failed(message);
@@ -219,7 +218,7 @@ export class Peer {
       this.pauseMs = 0;
       this.flush();
     };
-    client.call(peerProtocol, 'handshake', request, handshakeDone, { timeoutMs: context.stuckMs });
+    client.call(peerProtocol, 'handshake', request, handshakeDone, { timeoutMs: MEMBER_TIMEOUTS.handshakeTimeoutMs });
   }
 
   private broken(client: RpcClient): void {

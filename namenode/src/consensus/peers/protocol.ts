@@ -34,3 +34,10 @@ export const snapshotProtocol: Protocol<typeof SnapshotProtocolMethods> = {
   version: 1,
   methods: SnapshotProtocolMethods,
 };
+
+/**
+ * The time limits for a connection to a member. The kernel completes the TCP handshake even on a busy host, and a short
+ * limit reconnects soon after a partition. TLS and the login need CPU time in both processes, so repeating them after a
+ * short limit would only add to the load.
+ */
+export const MEMBER_TIMEOUTS = { connectTimeoutMs: 2000, handshakeTimeoutMs: 10_000 } as const;

@@ -5,9 +5,8 @@ import { failure } from '@rfs/protocol/exceptions';
 import { RpcClient } from '@rfs/protocol/rpc';
 import { decodeMembership, type PeerId, type SnapshotMeta } from '../raft/index.js';
 import type { SnapshotChunk, SnapshotOffer, SnapshotTransport } from '../state-transfer/index.js';
-import { type MemberCaller, snapshotProtocol } from './protocol.js';
+import { MEMBER_TIMEOUTS, type MemberCaller, snapshotProtocol } from './protocol.js';
 
-const CONNECT_MS = 2000;
 const READ_MS = 5000;
 /** Timeout of an `offer` request. The source member must first create a snapshot and compute its digest. */
 const OFFER_MS = 120_000;
@@ -103,7 +102,7 @@ export class SnapshotClient implements SnapshotTransport {
       protocol,
       identity,
       clock,
-      connectTimeoutMs: CONNECT_MS,
+      ...MEMBER_TIMEOUTS,
     };
     RpcClient.connect(options, (client) => {
       if (!(client instanceof RpcClient)) {

@@ -78,7 +78,8 @@ export class RpcClient implements RpcCaller, WireEvents {
     const { host, port, bindAddress: localAddress, avoidsIpv6, secret, credentials, unref, clock } = options;
     const certificate = credentials?.certificate;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
-    const target = { host, port, localAddress, avoidsIpv6, tls, unref, clock, timeoutMs: this.connectTimeoutMs };
+    const timeouts = { timeoutMs: this.connectTimeoutMs, handshakeTimeoutMs: options.handshakeTimeoutMs };
+    const target = { host, port, localAddress, avoidsIpv6, tls, unref, clock, ...timeouts };
     this.wire = dial(target, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
   }
@@ -245,8 +246,9 @@ export class RpcClient implements RpcCaller, WireEvents {
 
   private opened(): void {
     if (this.ended !== null) return;
-    this.timer = this.options.clock.setTimer(this.connectTimeoutMs, () => {
-      this.end(failure('ConnectException', `${this.name}: could not log in within ${this.connectTimeoutMs} ms`));
+    const limitMs = this.options.handshakeTimeoutMs ?? this.connectTimeoutMs;
+    this.timer = this.options.clock.setTimer(limitMs, () => {
+      this.end(failure('ConnectException', `${this.name}: could not log in within ${limitMs} ms`));
     });
     const { secret, credentials, user, realUser } = this.options;
     const userInfo = { effectiveUser: user, realUser };

@@ -27,6 +27,8 @@ export interface RpcClientOptions {
   readonly credentials?: Credentials | undefined;
   /** The time limit for connecting, and again for the login (ipc.client.connect.timeout). Name resolution has its own. */
   readonly connectTimeoutMs?: number;
+  /** If set, this limit replaces `connectTimeoutMs` for the TLS handshake and for the login. */
+  readonly handshakeTimeoutMs?: number;
   /** The timeout of a call (ipc.client.rpc-timeout.ms). */
   readonly callTimeoutMs?: number;
   /** A client with pending calls sends a ping after receiving nothing for this long (ipc.ping.interval). */
