@@ -1,8 +1,5 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
-import { systemClock } from '@rfs/base/system';
-
-const READY_MS = 90_000;
 
 interface Exit {
   readonly code: number | null;
@@ -27,8 +24,8 @@ export class UpProcess<Description> {
   }
 
   /**
-   * Starts a cluster, and waits until it serves. Throws with the standard error of `rfs up` if it exits first, and a
-   * TimeoutError after 90 s.
+   * Starts a cluster, and waits until it serves. Throws with the standard error of `rfs up` if it exits first, as it
+   * does when the cluster is not ready in time.
    * @param program the path of rfs.js
    * @param words more arguments of `rfs up`
    */
@@ -44,23 +41,14 @@ export class UpProcess<Description> {
     return new Promise((resolve, reject) => {
       let output = '';
       let complaints = '';
-      const late = systemClock.setTimer(READY_MS, () => {
-        child.kill('SIGTERM');
-        reject(new DOMException(`rfs up is not ready after ${READY_MS} ms: ${complaints}`, 'TimeoutError'));
-      });
-      const fail = (error: Error): void => {
-        late.cancel();
-        reject(error);
-      };
       child.stderr?.setEncoding('utf8').on('data', (text: string) => {
         complaints += text;
       });
-      child.once('error', fail);
-      child.once('exit', (code) => fail(new Error(`rfs up exited with ${code}: ${complaints}`)));
+      child.once('error', reject);
+      child.once('exit', (code) => reject(new Error(`rfs up exited with ${code}: ${complaints}`)));
       child.stdout?.setEncoding('utf8').on('data', (text: string) => {
         output += text;
         if (!output.endsWith('\n')) return;
-        late.cancel();
         resolve(new UpProcess(child, JSON.parse(output) as Description));
       });
     });

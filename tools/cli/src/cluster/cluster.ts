@@ -1,8 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import type { Agent } from 'node:http';
 import { join } from 'node:path';
 import { type DirectoryLock, lockDirectory, writeDurableFile, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random, Timer } from '@rfs/base/env';
-import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
+import { httpsAgent } from '@rfs/base/network';
+import { clusterCertificate } from '@rfs/base/tls';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { withoutDaemonSecrets, writeConf } from './conf-files.js';
 import { Daemon, type DaemonWatcher } from './daemon.js';
@@ -91,7 +93,8 @@ const NO_LEADER_MS = 1000;
 /** A whole cluster of child processes that listen on loopback addresses. */
 export class Cluster {
   private readonly plan: ClusterPlan;
-  private readonly certificate: CertificateWatcher | undefined;
+  /** Keeps the HTTPS connections of a secure cluster open, so that a poll costs no TLS handshake. */
+  private readonly agent: Agent | undefined;
   private readonly lock: DirectoryLock;
   private readonly clock: Clock;
   private readonly random: Random;
@@ -114,7 +117,7 @@ export class Cluster {
 
   private constructor(plan: ClusterPlan, directory: string, lock: DirectoryLock, env: ClusterEnv, restarts: boolean) {
     this.plan = plan;
-    this.certificate = plan.tls && clusterCertificate(plan.tls.directory);
+    this.agent = plan.tls && httpsAgent({ secureContext: clusterCertificate(plan.tls.directory).context });
     this.lock = lock;
     this.clock = env.clock;
     this.random = env.random;
@@ -249,7 +252,7 @@ export class Cluster {
   }
 
   private webPortOf({ plan }: Daemon): WebPort {
-    return { address: plan.addresses.http as string, tls: this.certificate?.options };
+    return { address: plan.addresses.http as string, agent: this.agent };
   }
 
   private get hasElections(): boolean {

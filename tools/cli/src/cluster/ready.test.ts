@@ -10,6 +10,8 @@ import { waitUntilServing } from './ready.js';
 async function waitFor(t: TestContext, bean: object, datanodes = 1): Promise<string[]> {
   const namenode = createServer((_, response) => response.end(JSON.stringify({ beans: [bean] })));
   t.after(() => namenode.close());
+  let connections = 0;
+  namenode.on('connection', () => connections++);
   await once(namenode.listen(0, '127.0.0.1'), 'listening');
   let nowMs = 0;
   const clock: Clock = {
@@ -30,6 +32,7 @@ async function waitFor(t: TestContext, bean: object, datanodes = 1): Promise<str
     () => true,
     (text) => warnings.push(text),
   );
+  assert.equal(connections, 1, 'all polls share a connection');
   return warnings;
 }
 

@@ -1,21 +1,21 @@
-import type { SecureContextOptions } from 'node:tls';
+import type { Agent } from 'node:http';
 import type { Clock } from '@rfs/base/env';
-import { httpRequest, httpsAgent } from '@rfs/base/network';
+import { httpRequest } from '@rfs/base/network';
 
-/** The HTTP port of a namenode. With `tls`, the port uses HTTPS, and `tls` holds the client certificate. */
+/** The HTTP port of a namenode. With `agent`, the port uses HTTPS, and the agent has the client certificate. */
 export interface WebPort {
   readonly address: string;
-  readonly tls?: SecureContextOptions | undefined;
+  readonly agent?: Agent | undefined;
 }
 
-const POLL_MS = 25;
+const POLL_MS = 100;
 const MIN_TIMEOUT_MS = 60_000;
 /** All daemons start on one machine and share its processors, so a larger cluster takes longer. */
 const TIMEOUT_PER_DAEMON_MS = 15_000;
 /** Safe mode that lasts this long after the last datanode has registered is explained to the user. */
 const EXPLAIN_SAFE_MODE_MS = 5000;
 /** A stopped namenode does not respond, so the wait is limited. */
-const ANSWER_MS = 2000;
+const RESPONSE_TIMEOUT_MS = 2000;
 /**
  * How long to wait until all members vote. A member may need a while to catch up with a long log, and the cluster also
  * works without that member.
@@ -129,15 +129,10 @@ async function readBean<Bean>(port: WebPort, name: string): Promise<Bean | undef
   return (await readJson<{ readonly beans?: readonly Bean[] }>(port, path))?.beans?.[0];
 }
 
-function readJson<Answer>({ address, tls }: WebPort, path: string): Promise<Answer | undefined> {
+function readJson<Answer>({ address, agent }: WebPort, path: string): Promise<Answer | undefined> {
   return new Promise((resolve) => {
-    const url = new URL(`${tls ? 'https' : 'http'}://${address}${path}`);
-    const headers = { connection: 'close' };
-    const request = httpRequest(url, {
-      agent: tls && httpsAgent(tls),
-      headers,
-      signal: AbortSignal.timeout(ANSWER_MS),
-    });
+    const url = new URL(`${agent ? 'https' : 'http'}://${address}${path}`);
+    const request = httpRequest(url, { agent, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
     request.once('response', (response) => {
       let body = '';
       response.setEncoding('utf8');
