@@ -27,6 +27,7 @@ export interface EventQuery {
 interface CachedText {
   readonly start: number;
   readonly count: number;
+  readonly revision: number;
   /** The applied index at which the permissions were checked. */
   readonly index: number;
   readonly text: Buffer;
@@ -39,8 +40,9 @@ interface Filtering {
   readonly start: number;
   readonly count: number;
   readonly next: number;
-  /** The applied index when filtering began. */
+  /** The applied index and the page's revision when filtering began. */
   readonly index: number;
+  readonly revision: number;
   position: number;
   /** The results of permission checks so far. */
   readonly known: Map<string, boolean>;
@@ -88,14 +90,16 @@ export class EventReader {
       if (page === undefined) return undefined;
       const { appliedIndex: index } = this.machine;
       const [start, count] = [firstFrom(page.events, this.next), page.events.length];
+      const { revision } = page;
       const next = Math.max(this.next, page.next);
       const known = cachedTexts.get(page)?.get(this.cacheKey);
-      const isCached = known?.start === start && known.count === count && known.index === index;
+      const isCached =
+        known?.start === start && known.count === count && known.index === index && known.revision === revision;
       if (isCached || start === count) {
         this.next = next;
         return isCached ? known.text : NOTHING;
       }
-      this.filtering = { page, start, count, next, index, position: start, known: new Map(), visible: [] };
+      this.filtering = { page, start, count, next, index, revision, position: start, known: new Map(), visible: [] };
     }
     const { filtering } = this;
     if (!this.filter(filtering, isSliceOver)) return NOTHING;
@@ -110,14 +114,14 @@ export class EventReader {
     return caller.superuser ? below : JSON.stringify([caller.user, caller.groups, caller.call.address, below]);
   }
 
-  private cachedText({ page, start, count, index, visible }: Filtering): Buffer {
+  private cachedText({ page, start, count, index, revision, visible }: Filtering): Buffer {
     let texts = cachedTexts.get(page);
     if (texts === undefined || texts.size >= MAX_TEXTS) {
       texts = new Map();
       cachedTexts.set(page, texts);
     }
     const text = Buffer.from(streamText(visible));
-    texts.set(this.cacheKey, { start, count, index, text });
+    texts.set(this.cacheKey, { start, count, index, revision, text });
     return text;
   }
 

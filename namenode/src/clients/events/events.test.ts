@@ -208,6 +208,12 @@ test('a digest is returned only to those who may read the file, and only while t
     return text.includes('"digest":"abcd"');
   };
   assert.deepEqual([hasDigest('root'), hasDigest('alice'), hasDigest('bob')], [true, true, false]);
+  let reported: string | undefined;
+  const shared = new EventPages(machine, { digestOf: () => reported, ownerOf: () => id as InodeId });
+  const read = () => String(new EventReader(shared, machine, { caller: callerOf('root'), below: '', from: 1 }).read());
+  assert.doesNotMatch(read(), /"digest"/);
+  reported = 'abcd';
+  assert.match(read(), /"digest":"abcd"/, 'a digest that is reported after the first read');
   // Only the time shows a truncate and an append that end at the old length.
   harness.run('alice', CommandKind.SET_TIMES, { path: '/pin', modificationTimeMs: harness.timeMs + 1 });
   assert.equal(hasDigest('root'), false);

@@ -27,6 +27,8 @@ export interface EventPage {
   readonly events: readonly DecodedEvent[];
   /** Everything before this index is in this page or before it. */
   readonly next: number;
+  /** Increases when a digest that was reported late changes an event. */
+  readonly revision: number;
 }
 
 /** This many decoded rows are kept for other readers. A row has about 150 events. */
@@ -38,7 +40,10 @@ interface Page extends EventPage {
   readonly first: number;
   readonly row: FeedRow;
   readonly events: DecodedEvent[];
+  /** The positions of the events whose block has no known digest. A datanode may still report it. */
+  readonly awaitingDigest: Set<number>;
   next: number;
+  revision: number;
   chars: number;
   /** True once the row is no longer the newest, so that nothing is added to it. */
   isWhole: boolean;
@@ -59,6 +64,19 @@ export class EventPages {
 
   /** The page with the events from `index` on; undefined when they are no longer there. */
   read(index: number): EventPage | undefined {
+    const page = this.pageWith(index);
+    if (page === undefined) return undefined;
+    for (const position of page.awaitingDigest) {
+      const { event } = page.events[position] as DecodedEvent;
+      if (this.awaitsDigest(event)) continue;
+      page.events[position] = this.decode(event);
+      page.awaitingDigest.delete(position);
+      page.revision++;
+    }
+    return page;
+  }
+
+  private pageWith(index: number): Page | undefined {
     const { latest, machine } = this;
     if (latest !== undefined && index >= latest.first && (index < latest.next || latest.next > machine.appliedIndex)) {
       return latest;
@@ -76,15 +94,24 @@ export class EventPages {
     page.row.grown(found.value);
     while (page.row.step()) {
       const event = page.row.event();
-      const found = this.digestAt(event);
-      const json = eventJson(event, found?.digest);
-      page.events.push({ event, json, digestOf: found?.file });
-      page.chars += json.length;
+      const decoded = this.decode(event);
+      if (this.awaitsDigest(event)) page.awaitingDigest.add(page.events.length);
+      page.events.push(decoded);
+      page.chars += decoded.json.length;
     }
     page.isWhole = after !== undefined;
     page.next = after?.first ?? machine.appliedIndex + 1;
     if (page.chars <= MAX_KEPT_CHARS) this.kept.set(found.first, page);
     return page;
+  }
+
+  private decode(event: FeedEvent): DecodedEvent {
+    const found = this.digestAt(event);
+    return { event, json: eventJson(event, found?.digest), digestOf: found?.file };
+  }
+
+  private awaitsDigest({ details }: FeedEvent): boolean {
+    return Boolean(details.block) && this.blocks.digestOf(details.block as BlockId) === undefined;
   }
 
   /**
@@ -104,5 +131,5 @@ export class EventPages {
 
 function newPage(first: number, value: Uint8Array, { tree }: StateMachine): Page {
   const row = new FeedRow(first, value, tree.names);
-  return { first, row, events: [], next: first, chars: 0, isWhole: false };
+  return { first, row, events: [], awaitingDigest: new Set(), revision: 0, next: first, chars: 0, isWhole: false };
 }

@@ -8,6 +8,13 @@ import { contentOf, mirror, OPEN_CONTENT, TREES } from './populate.js';
 
 /** Throws unless the cluster has every byte and attribute that the release has recorded. */
 export async function assertAsRecorded(cluster: KeptCluster, observed: unknown): Promise<void> {
+  // Digests arrive with the heartbeats after a block report.
+  const countDigests = (json: string): number => json.split('"digest":').length - 1;
+  const recorded = countDigests(JSON.stringify((observed as { commands: { events: unknown } }).commands.events));
+  await until(
+    'the events have their digests',
+    async () => countDigests(await cluster.rfs('events --json')) >= recorded,
+  );
   assert.deepEqual(withFieldsOf(observed, await observe(cluster)), observed);
 }
 
