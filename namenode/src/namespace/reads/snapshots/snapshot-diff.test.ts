@@ -30,12 +30,13 @@ interface Copy {
   readonly children: ReadonlyMap<string, Copy>;
 }
 
-function copyOf(live: Tree, path: string): Copy {
+/** @param listed the entry in the parent's listing. During a truncate, getFileInfo still returns the old length */
+function copyOf(live: Tree, path: string, listed?: FileStatus): Copy {
   const tree = treeAt(live, path);
-  const status = getFileInfo(tree, root, path) as FileStatus;
+  const status = listed ?? (getFileInfo(tree, root, path) as FileStatus);
   const listing = getListing(tree, root, path, '');
   assert.ok(listing !== undefined && !isFailure(listing), path);
-  const names = status.kind === 1 ? listing.entries.map(({ name }) => name) : [];
+  const entries = status.kind === 1 ? listing.entries : [];
   const xattrs = getXAttrs(tree, root, path, []) as readonly XAttr[];
   const attributes = JSON.stringify([getAclStatus(tree, root, path), xattrs.map(({ value }) => value[0])]);
   const blocks = status.kind === 2 ? (getFileBlocks(tree, root, path, 0, 1) as FileBlocks) : undefined;
@@ -43,7 +44,7 @@ function copyOf(live: Tree, path: string): Copy {
     status,
     attributes,
     lastBlock: blocks?.last?.id,
-    children: new Map(names.map((name) => [name, copyOf(live, `${path}/${name}`)])),
+    children: new Map(entries.map((entry) => [entry.name, copyOf(live, `${path}/${entry.name}`, entry)])),
   };
 }
 
@@ -121,6 +122,12 @@ function differenceOf(harness: Harness, path: string, from: string, to: string):
   return linesOf(difference.changes);
 }
 
+const SNAPSHOT_DURING_TRUNCATE: Parameters<typeof run>[1][] = [
+  { op: 'append', path: '/a/b', close: true },
+  { op: 'truncate', path: '/a/b', to: 150 },
+  { op: 'snapshot', path: '/a', name: 't' },
+];
+
 test('the difference of two snapshots equals the result of a walk through both trees', () => {
   const steps = fc.array(step, { minLength: 10, maxLength: 60, size: 'max' });
   fc.assert(
@@ -143,7 +150,7 @@ test('the difference of two snapshots equals the result of a walk through both t
         }
       }
     }),
-    { numRuns: 150, includeErrorInReport: true },
+    { numRuns: 150, includeErrorInReport: true, examples: [[SNAPSHOT_DURING_TRUNCATE]] },
   );
 });
 
