@@ -30,7 +30,7 @@ async function range(reads: LocalReads, offset: number, lengthBytes: number): Pr
     assert.ok(piece.length <= 1024 * 1024);
     pieces.push(Buffer.from(piece));
   }
-  return Buffer.from(pieces.flatMap((piece) => [...piece]));
+  return Buffer.concat(pieces);
 }
 
 test("any range of the datanode's own replicas is read without the data port, and counted", async () => {

@@ -31,6 +31,7 @@ async function setUp(t: TestContext) {
     'rfs.kms.secret.file': join(directory, 'secret'),
     'hadoop.kms.http.host': '127.0.0.1',
     'hadoop.kms.http.port': '0',
+    'hadoop.kms.authentication.delegation-token.renew-interval.sec': '100',
     'fs.defaultFS': 'file:///',
     'hadoop.user.group.static.mapping.overrides': 'keeper=;hdfs=;ann=;bob=staff;sue=supergroup',
   };
@@ -178,11 +179,11 @@ test('a token of the KMS works until it expires or is cancelled, also after a re
     (await ask(`?op=${op}DELEGATIONTOKEN&token=${token}&user.name=${user}`, { method: 'PUT' })).status;
   const [renewed, expired, cancelled] = [await issue(), await issue(), await issue()];
   assert.equal(await statusWith(renewed, '?op=GETDELEGATIONTOKEN'), 403);
-  clock.advance(3_600_000);
+  clock.advance(10_000);
   assert.deepEqual([await change('RENEW', renewed, 'ann'), await change('RENEW', renewed, 'bob')], [403, 200]);
   assert.deepEqual([await change('CANCEL', cancelled, 'sue'), await change('CANCEL', cancelled, 'ann')], [403, 200]);
   await restart();
   assert.deepEqual([await statusWith(expired), await statusWith(cancelled)], [200, 403]);
-  clock.advance(86_000_000);
+  clock.advance(99_000);
   assert.deepEqual([await statusWith(renewed), await statusWith(expired)], [200, 403]);
 });

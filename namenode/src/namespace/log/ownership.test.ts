@@ -90,6 +90,8 @@ function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   apply(harness, 'root', CommandKind.MKDIRS, { path: '/e', mode: 0o777 });
   apply(harness, 'root', CommandKind.CREATE_ENCRYPTION_ZONE, { path: '/e', keyName: 'k', suite: 2 });
   apply(harness, 'root', CommandKind.ALLOW_SNAPSHOT, { path: '/e' });
+  apply(harness, 'root', CommandKind.CREATE_SNAPSHOT, { path: '/e', name: 's' });
+  apply(harness, 'root', CommandKind.DELETE_SNAPSHOT, { path: '/e', name: 's' });
   apply(harness, 'root', CommandKind.DISALLOW_SNAPSHOT, { path: '/e' });
   apply(harness, 'root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 60_000 });
   apply(harness, 'root', CommandKind.MKDIRS, { path: '/u', mode: 0o777 });
@@ -98,6 +100,9 @@ function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   const xattr = { path: '/u', namespace: 0, name: 'a' };
   harness.run('root', CommandKind.SET_XATTR, { ...xattr, value: Uint8Array.of(1), flags: 1, limit: 32 });
   apply(harness, 'root', CommandKind.REMOVE_XATTR, xattr);
+  const withFiles = Harness.made();
+  writeFiles(withFiles);
+  apply(withFiles, 'root', CommandKind.CONCAT, { target: '/a/b', sources: ['/a/c'] });
 
   for (let seed = 1; seed < 1000 && untested.size > 0; seed++) {
     const harness = Harness.made();
