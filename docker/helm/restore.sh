@@ -9,7 +9,7 @@ Stops all namenodes, and restores the newest backup on any of their volumes, or 
 lost. It lists them and asks first, unless --yes is given. Then it starts the namenodes, and restarts the other daemons.
 END
 }
-namespace= yes=
+namespace='' yes=''
 while [ $# -gt 0 ]; do
   case $1 in
     -n) namespace=$2; shift ;;
@@ -54,6 +54,7 @@ at() { member=$1; shift; k exec -i "restore-$member" -- env "POD=$member" "DAEMO
 changed=
 finish() {
   k delete pods -l "rfs/restore=$release" > /dev/null
+  # shellcheck disable=SC2086 # a list of names
   if [ -n "$changed" ]; then echo "restore.sh: the restore is incomplete, and the namenodes stay stopped. Run it again." >&2
   else k scale statefulset $groups --replicas "$members" > /dev/null; fi
 }
@@ -62,6 +63,7 @@ trap 'exit 130' INT TERM
 
 echo "Stopping the namenodes"
 k delete pods -l "rfs/restore=$release" > /dev/null
+# shellcheck disable=SC2086 # a list of names
 k scale statefulset $groups --replicas 0 > /dev/null
 for group in $groups; do
   for number in $numbers; do

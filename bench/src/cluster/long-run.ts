@@ -59,7 +59,7 @@ async function runWorkload(minutes: number): Promise<void> {
     stdio: ['ignore', process.stderr, process.stderr],
     detached: true,
   });
-  process.once('exit', () => workload.exitCode ?? process.kill(-workload.pid!, 'SIGTERM'));
+  process.once('exit', () => workload.exitCode ?? process.kill(-workload.pid!, 'SIGINT'));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
   const ended = once(workload, 'exit').then(([code]) => {
     if (code === 0) return;

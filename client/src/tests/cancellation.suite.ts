@@ -5,7 +5,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type TestContext, test } from 'node:test';
 import { connect, type FileSystem } from 'rfs-hdfs-client';
-import type { Target } from './target.fixture.js';
+import { evaluating, runNode, type Target } from './target.fixture.js';
 
 /** Each of these calls would change the file. */
 const CHANGES: Readonly<Record<string, (fs: FileSystem, path: string, signal: AbortSignal) => Promise<unknown>>> = {
@@ -104,6 +104,31 @@ export function cancellationTests(target: Target): void {
       await fresh.write('new');
       await fresh.close();
       assert.equal(await fs.readFile(path, 'utf8'), 'new');
+    });
+  }
+}
+
+/** The client waits only 5 s for the release of a lease, so no other test may load the cluster beside these. */
+export function leaseReleaseTests({ fs, env }: Target): void {
+  for (const [end, code] of Object.entries({ close: 'await fs.close(); process.exit();', exit: '' })) {
+    test(`an aborted writer leaves no lease behind at ${end}`, async () => {
+      const paths = ['opening', 'writing'].map((stage) => `/cancellation/aborted-${end}/${stage}`);
+      const program = `
+        import { connect } from 'rfs-hdfs-client';
+        const fs = await connect();
+        const stop = new AbortController();
+        const { signal } = stop;
+        function* source() {
+          fs.open('${paths[0]}', 'wx', { signal }).catch(() => {});
+          stop.abort();
+        }
+        await fs.writeFile('${paths[1]}', source(), { signal }).catch(() => {});
+        ${code}`;
+      await runNode(evaluating(program), env);
+      for (const path of paths) {
+        assert.equal((await fs.stat(path)).size, 0);
+        await fs.appendFile(path, 'free');
+      }
     });
   }
 

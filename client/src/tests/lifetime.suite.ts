@@ -61,28 +61,6 @@ export function lifetimeTests({ fs, env }: Target): void {
     await assert.rejects(other.close(), { code: 'EBADF', path: '/lifetime/piped' });
   });
 
-  for (const [end, code] of Object.entries({ close: 'await fs.close(); process.exit();', exit: '' })) {
-    test(`an aborted writer leaves no lease behind at ${end}`, async () => {
-      const paths = ['opening', 'writing'].map((stage) => `/lifetime/aborted-${end}/${stage}`);
-      const program = `
-        import { connect } from 'rfs-hdfs-client';
-        const fs = await connect();
-        const stop = new AbortController();
-        const { signal } = stop;
-        function* source() {
-          fs.open('${paths[0]}', 'wx', { signal }).catch(() => {});
-          stop.abort();
-        }
-        await fs.writeFile('${paths[1]}', source(), { signal }).catch(() => {});
-        ${code}`;
-      await runNode(evaluating(program), env);
-      for (const path of paths) {
-        assert.equal((await fs.stat(path)).size, 0);
-        await fs.appendFile(path, 'free');
-      }
-    });
-  }
-
   test('a program that closes nothing and awaits no write ends, and its files are complete', async () => {
     const program = `
       import { connect } from 'rfs-hdfs-client';

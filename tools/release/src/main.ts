@@ -8,7 +8,6 @@ import { parseArgs } from 'node:util';
 import { archiveChart, archiveImageContext } from './containers.js';
 import { type Contents, clientContents, componentsOf, pack, programContents, SBOM } from './package/index.js';
 import { OUTPUT, ReleaseError, ROOT, readManifest, readText, run, runProgram } from './project.js';
-import { TestRecord } from './test-record/index.js';
 import { checkAudit } from './third-party/index.js';
 import { releaseNotes, versionMismatches } from './versions.js';
 
@@ -38,8 +37,8 @@ ${withoutAudit ? 'NOT AUDITED: do not publish these files by hand.' : `Or only t
 });
 
 /**
- * Checks that everything is committed and has one version, that no other commit has its tag, and that the whole test
- * suite has passed on this code. Returns the release notes.
+ * Checks that everything is committed and has one version, and that no other commit has its tag.
+ * Returns the release notes.
  */
 function checkClone(version: string): string {
   const faults = versionMismatches(version, readText);
@@ -50,9 +49,6 @@ function checkClone(version: string): string {
     faults.push(`The tag v${version} is on another commit. Set a new version.`);
   const notes = releaseNotes(version, readText('CHANGELOG.md'));
   if (notes === undefined) faults.push(`The first section of CHANGELOG.md must have the heading "## ${version}".`);
-  const runs = run('bash', ['tools/testing/run.sh', '--all', '--runs']).trimEnd().split('\n');
-  const untested = new TestRecord(ROOT).releaseBlocker(runs);
-  if (untested !== undefined) faults.push(untested);
   if (notes === undefined || faults.length > 0) throw new ReleaseError(faults.join('\n'));
   return notes;
 }

@@ -1,7 +1,7 @@
 # The client scripts source this file. Each script starts the cluster that it needs and prints a line "ok NAME" for
 # every successful check. At the first failure it stops with an exit code other than 0. TARGET=apache runs a script
 # against a real Apache HDFS, which shows whether the script or rfs is wrong.
-# Exit code 124, as in timeout(1), says that a time-out was the only problem. Only then may ../run.sh try again.
+# A script that fails keeps its directory, with the data and the logs of its cluster.
 # A script never skips a single check: without a program that it needs, it fails and names the program.
 # Do not use `grep -q` at the end of a pipe. It may end before the writer is done, and with pipefail the pipe then
 # fails.
@@ -17,8 +17,8 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/rfs-clients-XXXXXX")
 up_pid=
 # File systems below $work, which are unmounted after the cluster has stopped.
 disks=()
-TIMED_OUT=124
 NOT_POSSIBLE=77
+INTERRUPTED=130
 # A script that makes a daemon refuse to start or to go on, with exit code 1, sets this.
 daemons_may_exit=
 
@@ -38,7 +38,7 @@ start_store() {
   case $STORE in
     postgres)
       POSTGRES_DIRECTORY=$(mktemp -d "${TMPDIR:-/tmp}/rfs-postgres-XXXXXX")
-      RFS_STORE=$("$compat/postgres.sh" up "$POSTGRES_DIRECTORY")?table=test
+      RFS_STORE=$("$compat/postgres.sh" up "$POSTGRES_DIRECTORY")'?table=test'
       export POSTGRES_DIRECTORY ;;
     tikv)
       local program pd; program=$("$compat/tikv-standin/build.sh")
@@ -65,11 +65,11 @@ count_moves() {
   ok "$moves moves have taken $entries entries to the other nameservice; $(grep -c '^FAILED' "$MOVES") have failed"
 }
 
-ok() { rm -f "$work/timed-out"; echo "ok $*"; }
+ok() { echo "ok $*"; }
 
 wrong() { echo "WRONG $*" >&2; exit 1; }
 
-# not_possible REASON: ends a script that the machine forbids, whatever is installed. ../run.sh lists it as not tested.
+# not_possible REASON: ends a script that the machine forbids, whatever is installed. It is listed as not tested.
 not_possible() { echo "$*" >&2; exit $NOT_POSSIBLE; }
 
 # same A B NAME: checks that the texts A and B are equal
@@ -86,11 +86,10 @@ refused() {
 need() { local each; for each in "$@"; do command -v "$each" > /dev/null || wrong "$each is not installed"; done; }
 
 # wait_for COMMAND...: repeats the command until it succeeds; fails after two minutes, or WAIT_S seconds.
-# If the script then fails before its next successful check, that counts as a time-out.
 wait_for() {
   local end=$((SECONDS + ${WAIT_S:-120}))
   until "$@"; do
-    [ $SECONDS -lt $end ] || { echo "timed out: $*" | tee "$work/timed-out" >&2; return 1; }
+    [ $SECONDS -lt $end ] || { echo "timed out: $*" >&2; return 1; }
     sleep 0.1
   done
 }
@@ -107,6 +106,7 @@ start_cluster() {
     CONF=$CLUSTER/conf
   else
     local settings=(); local each; for each in "$@"; do settings+=(-D "$each"); done
+    # shellcheck disable=SC2086 # a list of options
     "$rfs" up --json --dir "$CLUSTER" --datanodes "$datanodes" ${UP_OPTIONS:-} ${FEDERATION:+--nameservices 2} "${settings[@]}" > "$work/up.json" 2> "$work/up.log" &
     up_pid=$!
     until [ -s "$work/up.json" ]; do
@@ -134,7 +134,8 @@ from_maven() {
 
 # with_dependencies GROUP:NAME:VERSION...: fetches jars and all that they need, and prints their class path
 with_dependencies() {
-  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/libraries/$(digest <<< "$*" | head -c 16) each group name version
+  local directory each group name version
+  directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/libraries/$(digest <<< "$*" | cut -c1-16)
   if [ ! -e "$directory/complete" ]; then
     mkdir -p "$directory"
     {
@@ -167,7 +168,8 @@ hadoop_client() {
 
 # from_npm NAME@VERSION...: installs packages without their scripts, and prints the directory that has their node_modules
 from_npm() {
-  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/npm/$(digest <<< "$*" | head -c 16)
+  local directory
+  directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/npm/$(digest <<< "$*" | cut -c1-16)
   if [ ! -e "$directory/complete" ]; then
     npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$directory" "$@" >&2 || return 1
     touch "$directory/complete"
@@ -246,7 +248,6 @@ crashes() {
 
 finish() {
   local code=$? crashed
-  [ $code = 0 ] || [ ! -e "$work/timed-out" ] || code=$TIMED_OUT
   crashed=$(crashes || true)
   [ -z "$crashed" ] || { echo "$crashed" >&2; code=1; }
   [ -z "${storage[*]}" ] || [ -z "$up_pid" ] || "$rfs" storage get / || code=1
@@ -257,18 +258,18 @@ finish() {
   stop_cluster || true
   [ ${#disks[@]} = 0 ] || umount --lazy "${disks[@]}" || true
   [ -z "${POSTGRES_DIRECTORY:-}" ] || "$compat/postgres.sh" down "$POSTGRES_DIRECTORY" || true
-  if [ -n "${KEEP:-}" ]; then echo "kept $work" >&2; else rm -rf "$work"; fi
+  case $code in 0 | "$NOT_POSSIBLE" | "$INTERRUPTED") ;; *) KEEP=1 ;; esac
+  if [ -n "${KEEP:-}" ]; then echo "logs: $work" >&2; else rm -rf "$work"; fi
   exit $code
 }
 trap finish EXIT
-trap 'exit 130' INT TERM
+trap 'exit $INTERRUPTED' INT
+trap 'exit 143' TERM
 [ -z "${STORE:-}" ] || start_store
 
-# run_tests NAME PART_OF_PATH...: runs these test files of the project, slow ones too. Their runner repeats time-outs.
+# run_tests NAME PART_OF_PATH...: runs these test files of the project, slow ones too.
 run_tests() {
-  node "$project/tools/testing/checks/dist/run-tests.js" --all "${@:2}" > "$work/tests" ||
-    { sed -n '/failing tests:/,$p' "$work/tests" >&2; wrong "$1: $(grep '^FAILED' "$work/tests")"; }
-  grep '^needed a second try' "$work/tests" || true
+  bash "$clients/test_files.sh" "${@:2}" | tee "$work/tests" || wrong "$1"
   ok "$1: $(tail -n 1 "$work/tests")"
 }
 
@@ -287,13 +288,14 @@ use_libhadoop() {
 maven() { mkdir -p "$HOME/.m2"; flock "$HOME/.m2/rfs.lock" mvn -q -B "$@" >&2 && echo >&2; }
 
 # Options for a Java process that lives for a short time, and those that Hadoop needs on Java 17.
-SMALL_JVM="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"
-SMALL_JVM+=" --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED"
+SMALL_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData
+  --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED)
 
 java_home() { echo "${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"; }
 
 # hadoop CLASS ARGUMENTS...: runs a Hadoop class with the cluster's configuration
-hadoop() { java -Xmx1g -XX:TieredStopAtLevel=1 ${JAVA_SETTINGS:-} -cp "$(jars)" "$@"; }
+# shellcheck disable=SC2086 # a list of options
+hadoop() { java -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${JAVA_SETTINGS:-} -cp "$(jars)" "$@"; }
 
 # fs ARGUMENTS...: runs Hadoop's filesystem shell
 fs() { hadoop org.apache.hadoop.fs.FsShell "$@"; }

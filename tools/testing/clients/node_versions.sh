@@ -3,8 +3,8 @@
 # native packages, threads), and a cluster. Without arguments these are 22 and the version of the image. `all` as first
 # argument runs all tests.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-parts=(common/base/dist/disk common/protocol/dist/rpc namenode/dist/store /http/ datanode/dist/transfer
-  webhdfs-api/dist/datanode command/meta features/remote-store)
+parts=(common/base/src/disk common/protocol/src/rpc namenode/src/store /http/ datanode/src/transfer
+  webhdfs-api/src/datanode command/meta features/remote-store)
 if [ "${1:-}" = all ]; then parts=(""); shift; fi
 [ $# -gt 0 ] || set -- 22 "$(sed -n 's/^FROM node:\([0-9]*\).*/\1/p' "$project/docker/Dockerfile" | head -n 1)"
 path=$PATH

@@ -23,7 +23,8 @@ if [ "$(cat "$cache/stamp" 2>/dev/null)" != "$stamp" ]; then
   # Tests write their settings for TLS beside their classes, so those must not be in a jar.
   (cd "$cache/res" && jar xf ../lib/hadoop-hdfs-3.4.1-tests.jar org)
   printf 'log4j.rootLogger=OFF\n' > "$cache/conf/log4j.properties"
-  javac -nowarn -Xlint:none -cp "$cache/lib/*" -d "$cache/out" $(find "$here/java" -name '*.java') 2> >(grep -v '^Note' >&2)
+  mapfile -t sources < <(find "$here/java" -name '*.java')
+  javac -nowarn -Xlint:none -cp "$cache/lib/*" -d "$cache/out" "${sources[@]}" 2> >(grep -v '^Note' >&2)
   echo "$stamp" > "$cache/stamp"
 fi
 # TestHDFSCLI is one test, so a single case that cannot pass would hide all others (docs/reference/compatibility.md).

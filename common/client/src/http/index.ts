@@ -3,7 +3,6 @@ export {
   activeHttpAddress,
   allHttpAddresses,
   everyHttpAddress,
-  httpAddresses,
   webAddresses,
 } from './addresses.js';
 export { HttpClient } from './client.js';

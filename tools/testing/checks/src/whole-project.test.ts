@@ -1,16 +1,14 @@
 // Needs the features: backup console controller metadata migration mirror ranger remote-store tiering
-// These checks hold only for a complete checkout: the core has exports and pages for the features.
+// These checks hold only for a complete checkout: the core has options and pages for the features.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { brokenLinks, readTexts, unlistedPages } from './pages/index.js';
 import { checkRules, project } from './project.fixture.js';
-import { retiredWordsIn, staleSeams, unreadOptions, unusedExports, unusedFiles } from './rules/index.js';
+import { retiredWordsIn, staleSeams, unreadOptions } from './rules/index.js';
 import { projectDirectory } from './source/index.js';
 
 checkRules({
   'every seam of the table is there': staleSeams,
-  'every source file is used': unusedFiles,
-  'every export is used': unusedExports,
   'every declared option is read': unreadOptions,
 });
 

@@ -16,7 +16,7 @@ use_hadoop() {
 
 # apache CONF CLASS ARGUMENTS...: replaces this shell by a class below org.apache.hadoop.hdfs
 apache() {
-  exec java -Xmx400m $SMALL_JVM "-Dlog4j.configuration=file:$work/log4j.properties" \
+  exec java -Xmx400m "${SMALL_JVM[@]}" "-Dlog4j.configuration=file:$work/log4j.properties" \
     ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} -cp "$1:${apache_jars:-$(CONF=$1 jars)}" "org.apache.hadoop.hdfs.$2" "${@:3}"
 }
 
@@ -54,6 +54,7 @@ listens() { (exec 3<> "/dev/tcp/127.0.0.1/$1"); }
 serves() { timeout 30 "$rfs" dfsadmin -report -live > "$work/report" && grep "Live datanodes ($1)" "$work/report" && ! grep 'Safe mode is ON' "$work/report"; }
 
 # checkpoint: lets Apache's namenode write a new image
+# shellcheck disable=SC2086 # a verb with its argument
 checkpoint() { local verb; for verb in '-safemode enter' -saveNamespace '-safemode leave'; do "$rfs" dfsadmin $verb > /dev/null; done; }
 
 # remove_state_of_rfs NAME_DIRECTORY: what the guide asks for before a cluster is migrated again

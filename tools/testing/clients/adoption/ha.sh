@@ -13,7 +13,7 @@ login alice
 once ours "$nn1" adopt --prepare > prepared 2>&1 || wrong "--prepare: $(cat prepared)"
 ok "the import is prepared from the journal nodes while Apache runs"
 "$rfs" fs -put data /user/alice/second
-start nn2 apache "$nn2" $NAMENODE
+start nn2 apache "$nn2" "$NAMENODE"
 wait_for while_running listens "$service2"
 stop KILL nn1
 refused "the switch waits for the standby to stop" "Apache's namenode nn2 .* is running" once ours "$nn1" namenode --adopt
@@ -24,7 +24,7 @@ login hdfs
 wait_for while_running serves 2
 same "$(all_files apache.token)" "$(cat data data | digest)" "Apache's datanodes serve rfs, and Apache's token reads all files"
 
-start standby apache "$nn2" $NAMENODE
+start standby apache "$nn2" "$NAMENODE"
 wait_for while_running listens "$service2"
 fenced() { activate nn2 || true; grep 'last promise 9223372036854775807' standby.log; }
 wait_for fenced > /dev/null 2>&1
@@ -38,7 +38,7 @@ start jn ours "$secure/conf" journalnode --id jn --name-dir "$work/jn" -D "dfs.n
   -D "dfs.namenode.https-address=localhost:$(free_port)"
 wait_for while_running voters 3
 stop KILL nn1
-refused "Apache's namenode says why it does not start" 'rfs has taken over this file system' once apache "$nn1" $NAMENODE
+refused "Apache's namenode says why it does not start" 'rfs has taken over this file system' once apache "$nn1" "$NAMENODE"
 grep 'taken' "$secure/name-nn2/current/VERSION" > /dev/null || wrong "the namenode that has joined has not fenced its directory"
 wait_for while_running serves 2
 login alice
@@ -58,7 +58,7 @@ with_token rfs.token "$rfs" fs -put data /user/alice/fourth
 "$rfs" dfsadmin -safemode enter > /dev/null
 stop TERM nn2 jn
 once ours "$nn2" namenode --export > exported 2>&1 || wrong "the export: $(cat exported)"
-start nn2 apache "$nn2" $NAMENODE
+start nn2 apache "$nn2" "$NAMENODE"
 wait_for while_running activate nn2
 wait_for while_running serves 2
 stop TERM dn2
@@ -69,5 +69,5 @@ done
 has_obeyed() { [ "$(in_trash "$secure/data1")" = 2 ]; }
 wait_for while_running has_obeyed
 ok "the datanode of rfs obeys Apache's namenode"
-once apache "$nn1" $NAMENODE -bootstrapStandby -force > bootstrap.log 2>&1 || wrong "-bootstrapStandby: $(tail bootstrap.log)"
+once apache "$nn1" "$NAMENODE" -bootstrapStandby -force > bootstrap.log 2>&1 || wrong "-bootstrapStandby: $(tail bootstrap.log)"
 refused "the other namenode of rfs does not start on its stale state" 'was rolled back to Apache HDFS' once ours "$nn1" namenode

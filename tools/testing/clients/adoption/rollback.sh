@@ -13,7 +13,7 @@ use_hadoop "$version"
 
 journals=(); for _ in $(seq 1 "${2:-3}"); do journals+=("$(free_port)"); done
 rpc1=$(free_port) rpc2=$(free_port) s3=$(free_port)
-common=(fs.defaultFS=hdfs://ha dfs.nameservices=ha dfs.ha.namenodes.ha=nn1,nn2 dfs.replication=1 dfs.heartbeat.interval=1
+common=(fs.defaultFS=hdfs://ha dfs.nameservices=ha 'dfs.ha.namenodes.ha=nn1,nn2' dfs.replication=1 dfs.heartbeat.interval=1
   "dfs.namenode.rpc-address.ha.nn1=127.0.0.1:$rpc1" "dfs.namenode.http-address.ha.nn1=127.0.0.1:$(free_port)"
   "dfs.namenode.rpc-address.ha.nn2=127.0.0.1:$rpc2" "dfs.namenode.http-address.ha.nn2=127.0.0.1:$(free_port)"
   "dfs.namenode.shared.edits.dir=qjournal://$(printf '127.0.0.1:%s\n' "${journals[@]}" | paste -sd';')/ha"
@@ -34,6 +34,7 @@ bootstrap_standby() { once apache "$nn2" $NAMENODE -bootstrapStandby -force > bo
 contents() {
   local path
   "$rfs" fs -ls -R /data /data/.snapshot/before | tee listing
+  # shellcheck disable=SC2013 # these paths have no spaces
   for path in $(awk '/^-/ { print $8 }' listing); do echo "$path $("$rfs" fs -cat "$path" | digest)"; done
 }
 

@@ -35,7 +35,7 @@ compare() {
 
 # on_apache SEED: if a fault of its snapshots ends the workload, Apache has changed more than it has logged. It is then restarted.
 on_apache() {
-  workload "$1" "$steps" >> steps 2> exception && return
+  workload "$1" "$steps" >> ./steps 2> exception && return
   grep -q 'hdfs.server.namenode' exception || wrong "the workload on Apache: $(head -n 5 exception)"
   echo "Apache has failed by itself: $(grep -m 1 -o 'hdfs.server.namenode.*' exception)"
   stop KILL nn
@@ -65,12 +65,12 @@ for seed in $(seq "$first" $((first + rounds - 1))); do
   same "$(cat name/current/{fsimage,edits}_* | digest)" "$sums" "seed $seed: rfs shows the same $(wc -l < after) facts, and has changed no file of Apache"
 
   [ $((seed % 3)) != 0 ] || workload thaw
-  workload $((seed + 2000)) "$steps" >> steps || wrong "the workload on rfs: $(tail -n 3 steps)"
+  workload $((seed + 2000)) "$steps" >> ./steps || wrong "the workload on rfs: $(tail -n 3 steps)"
   facts > before
   "$rfs" dfsadmin -safemode enter > /dev/null
   stop TERM nn
   "$rfs" namenode --export > exported 2>&1 || wrong "the export: $(cat exported)"
-  once apache "$CONF" server.namenode.FsImageValidation "$(ls name/current/fsimage_*[0-9] | grep -v md5 | tail -n 1)" > validation 2>&1 ||
+  once apache "$CONF" server.namenode.FsImageValidation "$(printf '%s\n' name/current/fsimage_*[0-9] | grep -v md5 | tail -n 1)" > validation 2>&1 ||
     wrong "FsImageValidation: $(tail validation)"
   start_apache
   facts > after

@@ -26,6 +26,7 @@ for path in files/{plain/image,plain/edits,kept/edits}; do echo -n 0123456789 > 
 "$rfs" fs -createSnapshot /kept s > /dev/null
 stop TERM dn
 "$rfs" fs -truncate 4 /plain/image > /dev/null
+# shellcheck disable=SC2086 # a verb with its argument
 for verb in '-safemode enter' -saveNamespace '-safemode leave'; do "$rfs" dfsadmin $verb > /dev/null; done
 "$rfs" fs -truncate 4 /{plain,kept}/edits > /dev/null
 stop KILL nn

@@ -5,7 +5,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 UP_OPTIONS="--namenodes 3 --archive --no-flight"
 start_cluster 5 dfs.blocksize=1048576 dfs.heartbeat.interval=1 dfs.namenode.redundancy.interval.seconds=1
 cd "$work"
-RS=RS-3-2-1024k
+RS='RS-3-2-1024k'
 
 mkdir local
 for bytes in 0 1 1048576 3145729 5000000 7000000 9000001 12000000; do head -c $bytes /dev/urandom > "local/f$bytes"; done

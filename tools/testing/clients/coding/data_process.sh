@@ -5,7 +5,7 @@ need pgrep
 UP_OPTIONS="--namenodes 3 --no-flight"
 start_cluster 3 dfs.blocksize=2097152 rfs.tiering.interval=1s rfs.tiering.bandwidth=4000000
 cd "$work"
-XOR=XOR-2-1-1024k
+XOR='XOR-2-1-1024k'
 
 leader() { python3 -c "import json, sys
 print(*[n['pid'] for n in json.load(open(sys.argv[1]))['namenodes'] if n['state'] == 'active'])" "$CLUSTER/cluster.json"; }

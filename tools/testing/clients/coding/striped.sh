@@ -54,7 +54,7 @@ for each in 0 1 2 3 4 5; do start_datanode $each; done
 random_bytes 14 > all
 mkdir files
 for edge in 1 $CELL $((2 * CELL)) $((3 * CELL)) $((6 * CELL)); do
-  for length in $((edge - 1)) $edge $((edge + 1)); do head -c $length all > "files/$length"; done
+  for length in $((edge - 1)) $edge $((edge + 1)); do head -c "$length" all > "files/$length"; done
 done
 wait_for shows NumLiveDataNodes=6
 
@@ -130,4 +130,5 @@ ok "datanodes of ${kinds[0]} and of ${kinds[1]} have reconstructed units"
 checks=("debug verifyEC -file /ec/interrupted" "debug verifyEC -file /ec/stopped")
 for file in files/[1-9]*; do for by in hadoop rfs native; do checks+=("debug verifyEC -file /ec/$by/${file#files/}"); done; done
 same "$(hdfs "${checks[@]}" | grep -c 'All EC block group status: OK')" ${#checks[@]} "hdfs debug verifyEC agrees with every file"
+# shellcheck disable=SC2086 # a command line
 same "$("$rfs" ${checks[0]})" "$(hdfs "${checks[0]}")" "rfs debug verifyEC prints the same"

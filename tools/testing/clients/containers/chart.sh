@@ -8,6 +8,7 @@ helm lint --strict "$chart" > "$work/lint" || { cat "$work/lint" >&2; wrong "hel
 python3 -m venv "$work/venv"
 "$work/venv/bin/pip" install --quiet kubernetes-validate
 for options in "" "--set outside.enabled=true,shortCircuit.hostPath=/var/lib/rfs,rackLabel=,cache.size=2g,ranger.policiesConfigMap=policies,namenode.replicas=5" "--set secure.enabled=true,s3.replicas=2,ingress.consoleHost=console.example.com,ingress.s3Host=s3.example.com,mirror.source=hdfs://main/data,mirror.target=/data,store.existingSecret=store,ranger.url=https://ranger:6182,ranger.service=lake,ranger.existingSecret=ranger,furtherNameservices={ns2,ns3}"; do
+  # shellcheck disable=SC2086 # a list of options
   helm template test "$chart" --namespace data $options > "$work/manifests.yaml"
   for version in 1.27 1.33; do
     "$work/venv/bin/kubernetes-validate" --strict --quiet -k $version "$work/manifests.yaml" || wrong "the manifests with \"$options\""

@@ -118,7 +118,7 @@ members() { find "$(sed -n 's/^pids //p' "$dir/cgroups")/$1" -name cgroup.procs 
 
 end_cgroup() {
   local round controller path
-  for round in $(seq 100); do
+  for _ in $(seq 100); do
     [ -n "$(members "$1")" ] || break
     members "$1" | xargs -r kill -KILL 2> /dev/null || true
     sleep 0.2

@@ -99,7 +99,9 @@ node "$project/tools/rfs/dist/main.js" fs "${all[@]}" -put - /cut-rfs < "$work/r
 java -Xmx256m -XX:TieredStopAtLevel=1 -cp "$(jars)" org.apache.hadoop.fs.FsShell "${all[@]}" -put - /cut-hadoop < "$work/hadoop.pipe" & two=$!
 writers="$one $two $feeders"
 writing 2 rfs1 rfs2 apache1 apache2
-kill -9 $writers; wait $writers 2>/dev/null || true; writers=
+# shellcheck disable=SC2086 # a list of process ids
+{ kill -9 $writers; wait $writers 2>/dev/null || true; }
+writers=
 for name in rfs hadoop; do
   hadoop org.apache.hadoop.hdfs.tools.DebugAdmin recoverLease -path "/cut-$name._COPYING_" -retries 20 > "$work/recover.out" 2>&1 || { cat "$work/recover.out" >&2; wrong "recoverLease"; }
   "$rfs" fs -cat "/cut-$name._COPYING_" > "$work/cut"

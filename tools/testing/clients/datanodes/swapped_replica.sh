@@ -9,7 +9,8 @@ UP_OPTIONS=--no-restart
 # many replicas.
 start_cluster 4 dfs.replication=3 dfs.heartbeat.interval=1 dfs.namenode.heartbeat.recheck-interval=300000 \
   dfs.namenode.redundancy.interval.seconds=1s dfs.blockreport.initialDelay=0 dfs.datanode.scan.period.hours=5s
-pids=("" $(describe "' '.join(str(n['pid']) for n in d['datanodes'])"))
+read -ra pids <<< "$(describe "*(n['pid'] for n in d['datanodes'])")"
+pids=("" "${pids[@]}")
 started=()
 cleanup() { local pid; for pid in "${started[@]}"; do kill -9 "$pid" 2>/dev/null || true; done; }
 
@@ -37,7 +38,7 @@ end_holder() {
   wait_for gone || wrong "a datanode does not end"
 }
 start_holder() {
-  "$rfs" datanode --conf "$CLUSTER/datanode$holder/conf" > "$work/datanode$holder.log" 2>&1 & pids[$holder]=$!; started+=($!)
+  "$rfs" datanode --conf "$CLUSTER/datanode$holder/conf" > "$work/datanode$holder.log" 2>&1 & pids[holder]=$!; started+=($!)
 }
 # swap: gives that replica the content and the checksums of /b's block
 swap() {

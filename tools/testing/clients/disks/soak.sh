@@ -6,5 +6,4 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need gcc
 gcc -shared -fPIC -O1 -o "$work/faulty_disk.so" "$here/faulty_disk.c" -ldl
-node "$project/tools/testing/dist/soak/main.js" "${1:-1}" "$work/faulty_disk.so" "$work" "${2:-1}" ||
-  { KEEP=1; exit 1; }
+node "$project/tools/testing/dist/soak/main.js" "${1:-1}" "$work/faulty_disk.so" "$work" "${2:-1}"

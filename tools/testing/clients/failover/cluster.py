@@ -16,17 +16,11 @@ def wrong(what):
     sys.exit(f"WRONG {what}")
 
 
-def timed_out(what):
-    """Ends the script with the exit code of a time-out (see lib.sh)."""
-    print(f"WRONG {what}", file=sys.stderr)
-    sys.exit(124)
-
-
 def until(what, condition, timeout_s=120):
     deadline = time.time() + timeout_s
     while not (found := condition()):
         if time.time() > deadline:
-            timed_out(f"still not after {timeout_s} s: {what}")
+            wrong(f"still not after {timeout_s} s: {what}")
         time.sleep(0.1)
     return found
 

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from hdfs_native import Client
 
-from cluster import ok, timed_out, wrong
+from cluster import ok, wrong
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 # These two libraries report a broken connection to their caller, whatever the servers do. With a nameservice, they may
@@ -68,8 +68,8 @@ class Load:
         while waiting:
             waiting = [name for name in waiting if not any(a[2] >= since_ms for a in self.acknowledged(name)[-50:])]
             if time.time() > deadline:
-                timed_out(f"no write of {waiting} is acknowledged {timeout_s} s after it was to go on: "
-                          f"{[self.errors(name)[-1:] for name in waiting]}")
+                wrong(f"no write of {waiting} is acknowledged {timeout_s} s after it was to go on: "
+                      f"{[self.errors(name)[-1:] for name in waiting]}")
             time.sleep(0.1)
 
     def stop(self):
@@ -79,7 +79,7 @@ class Load:
                 if child.wait(90) != 0:
                     wrong(f"{name} ended with {child.returncode}")
             except subprocess.TimeoutExpired:
-                timed_out(f"{name} does not end")
+                wrong(f"{name} does not end")
 
     def kill(self):
         for child in self.children:
@@ -97,7 +97,7 @@ class Load:
             text = (f"{name}: first acknowledged write after {what}: p50 {pauses[(len(pauses) - 1) // 2]} ms, "
                     f"max {pauses[-1]} ms over {len(pauses)}; longest write {longest} ms; {len(written)} files")
             if limit_ms and (pauses[(len(pauses) - 1) // 2] > limit_ms or pauses[-1] > 2 * limit_ms):
-                timed_out(f"{text}: over {limit_ms} ms, or twice that once")
+                wrong(f"{text}: over {limit_ms} ms, or twice that once")
             ok(text)
 
     def no_errors(self, allowed):

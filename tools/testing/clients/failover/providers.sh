@@ -11,7 +11,7 @@ start_cluster 1 rfs.raft.election-timeout=5000
 read -ra standby <<< "$(describe "next(f\"{n['pid']} {n['id']} {n['rpc']} {n['http']}\" for n in d['namenodes'] if n['state'] != 'active')")"
 leader=$(describe "next(n['rpc'] for n in d['namenodes'] if n['state'] == 'active')")
 cleanup() { kill -CONT "${standby[0]}"; }
-java -Xmx400m $SMALL_JVM -cp "$CONF:$client" \
+java -Xmx400m "${SMALL_JVM[@]}" -cp "$CONF:$client" \
   "$here/Providers.java" "${standby[@]:0:3}" "$leader" 2> "$work/java.log" | sed "s/^ok /ok Hadoop $version: /" ||
   wrong "Hadoop $version: $(tail -n 30 "$work/java.log")"
 curl -s "http://${standby[3]}/fsck?ugi=$(id -un)&path=/" | grep 'is HEALTHY' > /dev/null || wrong "fsck at a standby"

@@ -11,8 +11,8 @@ from cluster import ok, until, wrong
 from marker import Marker, Reader
 from upgrade import upgrade  # run.py finds all scenarios in this module.
 
-# The limit for the median. A single pause may take twice as long, because the machine may be busy. 0: no check.
-LIMIT_MS = int(os.environ.get("FAILOVER_LIMIT_MS", "2000"))
+# The limit for the median. A single pause may take twice as long. It detects a stuck failover; bench/ measures the latency.
+LIMIT_MS = int(os.environ.get("FAILOVER_LIMIT_MS", "20000"))
 
 
 def kill(cluster, load, single, count):

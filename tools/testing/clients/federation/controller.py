@@ -12,7 +12,7 @@ import urllib.request
 from pathlib import Path
 
 from cluster import Daemon
-from prometheus import Prometheus, fail, timed_out
+from prometheus import Prometheus, fail
 
 project, work, described, rfs = Path(sys.argv[2]), Path(sys.argv[3]), json.loads(sys.argv[4]), sys.argv[5]
 nodes = {each["id"]: Daemon(each) for each in described["namenodes"] + described["spares"]}
@@ -48,7 +48,7 @@ def until(what, condition):
     end = time.monotonic() + 120
     while not condition():
         if time.monotonic() > end:
-            timed_out(f"{what}: {status()}")
+            fail(f"{what}: {status()}")
         time.sleep(0.3)
     print(f"ok {what}", flush=True)
 

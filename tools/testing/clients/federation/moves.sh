@@ -20,7 +20,7 @@ third_command=(env -u HADOOP_CONF_DIR -u RFS_STORE "$rfs" namenode -D "dfs.namen
 secret=(-D "rfs.cluster.secret-file=$CLUSTER/cluster-secret")
 start_third() { "${third_command[@]}" "${secret[@]}" -D dfs.nameservice.id=ns3 2> "$work/ns3.log" & third_pid=$!; }
 kill_third() { kill -9 "$third_pid"; wait "$third_pid" 2> /dev/null || true; third_pid=; }
-cleanup() { kill -9 ${third_pid:-} ${moving:-} 2> /dev/null; }
+cleanup() { kill -9 ${third_pid:+"$third_pid"} ${moving:+"$moving"} 2> /dev/null; }
 if [ -n "$whole" ]; then
   refused "a new group needs a name" "Set dfs.nameservice.id" "${third_command[@]}" "${secret[@]}"
   refused "and the secret" "secret of its root group" "${third_command[@]}" -D dfs.nameservice.id=ns3
@@ -44,6 +44,7 @@ same "$(status "d['moves'][-1]['state']") $(owners /data)" "cancelled ns2:100" "
 moving=$!
 wait_for grep -qs 'is waiting' "$work/waited"
 leaders=$(status "[n['leader'] for n in d['nameservices'][:2]]")
+# shellcheck disable=SC2046 # a list of process ids
 kill -9 $(describe "*(n['pid'] for n in d['namenodes'] if n['id'] in $leaders)")
 start_third
 wait $moving || wrong "the move: $(cat "$work/waited")"

@@ -36,7 +36,7 @@ answers() {
     for table in files directories blocks; do get "$user" "/api/v1/export?path=/t&format=csv&table=$table"; done
     get "$user" '/api/v1/export?path=/t/deep&format=jsonl&columns=name,length'
     get "$user" '/api/v1/space?path=/t&top=2&depth=2&by=bytes'
-    get "$user" '/api/v1/quotas?path=/t' | tr '{]' '\n\n' | tr -d ',}' | sort
+    get "$user" '/api/v1/quotas?path=/t' | tr '{]' '\n' | tr -d ',}' | sort
     get "$user" '/api/v1/rights?path=/t/deep/mount/inner/big'
     get "$user" /api/v1/query -H 'X-XSRF-HEADER: 1' --json '{"sql": "select count(*), sum(length) from files", "path": "/t"}'
   done

@@ -7,5 +7,6 @@ UP_OPTIONS="--short-circuit -D dfs.datanode.max.locked.memory=1m -D dfs.heartbea
 start_cluster 1
 hadoop "$here/caching.java" 2> "$work/log" || { tail -n 30 "$work/log" >&2; wrong "caching"; }
 for list in "-listPools -stats" "-listDirectives -stats"; do
+  # shellcheck disable=SC2086 # a command line
   diff <(hadoop org.apache.hadoop.hdfs.tools.CacheAdmin $list 2> /dev/null) <("$rfs" cacheadmin $list) || wrong "rfs cacheadmin $list"
 done

@@ -9,6 +9,7 @@ cleanup() { "$compat/apache.sh" down "$apache"; }
 beside=$("$compat/apache.sh" up "$apache" 1 dfs.replication=1)
 beside=$(sed 's/.*hdfs=\(hdfs:[^ ]*\).*/\1/' <<< "$beside")
 start_cluster 3 dfs.replication=2
+source "$here/shared_shell_lib.sh"
 classpath=$(jars):$jar
 
 distcp() {

@@ -3,6 +3,7 @@
 # names, and prints its report.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 start_cluster 3 dfs.blocksize=67108864
+source "$here/shared_shell_lib.sh"
 
 random_bytes 1024 > "$work/big"
 want=$(digest < "$work/big")

@@ -7,6 +7,7 @@ UP_OPTIONS="--short-circuit ${1:+--secure}"
 start_cluster 1
 if [ -n "${1:-}" ]; then
   for words in "fs -chown alice /" "token create alice --out $work/token"; do
+    # shellcheck disable=SC2086 # a command line
     RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']") "$rfs" $words > /dev/null
   done
   export HADOOP_TOKEN_FILE_LOCATION=$work/token

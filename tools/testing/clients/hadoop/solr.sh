@@ -9,7 +9,7 @@ start_cluster 3 rfs.raft.election-timeout=2000
 standby_first
 cp -r "$here/solr" "$work"
 solr() {
-  java -Xmx500m $SMALL_JVM '-Dsolr.allowPaths=*' "-Dsolr.hdfs.home=$HDFS/solr" "-Dsolr.hdfs.confdir=$CONF" -cp "$jars" \
+  java -Xmx500m "${SMALL_JVM[@]}" '-Dsolr.allowPaths=*' "-Dsolr.hdfs.home=$HDFS/solr" "-Dsolr.hdfs.confdir=$CONF" -cp "$jars" \
     "$here/solr/Index.java" "$work/solr" "$1" 2> "$work/solr.log" || wrong "Solr, $1: $(tail -n 20 "$work/solr.log")"
 }
 solr write

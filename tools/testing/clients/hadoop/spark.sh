@@ -18,6 +18,8 @@ if [ "$scheme" = zone ]; then
   { "$rfs" key create spark; "$rfs" fs -mkdir /spark; "$rfs" fs -chown ann /spark; "$rfs" crypto -createZone -keyName spark -path /spark; } > /dev/null
   export HADOOP_USER_NAME=ann
 elif [ "$scheme" = striped ]; then
+  # Two threads can hit a race in the erasure encoder of Hadoop's client (HADOOP-19900).
+  export JOB_MASTER='local[1]'
   UP_OPTIONS=--no-restart start_cluster 6 dfs.namenode.ec.system.default.policy=RS-3-2-1024k
   hadoop org.apache.hadoop.hdfs.tools.ECAdmin -setPolicy -path / > /dev/null
 else start_cluster 3
@@ -29,6 +31,7 @@ case $scheme in
     root=$HDFS
     [ "$scheme" = secure ] || root=swebhdfs://${WEB#https://}
     for words in "fs -chown alice /" "token create alice --out $work/token"; do
+      # shellcheck disable=SC2086 # a command line
       RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']") "$rfs" $words > /dev/null
     done
     export HADOOP_TOKEN_FILE_LOCATION=$work/token
@@ -47,7 +50,7 @@ if [ "$scheme" = striped ]; then
   killer=$!
   cleanup() { kill "$killer" 2>/dev/null; }
 fi
-"$python" "$here/spark_job.py" "$root" "$version" 2> spark.log > >(tee said) || { grep -E "Error|Exception|Caused" "$work/spark.log" | head -20 >&2; tail -20 "$work/spark.log" >&2; wrong "Spark $version"; }
+SPARK_SUBMIT_OPTS=${SMALL_JVM[*]} "$python" "$here/spark_job.py" "$root" "$version" 2> spark.log > >(tee said) || { grep -E "Error|Exception|Caused" "$work/spark.log" | head -20 >&2; tail -20 "$work/spark.log" >&2; wrong "Spark $version"; }
 [ "$scheme" != failover ] || stop_killer "Spark $version"
 if [ "$scheme" = local ]; then
   total() { for http in $(describe "' '.join(n['http'] for n in d['datanodes'])"); do curl -s "$http/metrics"; done | awk -v name="$1" '$1 == name { sum += $2 } END { print sum }'; }

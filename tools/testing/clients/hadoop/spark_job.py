@@ -5,7 +5,7 @@ from pyspark.sql import SparkSession, functions as F
 
 root, version = sys.argv[1], sys.argv[2]
 scheme = root.split(":")[0]
-spark = (SparkSession.builder.master("local[2]").appName("rfs")
+spark = (SparkSession.builder.master(os.environ.get("JOB_MASTER", "local[2]")).appName("rfs")
          .config("spark.hadoop.fs.defaultFS", root)
          .config("spark.sql.shuffle.partitions", "4")
          .config("spark.ui.enabled", "false")

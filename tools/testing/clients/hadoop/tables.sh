@@ -14,7 +14,7 @@ start_cluster 3 rfs.raft.election-timeout=2000 fs.trash.interval=60
 cd "$work"
 PAUSE_S=10 start_killer "$work/said"
 HADOOP_USER_NAME=ann SPARK_LOCAL_IP=127.0.0.1 \
-  PYSPARK_SUBMIT_ARGS="--driver-memory 1500m --driver-class-path '$formats' --driver-java-options '$SMALL_JVM' pyspark-shell" \
+  PYSPARK_SUBMIT_ARGS="--driver-memory 1500m --driver-class-path '$formats' --driver-java-options '${SMALL_JVM[*]}' pyspark-shell" \
   "$python" "$here/tables_job.py" "$HDFS/user/ann" "$@" 2> spark.log | tee said ||
   { grep -E "WRONG|Error|Exception|Caused" spark.log | tail -n 20 >&2; wrong "the tables of $*"; }
 stop_killer "$*"

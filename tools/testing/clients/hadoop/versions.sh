@@ -12,6 +12,6 @@ fi
 for version in "$@"; do
   roots=("$HDFS")
   [[ $version != [0-9]* ]] || roots+=("webhdfs://${WEB#http://}")
-  java -Xmx300m $SMALL_JVM -cp "$CONF:$(hadoop_client "$version")" "$here/versions/Calls.java" "$version" "${roots[@]}" 2> "$work/java.log" ||
+  java -Xmx300m "${SMALL_JVM[@]}" -cp "$CONF:$(hadoop_client "$version")" "$here/versions/Calls.java" "$version" "${roots[@]}" 2> "$work/java.log" ||
     wrong "Hadoop $version: $(tail -n 30 "$work/java.log")"
 done

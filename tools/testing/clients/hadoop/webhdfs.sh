@@ -3,6 +3,7 @@
 # names, refusals, and addresses instead of redirects.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 start_cluster 3 dfs.blocksize=67108864
+source "$here/shared_shell_lib.sh"
 user=$(id -un)
 
 # url PATH OPERATION [PARAMETERS]: the URL; PATH must already be percent-encoded
@@ -26,6 +27,7 @@ same "$(status -L -T "$work/big" "$(url /big CREATE)")" 201 "curl: put of 300 MB
 same "$(value "$(curl -s "$(url /big GETFILESTATUS)")" "d['FileStatus']['length'], d['FileStatus']['blockSize']")" \
   "314572800 67108864" "curl: status of it, in blocks of 64 MB"
 same "$(curl -s -L "$(url /big OPEN)" | digest)" "$want" "curl: get of 300 MB has the same digest"
+# shellcheck disable=SC2002 # curl must not know the length
 same "$(cat "$work/big" | curl -s -L -o /dev/null -w '%{http_code}' -T - -H 'Transfer-Encoding: chunked' \
   "$(curl -s "$(url /chunked CREATE noredirect=true)" -X PUT | python3 -c 'import json,sys; print(json.load(sys.stdin)["Location"])')")" \
   201 "curl: chunked put of 300 MB to the address that noredirect=true gives"

@@ -5,6 +5,7 @@ VANISHING=(vanished_leader vanished_follower)
 LOSSES=(loss small_mtu)
 
 # followers_of LEADER: the hosts of the other members, with commas
+# shellcheck disable=SC2046 # a list of hosts
 followers_of() { commas $(printf '%s\n' "${namenodes[@]}" "${journalnodes[@]}" | grep -vx "$1"); }
 a_follower_of() { followers_of "$1" | cut -d, -f1; }
 

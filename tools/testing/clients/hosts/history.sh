@@ -18,7 +18,7 @@ start_clients() {
   javac -cp "$class_path" -d "$work" "$here/History.java"
   client fs -mkdir -p /history/files /history/registers/{a,b,newest}/initial
   touch "${histories[@]}"
-  hosts start client hadoop java -Xmx400m $SMALL_JVM ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} -cp "$class_path" \
+  hosts start client hadoop java -Xmx400m "${SMALL_JVM[@]}" ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} -cp "$class_path" \
     History "$seed" "${histories[0]}" "$work/stop"
   hosts start client typescript node "$here/history.mjs" "$seed" "${histories[1]}" "$work/stop" "${namenodes[@]}"
 }
@@ -88,7 +88,7 @@ start_clients
 await_swaps
 for fault in "${faults[@]}"; do play "$fault"; done
 stop_clients
-node "$project/tools/testing/dist/histories/main.js" "${histories[@]}" || wrong "$0 $seed $variant ${faults[*]}; KEEP=1 keeps the histories"
+node "$project/tools/testing/dist/histories/main.js" "${histories[@]}" || wrong "$0 $seed $variant ${faults[*]}"
 [ "$variant" != mirror ] || check_mirror
 [ "$variant" != federation ] || logged client moves '^Moved ' || wrong "no move has succeeded: $(cat "$HOSTS_DIR/client/moves.log")"
 no_daemon_has_failed

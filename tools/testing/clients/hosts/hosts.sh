@@ -57,6 +57,7 @@ up() {
     ip netns add "$prefix-$name"
     ip_of switch link add name "$name" master switch up type veth peer name eth0 address "$(macs_of "$name")" netns "$prefix-$name"
     for address in $(addresses_of "$name"); do
+      # shellcheck disable=SC2046 # an optional flag
       ip_of "$name" address add "$address" dev eth0 $([[ $address != *:* ]] || echo nodad)
     done
     ip_of "$name" link set eth0 up
@@ -71,6 +72,7 @@ down() {
   local space
   for space in $(ip netns list | grep -o "^$prefix-[^ ]*"); do
     # A process may start another one, or end, between the two commands.
+    # shellcheck disable=SC2046 # a list of process ids
     while [ -n "$(ip netns pids "$space")" ]; do kill -KILL $(ip netns pids "$space") 2> /dev/null || true; done
     ip netns delete "$space"
   done

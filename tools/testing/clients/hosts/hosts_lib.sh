@@ -37,6 +37,7 @@ configure() {
   [ ${#journalnodes[@]} = 0 ] || set -- "rfs.raft.peers=$(commas "${members[@]/%/:8020}")" "$@"
   (umask 077; openssl rand -hex 32 > "$HOSTS_DIR/cluster-secret")
   hadoop_xml fs.defaultFS=hdfs://cluster "$@" > "$HOSTS_DIR/conf/core-site.xml"
+  # shellcheck disable=SC2046 # a list of settings
   hadoop_xml $(nameservice_settings cluster 8020 9870) "rfs.cluster.secret-file=$HOSTS_DIR/cluster-secret" \
     'dfs.namenode.name.dir=${env.HOST_DIR}/name' 'dfs.datanode.data.dir=${env.HOST_DIR}/blocks' rfs.namenode.format.wait=0 \
     "$@" > "$HOSTS_DIR/conf/hdfs-site.xml"
@@ -79,6 +80,7 @@ start_daemons() {
 start_gateway() {
   hosts start "$1" s3 "$rfs" s3 -D rfs.s3.workers=1
   client fs -mkdir -p /bucket
+  # shellcheck disable=SC2046 # a list of variables
   export $(client s3 key create | grep -o 'AWS_[A-Z_]*=.*') AWS_REGION=us-east-1
   await_log "$1" s3 'is listening'
 }

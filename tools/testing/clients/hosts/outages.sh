@@ -78,7 +78,7 @@ round_trips() {
 
 # hadoop_round_trip NAME SCHEME [JAVA_OPTION]
 hadoop_round_trip() {
-  hosts on client java $SMALL_JVM "${@:3}" -cp "$(CONF=$HOSTS_DIR/conf jars)" org.apache.hadoop.fs.FsShell -cp "$2://cluster"/{file,copy}
+  hosts on client java "${SMALL_JVM[@]}" "${@:3}" -cp "$(CONF=$HOSTS_DIR/conf jars)" org.apache.hadoop.fs.FsShell -cp "$2://cluster"/{file,copy}
   same "$(client fs -cat /copy)" text "$1: Hadoop's client reads and writes with $2://"
 }
 
@@ -141,7 +141,8 @@ slow_follower() {
   client haadmin -transfer nn2 > /dev/null
   hosts delay 300 node1
   began=$SECONDS
-  hosts on client java $SMALL_JVM -cp "$(CONF=$HOSTS_DIR/conf jars)" org.apache.hadoop.fs.FsShell \
+  # shellcheck disable=SC2046 # a list of paths
+  hosts on client java "${SMALL_JVM[@]}" -cp "$(CONF=$HOSTS_DIR/conf jars)" org.apache.hadoop.fs.FsShell \
     -D dfs.client.failover.random.order=false -stat $(yes / | head -n $calls) > "$work/stat"
   same "$(wc -l < "$work/stat")" $calls "Hadoop's client has made $calls calls without an error, in $((SECONDS - began)) s"
   hosts on node1 curl -s --noproxy '*' http://node1:9870/metrics > "$work/metrics"

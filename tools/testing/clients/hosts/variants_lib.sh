@@ -9,6 +9,7 @@ start_variant() {
 # start_all [NAME=VALUE...]: creates the hosts of all roles and those in `more_hosts`, and starts the daemons
 more_hosts=()
 start_all() {
+  # shellcheck disable=SC2046 # a list of hosts
   hosts up $(printf '%s\n' "${namenodes[@]}" "${journalnodes[@]}" "${datanodes[@]}" | sort -u) client "${more_hosts[@]}"
   configure "$@"
   start_daemons
@@ -40,6 +41,7 @@ variant_federation() {
   local conf=$HOSTS_DIR/conf-ns2
   start_all "$@"
   mkdir "$conf"
+  # shellcheck disable=SC2046 # a list of settings
   hadoop_xml fs.defaultFS=hdfs://ns2 $(nameservice_settings ns2 8030 9880) dfs.nameservice.id=ns2 rfs.namenode.format.wait=0 \
     "rfs.cluster.secret-file=$HOSTS_DIR/cluster-secret" 'dfs.namenode.name.dir=${env.HOST_DIR}/name-ns2' \
     "rfs.federation.root=$(commas "${namenodes[@]/%/:8020}")" "$@" > "$conf/hdfs-site.xml"

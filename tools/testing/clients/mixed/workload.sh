@@ -15,7 +15,7 @@ source "$here/../security/kms_lib.sh"
 source "$here/../s3/s3_lib.sh"
 if has 1; then source "$here/../mount/mount_lib.sh"; fi
 need curl java
-me=$(id -un) placement=default mounted= web_login=user.name=$(id -un) as_user=()
+me=$(id -un) placement=default mounted='' web_login=user.name=$(id -un) as_user=()
 UP_OPTIONS="--namenodes 3 --archive --kms"
 if has 2; then UP_OPTIONS+=" --secure"; fi
 if has 4; then UP_OPTIONS+=" --nameservices 2"; fi
@@ -75,8 +75,9 @@ if has 1; then start_mount mounted /mixed; mounted=$work/mounted; fi
 if has 4; then "${keep_moving[@]}" 1000 & mover_pid=$!; fi
 
 UP_PID=$up_pid node "$project/tools/testing/dist/mixed/main.js" "$seed" "$rounds" "$CLUSTER" "$web_login" "$mounted" \
-  env "${as_user[@]}" java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(jars)" "$here/Files.java" > steps 2> errors ||
-  { KEEP=1; tail -n 5 errors >&2; tail -n 20 steps >&2; wrong "seed $seed; all steps are in $work/steps"; }
+  env "${as_user[@]}" java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(jars)" "$here/Files.java" 2> errors |
+  tee steps | sed -un '/ round ended /p' ||
+  { tail -n 5 errors >&2; tail -n 20 steps >&2; wrong "seed $seed; all steps are in $work/steps"; }
 tail -n 1 steps
 ok "seed $seed: all bytes, checksums, parity and quotas were right, and all space was freed"
 same "$(grep -rhE 'AssertionError|"level":"fatal"' "$CLUSTER/logs" | head -n 3)" "" "no daemon has logged a bug"

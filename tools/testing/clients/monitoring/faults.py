@@ -7,7 +7,7 @@ import threading
 import time
 from contextlib import suppress
 
-from prometheus import timed_out
+from prometheus import fail
 
 SECONDS = 60
 # Without their waiting times, these also fire for a moment when the machine is busy with other programs.
@@ -24,7 +24,7 @@ class Faults:
         end = time.monotonic() + SECONDS
         while not set(alerts) <= (now := self.prometheus.firing()):
             if time.monotonic() > end:
-                timed_out(f"{what}: {sorted(set(alerts) - now)} did not fire, only {sorted(now)}")
+                fail(f"{what}: {sorted(set(alerts) - now)} did not fire, only {sorted(now)}")
             meanwhile()
         self.fired.update(alerts)
         print(f"ok {what}: {', '.join(alerts)}", flush=True)
@@ -33,7 +33,7 @@ class Faults:
         end = time.monotonic() + SECONDS
         while not is_there():
             if time.monotonic() > end:
-                timed_out(f"{what}: waited for {SECONDS} s")
+                fail(f"{what}: waited for {SECONDS} s")
             time.sleep(0.2)
 
     def cause(self):

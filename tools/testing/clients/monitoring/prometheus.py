@@ -16,12 +16,6 @@ def fail(text):
     sys.exit(1)
 
 
-def timed_out(text):
-    """Ends the script with the exit code of a time-out (see lib.sh)."""
-    print("WRONG", text, file=sys.stderr)
-    sys.exit(124)
-
-
 class Prometheus:
     """The alerts do not wait before they fire. A namenode counts as behind after 100 changes, not after 100,000."""
 
@@ -69,6 +63,6 @@ def wait_for(what, condition):
     deadline = time.monotonic() + 90
     while not condition():
         if time.monotonic() > deadline:
-            timed_out(what)
+            fail(what)
         time.sleep(0.2)
     print("ok", what)

@@ -30,5 +30,6 @@ cleanup() {
   local each
   cd /
   for each in "${mounts[@]}"; do fusermount3 -u -z -q "$each" || true; done
+  # shellcheck disable=SC2046 # a list of process ids
   kill -9 "${mount_pids[@]}" $(jobs -p | grep -vx "$up_pid") 2> /dev/null || true
 }

@@ -6,7 +6,7 @@ source "$here/mount_lib.sh"
 UP_OPTIONS=--secure
 start_cluster_with_kms rfs 1 dfs.replication=1
 member=$(describe "d['tls']['directory']")
-as_member() { RFS_TLS_DIRECTORY=$member HADOOP_TOKEN_FILE_LOCATION= "$rfs" "$@"; }
+as_member() { RFS_TLS_DIRECTORY=$member HADOOP_TOKEN_FILE_LOCATION='' "$rfs" "$@"; }
 admin() { as_member "$@" > /dev/null; }
 cd "$work"
 xml key.acl.sales.DECRYPT_EEK=alice > "$CLUSTER/kms/kms-acls.xml"

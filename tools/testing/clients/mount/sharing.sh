@@ -10,7 +10,7 @@ start_s3 1 dfs.replication=1 dfs.blocksize=65536 dfs.namenode.fs-limits.min-bloc
 "$rfs" fs -mkdir /shared; "$rfs" fs -chmod 777 /shared
 mounts=("$work/a" "$work/b")
 node "$project/tools/testing/dist/sharing/main.js" "$seed" "${2:-3000}" "$work" "$project/client/dist/bundle/index.js" > steps 2> errors ||
-  { KEEP=1; tail -n 20 steps >&2; head -c 2000 errors >&2; wrong "seed $seed; all steps are in $work/steps"; }
+  { tail -n 20 steps >&2; head -c 2000 errors >&2; wrong "seed $seed; all steps are in $work/steps"; }
 tail -n 1 steps
 ok "seed $seed: every success was visible, and every file and read was a version that somebody wrote"
 no_bugs

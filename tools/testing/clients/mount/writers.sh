@@ -51,7 +51,8 @@ same "$(cat "$b"/restored/tree/* | digest)" "$(cat tree/* | digest)" "restic bac
 
 cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/fsx
 [ -x "$cache/bin/fsx" ] || { need cargo; cargo install --quiet --locked --root "$cache" fsx@0.3.2; }
-plain "$cache/bin/fsx" -N "$1" -S 1 -f "$here/fsx.toml" -P "$PWD" "$a/fsx" > "$work/fsx" 2>&1 || wrong "fsx: $(tail "$work/fsx")"
+plain "$cache/bin/fsx" -vv -N "$1" -S 1 -f "$here/fsx.toml" -P "$PWD" "$a/fsx" 2>&1 |
+  tee "$work/fsx" | sed -un '0~5000p' || wrong "fsx: $(tail "$work/fsx")"
 same "$(digest < "$b/fsx")" "$(digest < "$a/fsx")" "fsx, $1 operations"
 
 echo old > "$b/rewritten"

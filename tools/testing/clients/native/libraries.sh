@@ -28,7 +28,7 @@ random_bytes 5 > data
 "$rfs" fs -D dfs.blocksize=1048576 -put data /snakebite/file
 # libhdfs does not expand a star in the class path.
 CLASSPATH=$CONF$(printf ':%s' "$("$compat/setup.sh")"/lib/*.jar)
-export CLASSPATH ARROW_LIBHDFS_DIR=$libhdfs LIBHDFS_OPTS="-Xmx300m $SMALL_JVM" LIBHDFS3_CONF=$CONF/hdfs-site.xml
+export CLASSPATH ARROW_LIBHDFS_DIR=$libhdfs LIBHDFS_OPTS="-Xmx300m ${SMALL_JVM[*]}" LIBHDFS3_CONF=$CONF/hdfs-site.xml
 export PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION=python
 for library in "$@"; do
   "$python" "$here/libraries_job.py" "$library" "$HDFS" "$WEB" "$(describe "d['namenodes'][0]['rpc']")" data 2> job.log ||

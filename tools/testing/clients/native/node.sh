@@ -11,7 +11,7 @@ if [ "$2" = kerberos ]; then
 else
   start_cluster 1 dfs.heartbeat.interval=1
 fi
-run_tests "$1, $2" client/dist/tests/client.it
+run_tests "$1, $2" client/src/tests/client.ci
 [ "$2" = kerberos ] || exit 0
 
 # client OPTIONS: connects, writes and reads a file in the home directory, and prints its owner and its text

@@ -19,6 +19,7 @@ install_packages() {
   same "$("${as_user[@]}" npm run --silent --prefix $program postinstall)" "there is no C compiler, so datanodes will be slower" \
     "$node: both packages are installed without a compiler"
   same "$(grep -cE '^(fastify|lucide-preact) [0-9.]+ \(' $program/THIRD-PARTY-NOTICES.txt)" 2 "$node: the notices cover the daemons and the console"
+  # shellcheck disable=SC2013 # these paths have no spaces
   for page in $(grep -ohE 'docs/[a-z/-]+\.md' $program/README.md node_modules/rfs-hdfs-client/README.md $program/tools/rfs/dist/bundle/rfs.cjs); do
     [ -f "$program/$page" ] || wrong "a README or a message names $page, which is not in the package"
   done

@@ -22,7 +22,7 @@ boot() {
 # power_off NAME: ends all processes of the machine at once
 power_off() {
   # The parent is unshare, whose end kills the process 1.
-  kill -KILL $(ps -o ppid= -p "${init[$1]}")
+  kill -KILL "$(ps -o ppid:1= -p "${init[$1]}")"
   wait_for test ! -e "/proc/${init[$1]}/ns/net"
   unset "init[$1]"
 }

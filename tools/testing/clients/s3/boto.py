@@ -29,8 +29,7 @@ def until(what, condition):
     deadline = time.time() + 120
     while not condition():
         if time.time() > deadline:
-            print(f"WRONG {what}", file=sys.stderr)
-            sys.exit(124)
+            sys.exit(f"WRONG {what}")
         time.sleep(0.1)
     print(f"ok boto3: {what}", flush=True)
 

@@ -14,7 +14,7 @@ if [ -n "${1:-}" ]; then
 fi
 "$python" "$here/boto.py" "$rfs" "$work/audit.log" $proof
 # On a busy machine, the check of the health may time out.
-is_ready() { "$rfs" doctor > doctor || true; grep 'The S3 gateway .* is ready' doctor > /dev/null; }
+is_ready() { "$rfs" doctor > ./doctor || true; grep 'The S3 gateway .* is ready' doctor > /dev/null; }
 wait_for is_ready || wrong "rfs doctor: $(cat doctor)"
 ! grep -r -l "$AWS_SECRET_ACCESS_KEY" "$CLUSTER" audit.log || wrong "a secret is on the disk"
 ok "rfs doctor checks the gateway, and no file of the cluster has a secret"

@@ -87,7 +87,7 @@ for connection in connections:
 deadline = time.time() + 120
 while fs("-ls", "-R", "-C", "/data/killed").count(b"\n") < 7:
     if time.time() > deadline:
-        sys.exit(124)
+        sys.exit("WRONG the uploads have not begun")
 os.kill(pid, signal.SIGKILL)
 listing = s3.list_objects_v2(Bucket="data", Prefix="killed/", Delimiter="/")
 same("after a kill, no partial object is visible", (listing["KeyCount"], read("killed/old")), (1, b"old"))

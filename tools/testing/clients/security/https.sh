@@ -55,4 +55,3 @@ if grep -rlF "$token" audit.log "$CLUSTER/logs"; then wrong "the token is in a l
 ok "failed logins are counted and audited, without the token"
 
 stop_cluster
-run_tests "who may call which route" http-rights

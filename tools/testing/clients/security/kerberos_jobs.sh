@@ -25,7 +25,7 @@ began=$SECONDS
 # What a resource manager and bad luck do while the job runs.
 (while login hdfs && "$rfs" token renew alice.token > /dev/null; do sleep $((seconds / 5)); done) 2> renewer.log &
 renewer=$!
-(while sleep $((seconds / 3)); [ ! -e done ]; do fail_over; echo >> killed; done) &
+(while sleep $((seconds / 3)); [ ! -e finished ]; do fail_over; echo >> killed; done) &
 killer=$!
 cleanup() { kill "$renewer" "$killer" 2> /dev/null; stop_secure; }
 job() {
@@ -40,7 +40,7 @@ else
   job "$rfs" fs -cat 'out/*/part-*' | sort -n > seen
   same "$(uniq seen | wc -l) $(wc -l < seen)" "$count $count" "Flink $version: each number is there once"
 fi
-touch done
+touch finished
 wait "$killer"
 [ -s killed ] || wrong "no leader was killed"
 ok "the job took $((SECONDS - began)) s, and the leader was killed $(wc -l < killed) times"

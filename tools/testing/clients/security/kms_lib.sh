@@ -10,10 +10,11 @@ start_apache_kms() {
     "hadoop.http.temp.dir=$dir/tmp" "${@:2}" > "$dir/kms-site.xml"
   xml "${@:2}" > "$dir/core-site.xml"
   xml default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' "hadoop.kms.blacklist.DECRYPT_EEK=$(id -un),hdfs" > "$dir/kms-acls.xml"
+  # shellcheck disable=SC2086 # a list of options
   java -Xmx400m -XX:TieredStopAtLevel=1 ${JAVA_SETTINGS:-} "-Dkms.config.dir=$dir" "-Dkms.log.dir=$dir" -Dlog4j.configuration=log4j.properties \
     -cp "$dir:$jar:$cache/conf:$cache/lib/*" org.apache.hadoop.crypto.key.kms.server.KMSWebServer > "$dir/log" 2>&1 &
   kms_pid=$!
-  answers() { kill -0 $kms_pid 2> /dev/null || { tail -n 30 "$dir/log" >&2; wrong "Apache's KMS has ended"; }; curl -sm 5 -o /dev/null "http://127.0.0.1:$1/kms/v1/keys/names"; }
+  answers() { kill -0 "$kms_pid" 2> /dev/null || { tail -n 30 "$dir/log" >&2; wrong "Apache's KMS has ended"; }; curl -sm 5 -o /dev/null "http://127.0.0.1:$1/kms/v1/keys/names"; }
   wait_for answers "$1"
 }
 

@@ -11,6 +11,7 @@ port=$(free_port)
 UP_OPTIONS="--secure --namenodes 3"
 start_cluster 1 "rfs.oidc.issuer=http://localhost:$port" rfs.oidc.client-id=console rfs.oidc.client-secret=of-the-console \
   rfs.oidc.device-client-id=cli rfs.oidc.groups-claim=groups "rfs.audit.file=$work/audit.log"
+# shellcheck disable=SC2046 # a list of URLs
 node "$here/oidc_provider.mjs" "$packages" "$port" $(describe "' '.join('https://' + n['http'] for n in d['namenodes'])") > "$work/provider.log" 2>&1 &
 provider=$!
 cleanup() { kill "$provider"; }

@@ -18,7 +18,7 @@ start_cluster 1 dfs.replication=1 fs.trash.interval=60 "rfs.ranger.policy.file=$
 "$rfs" fs -mkdir -p /user/ann /tmp
 cd "$work"
 HADOOP_USER_NAME=ann SPARK_LOCAL_IP=127.0.0.1 \
-  PYSPARK_SUBMIT_ARGS="--driver-memory 1500m --driver-java-options '$SMALL_JVM' pyspark-shell" \
+  PYSPARK_SUBMIT_ARGS="--driver-memory 1500m --driver-java-options '${SMALL_JVM[*]}' pyspark-shell" \
   "$python" "$clients/hadoop/tables_job.py" "$HDFS/user/ann" hive 2> spark.log ||
   { grep -E "WRONG|Error|Exception|Caused" spark.log | tail -n 20 >&2; wrong "Hive's tables without the fallback"; }
 same "$(grep '"result":0' ranger.log)" "" "the policies have denied nothing to Spark"

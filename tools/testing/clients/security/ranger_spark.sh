@@ -20,7 +20,7 @@ admin=$!
 cleanup() { kill $admin; }
 UP_OPTIONS="--namenodes 3" start_s3 1 xasecure.add-hadoop-authorization=true \
   dfs.namenode.inode.attributes.provider.class=org.apache.ranger.authorization.hadoop.RangerHdfsAuthorizer \
-  ranger.plugin.hdfs.{service.name=lake,policy.rest.url=http://127.0.0.1:$port,policy.pollIntervalMs=200}
+  ranger.plugin.hdfs.{service.name=lake,policy.rest.url=http://127.0.0.1:"$port",policy.pollIntervalMs=200}
 
 "$rfs" fs -mkdir -p /lake/sales
 seq 100 | "$rfs" fs -put - /lake/sales/part-0.csv

@@ -41,5 +41,5 @@ refused "a cancelled token is refused" 'cancelled' as bob "$rfs" fs -ls /
 grep -q 'ugi=alice (auth:TOKEN).*cmd=create' audit.log || wrong "the audit log does not say how alice was proven"
 if grep -rlF -e "$secret" -e "$(cat "$CLUSTER/cluster-secret")" audit.log "$CLUSTER/logs"; then wrong "a secret is in a log"; fi
 ok "the audit log names the proof, and no log has a secret"
-admin doctor > doctor || { cat doctor >&2; wrong "rfs doctor"; }
+admin doctor > ./doctor || { cat doctor >&2; wrong "rfs doctor"; }
 ok "rfs doctor finds no error"

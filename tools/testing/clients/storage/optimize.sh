@@ -12,7 +12,8 @@ start_cluster 4 dfs.replication=2 "dfs.blocksize=$((megabytes > 128 ? 128 << 20 
 curl=(curl -sSL)
 user=user.name=$(id -un)
 if [ "${2:-}" = secure ]; then
-  export RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']")
+  RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']")
+  export RFS_TLS_DIRECTORY
   "$rfs" fs -chown alice /
   "$rfs" token create alice --out "$work/token" > /dev/null
   user=delegation=$("$rfs" token show "$work/token" --url)
@@ -40,7 +41,7 @@ wait_for has_on_disk $((2 * bytes)) || wrong "ten copies take $(on_disk) bytes"
 same "$(field /logs "d['logicalBytes'], d['physicalBytes']")" "$((20 * bytes)) $((2 * bytes))" "ten copies take the space of one"
 
 "$rfs" storage set / --compression lz4 > /dev/null
-is_compressed() { [ "$(on_disk)" -lt $bytes ] && [ "$(field /logs "d['savedByDedupBytes'], d['physicalBytes']")" = "$((18 * bytes)) $(on_disk)" ]; }
+is_compressed() { [ "$(on_disk)" -lt "$bytes" ] && [ "$(field /logs "d['savedByDedupBytes'], d['physicalBytes']")" = "$((18 * bytes)) $(on_disk)" ]; }
 wait_for is_compressed || wrong "the leader does not compress: $("$rfs" storage get /logs)"
 ok "the leader compresses them in the background, to $(on_disk) of $((2 * bytes)) bytes"
 

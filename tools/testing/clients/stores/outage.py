@@ -9,7 +9,7 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from prometheus import Prometheus, fail, timed_out
+from prometheus import Prometheus, fail
 
 project, work, described, rfs = Path(sys.argv[1]), Path(sys.argv[2]), json.loads(sys.argv[3]), sys.argv[4]
 
@@ -31,7 +31,7 @@ def until(what, condition):
     end = time.monotonic() + 60
     while not condition():
         if time.monotonic() > end:
-            timed_out(what)
+            fail(what)
         time.sleep(0.3)
     print(f"ok {what}", flush=True)
 

@@ -8,7 +8,7 @@ engine=$1 login=${2:-}
 [ "$engine" != spark ] || python=$("$clients/venv.sh" spark-3.5.9 pyspark==3.5.9)
 UP_OPTIONS="--namenodes 3 --hosts --no-flight ${login:+--secure}"
 start_cluster 3 rfs.raft.election-timeout=2000 hadoop.user.group.static.mapping.overrides=yarn=yarn
-[ -z "$login" ] || export RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']")
+[ -z "$login" ] || { RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']"); export RFS_TLS_DIRECTORY; }
 cleanup() { stop_yarn; }
 cd "$work"
 
@@ -24,12 +24,14 @@ tar -czf side.tgz side.txt
 "$rfs" fs -put side.tgz /tmp
 
 # as USER COMMAND...
+# shellcheck disable=SC2030 # only this command has the user
 as() { (export HADOOP_USER_NAME=$1 ${login:+HADOOP_TOKEN_FILE_LOCATION=$work/$1.token}; "${@:2}"); }
 
 configure_yarn 127.0.0.1 yarn.resourcemanager.{recovery.enabled=true,fs.state-store.uri=/yarn/state} \
   yarn.resourcemanager.store.class=org.apache.hadoop.yarn.server.resourcemanager.recovery.FileSystemRMStateStore \
   yarn.log-aggregation.file-formats=IFile,TFile \
   yarn.log-aggregation.file-controller.IFile.class=org.apache.hadoop.yarn.logaggregation.filecontroller.ifile.LogAggregationIndexedFileController
+# shellcheck disable=SC2031 # only this command has the user
 (export HADOOP_USER_NAME=yarn ${login:+HADOOP_TOKEN_FILE_LOCATION=$work/yarn.token}; yarn_java Daemons "$work/nodes" 127.0.0.{2,3,4}) > yarn.log 2>&1 &
 yarn_pids+=($!)
 await_node_managers 3
@@ -58,12 +60,12 @@ run_mapreduce() {
 
 run_spark() {
   local spark; spark=$("$python" -c 'import pyspark; print(pyspark.__path__[0])')
-  as ann env SPARK_SUBMIT_OPTS="$SMALL_JVM" PYSPARK_PYTHON="$python" "$spark/bin/spark-submit" --master yarn --deploy-mode cluster \
+  as ann env SPARK_SUBMIT_OPTS="${SMALL_JVM[*]}" PYSPARK_PYTHON="$python" "$spark/bin/spark-submit" --master yarn --deploy-mode cluster \
     --num-executors 1 --driver-memory 512m --executor-memory 512m --archives hdfs:///tmp/side.tgz#side \
     -c "spark.yarn.jars=local:$spark/jars/*" -c spark.eventLog.enabled=true -c spark.eventLog.dir=hdfs:///events \
     -c spark.ui.enabled=false -c spark.yarn.maxAppAttempts=1 -c spark.sql.shuffle.partitions=2 \
     -c "spark.yarn.appMasterEnv.PYSPARK_PYTHON=$python" -c spark.yarn.appMasterEnv.SPARK_LOCAL_IP=127.0.0.1 \
-    -c "spark.driver.extraJavaOptions=$SMALL_JVM" -c "spark.executor.extraJavaOptions=$SMALL_JVM" \
+    -c "spark.driver.extraJavaOptions=${SMALL_JVM[*]}" -c "spark.executor.extraJavaOptions=${SMALL_JVM[*]}" \
     "$here/spark_job.py" > job.log 2>&1 || wrong "Spark on YARN: $(tail -n 20 job.log)"
   stop_killer "Spark on YARN"
   same "$("$rfs" fs -cat '/user/ann/counted/part*' | sort | xargs)" "one,262144 two,524288" "Spark on YARN in cluster mode counts words"

@@ -20,6 +20,7 @@ done > /dev/null 2>&1
 "$rfs" fs -chmod 1777 /logs /history
 
 JAVA_SETTINGS="-Djava.security.krb5.conf=$KRB5_CONFIG -Djava.library.path=$LD_LIBRARY_PATH"
+# shellcheck disable=SC2046 # a list of settings
 configure_yarn localhost $(addresses localhost yarn.nodemanager.{,localizer.,webapp.}) \
   yarn.{resource,node}manager.{principal=yarn/localhost@EXAMPLE.TEST,"keytab=$secure/yarn.keytab"} \
   yarn.nodemanager.{"local-dirs=$work/local","log-dirs=$work/log"} yarn.nm.liveness-monitor.expiry-interval-ms=40000 \

@@ -13,10 +13,11 @@ addresses() { local each; for each in "${@:2}"; do echo "${each}address=$1:$(fre
 # the programs. All Java processes get JAVA_SETTINGS. Sets yarn_path, their class path.
 configure_yarn() {
   local host=$1 rm=yarn.resourcemanager nm=yarn.nodemanager am=yarn.app.mapreduce.am queues=yarn.scheduler.capacity
-  local options="$SMALL_JVM ${JAVA_SETTINGS:-}"
+  local options="${SMALL_JVM[*]} ${JAVA_SETTINGS:-}"
   cp -r "$HADOOP_CONF_DIR" "$yarn_conf"
   export HADOOP_CONF_DIR=$yarn_conf
   yarn_path="$yarn_conf:$("$compat/setup.sh")/lib/*"
+  # shellcheck disable=SC2046 # a list of settings
   hadoop_xml $(addresses "$host" $rm.{,scheduler.,resource-tracker.,admin.,webapp.}) \
     yarn.log-aggregation-enable=true $nm.remote-app-log-dir=/logs $nm.aux-services=mapreduce_shuffle \
     $nm.resource.memory-mb=2048 yarn.scheduler.minimum-allocation-mb=256 $nm.{pmem,vmem}-check-enabled=false \
@@ -24,6 +25,7 @@ configure_yarn() {
     "${@:2}" > "$yarn_conf/yarn-site.xml"
   hadoop_xml $queues.root.queues=default $queues.root.default.capacity=100 $queues.maximum-am-resource-percent=1 \
     $queues.node-locality-delay=40 > "$yarn_conf/capacity-scheduler.xml"
+  # shellcheck disable=SC2046 # a list of settings
   hadoop_xml mapreduce.framework.name=yarn "mapreduce.application.classpath=${yarn_path//:/,}" \
     $am.resource.mb=512 "$am.command-opts=-Xmx300m $options" $am.staging-dir=/user \
     mapreduce.{map,reduce}.memory.mb=256 mapreduce.{map,reduce}".java.opts=-Xmx200m $options" \
@@ -35,7 +37,8 @@ configure_yarn() {
 }
 
 # yarn_java CLASS ARGUMENT...: replaces the shell by a Java process with YARN's settings
-yarn_java() { exec java -Xmx700m $SMALL_JVM ${JAVA_SETTINGS:-} -cp "$yarn_path" "$@"; }
+# shellcheck disable=SC2086 # a list of options
+yarn_java() { exec java -Xmx700m "${SMALL_JVM[@]}" ${JAVA_SETTINGS:-} -cp "$yarn_path" "$@"; }
 
 # await_node_managers COUNT: waits until so many have written to yarn.log that they have registered
 await_node_managers() {

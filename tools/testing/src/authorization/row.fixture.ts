@@ -20,7 +20,7 @@ export interface Row {
 
 /** The reasons why an endpoint has no row. */
 export const NO_FILE = 'It neither reads nor changes a file or a directory';
-export const ADMINISTRATORS = 'Ordinary users are refused, which rights.it.test.ts or http-rights.slow.test.ts checks';
+export const ADMINISTRATORS = 'Ordinary users are refused, which rights.ci.test.ts or http-rights.slow.test.ts checks';
 
 /** The rows of one protocol, by the names in its declarations. */
 export type Rows<Name extends string = string> = Readonly<Record<Name, Row | string>>;

@@ -12,5 +12,6 @@ export {
   resume,
   STABLE_LEADER,
   until,
+  WAIT_TIMEOUT_MS,
 } from './process-cluster.js';
 export { callRfs, PROGRAM, runRfs } from './run-rfs.js';

@@ -1,9 +1,11 @@
-import { existsSync, readdirSync, readFileSync, writeSync } from 'node:fs';
+import { existsSync, linkSync, mkdtempSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UpProcess } from '@rfs/client/local-cluster';
 import { PROGRAM } from './run-rfs.js';
 
-const POLL_MS = 20;
+/** Polls become rarer, because many conditions cost CPU time that the cluster needs. */
+const FIRST_POLL_MS = 20;
+const MAX_POLL_MS = 200;
 /** What rfs up says about a daemon that has ended in a way that no test asks for. */
 const CRASH = /^(\S+) (?:was terminated by (?!SIGKILL|SIGTERM)|exited with code (?!0)).*/m;
 const CRASH_LOG_LINES = 10;
@@ -16,10 +18,8 @@ const CRASH_EXIT_CODE = 70;
  */
 export const STABLE_LEADER = ['-D', 'rfs.raft.election-timeout=3s', '-D', 'rfs.raft.disk-timeout=10s'];
 
-/** The test runner tries a test again only after an error of this name. */
-function timeoutError(message: string): Error {
-  return new DOMException(message, 'TimeoutError');
-}
+/** How long a test waits for one event. It only ends a test that hangs, and is no limit on latency. */
+export const WAIT_TIMEOUT_MS = 90_000;
 
 /** What `rfs up --json` prints. */
 export interface ClusterDescription {
@@ -87,6 +87,7 @@ export class ProcessCluster {
       this.complaints += text;
       this.failOnCrash(text);
     });
+    this.keepLogs();
   }
 
   /** Starts `rfs up --json` with more arguments, and waits for its description. */
@@ -122,8 +123,20 @@ export class ProcessCluster {
     return { ...ending, tookMs: performance.now() - startedMs };
   }
 
+  private get logs(): string {
+    return join(dirname(this.description.conf), 'logs');
+  }
+
+  /** Links the daemons' logs into the directory that the test runner keeps after a failure. */
+  private keepLogs(): void {
+    const { RFS_TEST_LOGS } = process.env;
+    if (RFS_TEST_LOGS === undefined) return;
+    const directory = mkdtempSync(join(RFS_TEST_LOGS, 'cluster-'));
+    for (const name of readdirSync(this.logs)) linkSync(join(this.logs, name), join(directory, name));
+  }
+
   private lostWorkers(): string[] {
-    const logs = join(dirname(this.description.conf), 'logs');
+    const { logs } = this;
     return (existsSync(logs) ? readdirSync(logs) : [])
       .filter((name) => /^(datanode\d+|s3)\.log$/.test(name))
       .flatMap((name) => readFileSync(join(logs, name), 'utf8').split('\n'))
@@ -133,9 +146,9 @@ export class ProcessCluster {
   private failOnCrash(text: string): void {
     const [crash, daemon] = CRASH.exec(text) ?? [];
     if (crash === undefined) return;
-    const log = readFileSync(join(dirname(this.description.conf), 'logs', `${daemon}.log`), 'utf8');
+    const log = readFileSync(join(this.logs, `${daemon}.log`), 'utf8');
     writeSync(2, `a daemon has crashed: ${crash}\n${log.split('\n').slice(-CRASH_LOG_LINES).join('\n')}\n`);
-    // An exception could end as a mere diagnostic, and the test as a time-out that may be tried again.
+    // An exception could end as a mere diagnostic.
     process.exit(CRASH_EXIT_CODE);
   }
 }
@@ -179,15 +192,15 @@ export function resume(pid: number): void {
   process.kill(pid, 'SIGCONT');
 }
 
-/** Resolves when `condition` returns true; throws a TimeoutError when it still does not after `timeoutMs`. */
+/** Resolves when `condition` returns true; throws when it still does not after `timeoutMs`. */
 export async function until(
   what: string,
   condition: () => boolean | Promise<boolean>,
-  timeoutMs = 90_000,
+  timeoutMs = WAIT_TIMEOUT_MS,
 ): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
-  while (!(await condition())) {
-    if (performance.now() > deadlineMs) throw timeoutError(`still not after ${timeoutMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  for (let pauseMs = FIRST_POLL_MS; !(await condition()); pauseMs = Math.min(1.25 * pauseMs, MAX_POLL_MS)) {
+    if (performance.now() > deadlineMs) throw new Error(`still not after ${timeoutMs} ms: ${what}`);
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }

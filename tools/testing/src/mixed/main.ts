@@ -82,6 +82,7 @@ try {
   const cutsPower = rounds.endsWith('cuts');
   for (let round = 0; (run.isLong ? performance.now() / 60_000 : round) < limit; round++) {
     await (cutsPower ? playRoundWithPowerCut(round) : playRound(round));
+    run.note('round ended', String(round));
   }
   if (cutsPower) await checkAll(run, random.fork('check'), protocols);
   for (const { name } of protocols) {

@@ -1,4 +1,4 @@
 import { testSeeds } from './seeds.suite.js';
 
-// The lower seeds are in sim.sim.test.ts.
-testSeeds(7, 40);
+// The first seed is in sim.sim.test.ts.
+testSeeds(2, 40);

@@ -1,20 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { simulate } from './index.js';
-import {
-  runsWell,
-  testSeeds,
-  testSeedsOfFederations,
-  testSeedsOfVariants,
-  testSeedsWithBackups,
-} from './seeds.suite.js';
+import { runsWell, testSeeds } from './seeds.suite.js';
 
 describe('a simulated cluster under faults', () => {
-  // More seeds are in the slow tests of this directory.
-  testSeeds(1, 6);
-  testSeedsOfVariants(1, 1);
-  testSeedsOfFederations(1, 2, 15_000);
-  testSeedsWithBackups(1, 1, 30_000);
+  // More seeds and the variants are in the other tests of this directory.
+  testSeeds(1, 1);
 
   test('the same seed gives the same run, and another seed gives another run', () => {
     assert.equal(runsWell(7, 5000), runsWell(7, 5000));

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { chromiumPath } from '../pictures/chromium.js';
+import { chromiumPath } from '@rfs/testing/browser';
 import { lookForBarriers } from './barriers.fixture.js';
 import { Stage } from './stage.fixture.js';
 

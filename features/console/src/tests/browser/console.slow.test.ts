@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { chromiumPath } from '../pictures/chromium.js';
+import { chromiumPath } from '@rfs/testing/browser';
 import { analystTests } from './analyst.suite.js';
 import { contentTests } from './content.suite.js';
 import { detailTests } from './details.suite.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { chromiumPath } from '@rfs/testing/browser';
 import { killHard } from '@rfs/testing/cluster';
-import { chromiumPath } from '../pictures/chromium.js';
 import { lookForBarriers } from './barriers.fixture.js';
 import { Stage } from './stage.fixture.js';
 

@@ -45,7 +45,7 @@ export const datanodeGrowthTests: BrowserTests = [
       });
       stage.joined.push(new DaemonProcess('datanode', words));
       await page.getByText('4 datanodes').waitFor();
-      await leaving.getByText('out of service').waitFor({ timeout: 60_000 });
+      await leaving.getByText('out of service').waitFor();
       await page.getByText('4 datanodes, 1 out of service').waitFor();
       assert.equal(await page.getByText('left to re-replicate').count(), 0);
     },
@@ -71,7 +71,7 @@ export const namenodeGrowthTests: BrowserTests = [
       });
       stage.joined.push(new NamenodeProcess(words));
       const member = page.getByRole('listitem').filter({ hasText: 'namenode4' });
-      await member.getByText('standby', { exact: true }).waitFor({ timeout: 60_000 });
+      await member.getByText('standby', { exact: true }).waitFor();
       await member.getByRole('button', { name: 'Make it the leader' }).waitFor();
     },
   ],

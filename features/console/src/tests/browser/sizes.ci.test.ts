@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { chromiumPath } from '@rfs/testing/browser';
 import { type Browser, chromium } from 'playwright-core';
-import { chromiumPath } from '../pictures/chromium.js';
 import { startMockServer } from '../pictures/mock-server.js';
 import { PAGES } from '../pictures/pages.js';
 

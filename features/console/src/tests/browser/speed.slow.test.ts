@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { after, before, type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { chromiumPath } from '@rfs/testing/browser';
 import { type Browser, type CDPSession, chromium, type Page } from 'playwright-core';
-import { chromiumPath } from '../pictures/chromium.js';
 import { LONG_DIRECTORY } from '../pictures/directories.js';
 import { type MockServer, startMockServer } from '../pictures/mock-server.js';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { type DaemonProcess, ProcessCluster, STABLE_LEADER } from '@rfs/testing/cluster';
+import { chromiumPath } from '@rfs/testing/browser';
+import { type DaemonProcess, ProcessCluster, STABLE_LEADER, WAIT_TIMEOUT_MS } from '@rfs/testing/cluster';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { chromiumPath } from '../pictures/chromium.js';
 
 /** A superuser: the one who started the namenodes. */
 const OPERATOR = process.env.USER ?? 'root';
@@ -42,6 +42,7 @@ export class Stage {
     const cluster = await ProcessCluster.start(...words, ...settings);
     const browser = await chromium.launch({ executablePath: chromiumPath as string });
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, acceptDownloads: true });
+    context.setDefaultTimeout(WAIT_TIMEOUT_MS);
     return new Stage(cluster, browser, await context.newPage());
   }
 

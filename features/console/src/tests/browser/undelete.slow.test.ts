@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chromiumPath } from '../pictures/chromium.js';
+import { chromiumPath } from '@rfs/testing/browser';
 import { lookForBarriers } from './barriers.fixture.js';
 import { Stage } from './stage.fixture.js';
 

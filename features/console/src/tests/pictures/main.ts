@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { chromiumPath } from '@rfs/testing/browser';
 import { type Browser, chromium } from 'playwright-core';
-import { chromiumPath } from './chromium.js';
 import { startMockServer } from './mock-server.js';
 import { PAGES } from './pages.js';
 

@@ -2,17 +2,17 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ProcessResult, runProcess, type TestProcess } from '../runner/index.js';
+import { type ProcessOptions, type ProcessResult, runProcess, type TestProcess } from '../runner/index.js';
 import type { Mutant } from './mutants.js';
 
 /** Runs tests with V8's block coverage, and returns the mutants whose lines they execute. */
 export async function findCovered(
   tests: TestProcess,
   mutants: readonly Mutant[],
-  timeoutMs: number,
+  options: ProcessOptions,
 ): Promise<{ result: ProcessResult; covered: Set<Mutant> }> {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-coverage-'));
-  const result = await runProcess(tests, timeoutMs, { NODE_V8_COVERAGE: directory });
+  const result = await runProcess(tests, { ...options, variables: { NODE_V8_COVERAGE: directory } });
   const scripts = readdirSync(directory).flatMap(
     (name) =>
       (JSON.parse(readFileSync(join(directory, name), 'utf8')) as Profiler.TakePreciseCoverageReturnType).result,

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { type ProcessResult, runProcess, type TestProcess } from '../runner/index.js';
+import { hasFailed, interruption, runProcess, type TestProcess } from '../runner/index.js';
 import { projectDirectory } from '../source/index.js';
 import { findCovered } from './coverage.js';
 import { applyMutant, type Mutant, mutantsOf, sample } from './mutants.js';
@@ -18,9 +18,9 @@ const AREAS = ['consensus/raft', 'namespace', 'blocks', 'federation'].map((name)
 /** Where the tests are that may kill a mutant. Those with real processes and the slow ones are left out. */
 const TEST_DIRECTORIES = ['namenode/dist', 'tools/testing/dist/sim', 'features'];
 /** default-path.test.js takes V8's coverage for itself, and would hide what the tests beside it execute. */
-const TESTS = /(?<!\.it|\.ci|\.slow|\/default-path)\.test\.js$/;
+const TESTS = /(?<!\.it|^features.*\.ci|\.slow|\/default-path)\.test\.js$/;
 /** The copy has its own fast-check, so it needs its own seed. */
-const FIXED_SEED = 'tools/testing/checks/dist/fixed-seed.js';
+const SETUP = 'tools/testing/checks/dist/test-setup.js';
 const STOP_AT_FAILURE = fileURLToPath(new URL('./stop-at-failure.js', import.meta.url));
 const BASELINE_TIMEOUT_MS = 30 * 60_000;
 /** A mutant counts as an endless loop when tests take this much longer than without it. */
@@ -49,16 +49,16 @@ function allMutants(area: string): Mutant[] {
     .flatMap((path) => mutantsOf(path, readFileSync(join(copy, path), 'utf8')));
 }
 
-function hasFailed({ tests }: ProcessResult): boolean {
-  return tests.some(({ status }) => status === 'failed' || status === 'timed out');
-}
-
 async function measureBaselines(mutants: readonly Mutant[]): Promise<Baseline[]> {
   const paths = TEST_DIRECTORIES.flatMap(filesBelow).filter((path) => TESTS.test(path));
   const baselines: Baseline[] = [];
   for (const name of new Set(paths.map(dirname))) {
-    const files = [FIXED_SEED, ...paths.filter((path) => dirname(path) === name)].map((path) => join(copy, path));
-    const { result, covered } = await findCovered({ name, files }, mutants, BASELINE_TIMEOUT_MS);
+    const files = [SETUP, ...paths.filter((path) => dirname(path) === name)].map((path) => join(copy, path));
+    const { result, covered } = await findCovered({ name, files }, mutants, {
+      directory: copy,
+      stallTimeoutMs: BASELINE_TIMEOUT_MS,
+      signal,
+    });
     if (hasFailed(result))
       print(`LEFT OUT: the tests in ${name} fail without a mutation:\n${result.output.slice(-2000)}`);
     else baselines.push({ name, files, durationMs: result.durationMs, covered });
@@ -76,9 +76,10 @@ async function findKiller(mutant: Mutant, baselines: readonly Baseline[]): Promi
   try {
     for (const { name, files, durationMs } of covering) {
       const timeoutMs = Math.ceil(durationMs * TIMEOUT.factor + TIMEOUT.extraMs);
-      const result = await runProcess({ name, files: [STOP_AT_FAILURE, ...files] }, timeoutMs);
-      if (result.durationMs >= timeoutMs) return `${name}: a time-out`;
-      if (hasFailed(result)) return `${name}: ${result.output.trimEnd().split('\n').at(-1)}`;
+      const tests = { name, files: [STOP_AT_FAILURE, ...files] };
+      const result = await runProcess(tests, { directory: copy, stallTimeoutMs: timeoutMs, signal });
+      if (!hasFailed(result)) continue;
+      return `${name}: ${result.durationMs >= timeoutMs ? 'a timeout' : result.output.trimEnd().split('\n').at(-1)}`;
     }
     return undefined;
   } finally {
@@ -95,7 +96,9 @@ const { values } = parseArgs({
 });
 const copy = mkdtempSync(join(tmpdir(), 'rfs-mutants-'));
 process.once('exit', () => rmSync(copy, { recursive: true }));
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
+const signal = interruption();
+// The running tests get the signal first.
+signal.addEventListener('abort', () => queueMicrotask(() => process.exit(130)));
 cpSync(projectDirectory, copy, {
   recursive: true,
   verbatimSymlinks: true,

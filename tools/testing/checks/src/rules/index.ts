@@ -6,5 +6,4 @@ export { layers } from './layers.js';
 export { leftovers } from './leftovers.js';
 export { unreadOptions } from './options.js';
 export { spreadArguments, spreadDependencies } from './spreads.js';
-export { unusedExports, unusedFiles } from './unused.js';
 export { retiredWords, retiredWordsIn } from './words.js';

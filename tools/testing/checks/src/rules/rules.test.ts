@@ -14,8 +14,6 @@ import {
   spreadArguments,
   spreadDependencies,
   unreadOptions,
-  unusedExports,
-  unusedFiles,
 } from './index.js';
 
 const packages = new Map([
@@ -188,25 +186,6 @@ test('import cycles, also those of types', () => {
   );
   assert.deepEqual(offenders(findings), ['datanode/src/store/a.ts:1']);
   assert.match(findings[0]?.what ?? '', /a\.ts -> .*b\.ts -> .*c\.ts -> .*a\.ts/);
-});
-
-test('unused exports and files are found also behind index files', () => {
-  const sources = project({
-    'common/base/src/ids/index.ts': "export { used, forgotten } from './ids.js';\nexport type { Id } from './ids.js';",
-    'common/base/src/ids/ids.ts':
-      'export type Id = number;\nexport function used(): Id { return 1; }\nexport const forgotten = 2;\nexport const alone = 3;',
-    'common/base/src/ids/lost.ts': 'const a = 1;',
-    'tools/cli/src/main.ts': "import { used } from '@rfs/base/ids';\nused();",
-  });
-  assert.deepEqual(offenders(unusedFiles(sources)), ['common/base/src/ids/lost.ts:1']);
-  assert.deepEqual(
-    unusedExports(sources).map(({ where, what }) => `${where} ${what}`),
-    [
-      'common/base/src/ids/index.ts:1 passes on forgotten, used by nobody',
-      'common/base/src/ids/ids.ts:3 exports forgotten, used by nobody',
-      'common/base/src/ids/ids.ts:4 exports alone, used by nobody',
-    ],
-  );
 });
 
 test('options: each declared option must be read by its name, or by its key in the default of another', () => {

@@ -1,2 +1,4 @@
-export { mayTryAgain, type ProcessResult, summarize } from './results.js';
-export { runProcess, type TestProcess } from './test-process.js';
+export { hasFailed, type ProcessResult, summarize } from './results.js';
+export { interruption, runConcurrently, supervise } from './supervise.js';
+export { findTestFiles } from './test-files.js';
+export { type ProcessOptions, runProcess, type TestProcess } from './test-process.js';

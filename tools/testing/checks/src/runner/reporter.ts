@@ -1,5 +1,5 @@
 import type { TestEvent } from 'node:test/reporters';
-import { isTimeout, type TestResult } from './results.js';
+import type { TestResult } from './results.js';
 
 /** A reporter for node:test. It writes one {@link TestResult} as a line of JSON for each test, for the runner to read. */
 export default async function* reporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
@@ -20,8 +20,5 @@ function resultOf(event: TestEvent): TestResult | undefined {
   const { failureType } = details.error as { failureType?: string };
   // These only repeat the failure of another test.
   if (failureType === 'subtestsFailed' || failureType === 'cancelledByParent') return undefined;
-  return {
-    name,
-    status: failureType === 'testTimeoutFailure' || isTimeout(details.error.cause) ? 'timed out' : 'failed',
-  };
+  return { name, status: 'failed', file: event.data.file };
 }

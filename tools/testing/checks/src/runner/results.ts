@@ -1,7 +1,9 @@
 export interface TestResult {
   /** For a skipped test, with the reason. */
   readonly name: string;
-  readonly status: 'passed' | 'skipped' | 'timed out' | 'failed';
+  readonly status: 'passed' | 'skipped' | 'failed';
+  /** For a failed test, the path of the compiled file that declares it. */
+  readonly file?: string | undefined;
 }
 
 /** What one process of tests has done. */
@@ -20,40 +22,26 @@ export interface Summary {
   readonly succeeded: boolean;
 }
 
-/** True for the errors of `until` in tools/testing, of Playwright and of `AbortSignal.timeout`. */
-export function isTimeout(error: unknown): boolean {
-  return error instanceof Error && error.name === 'TimeoutError';
-}
-
-/** A busy machine may cause a time-out, but never a wrong answer. So any other failure is final. */
-export function mayTryAgain({ tests }: ProcessResult): boolean {
-  return tests.some(({ status }) => status === 'timed out') && !tests.some(({ status }) => status === 'failed');
+/** Whether a test of the process has failed. */
+export function hasFailed({ tests }: ProcessResult): boolean {
+  return tests.some(({ status }) => status === 'failed');
 }
 
 /**
- * Names every test that was tried again, skipped or has failed. The last line is "N passed, N failed".
- * @param results the last try of each process
- * @param firstTries the first try of each process that had two
+ * Names every test that was skipped or has failed. The last line is "N passed, N failed".
  * @param skipsFail whether a skipped test counts as failed
  */
-export function summarize(
-  results: readonly ProcessResult[],
-  firstTries: readonly ProcessResult[],
-  skipsFail: boolean,
-): Summary {
+export function summarize(results: readonly ProcessResult[], skipsFail: boolean): Summary {
   const skipped = namesOf(results, 'skipped');
   const failed = [
     ...namesOf(results, 'failed'),
-    ...namesOf(results, 'timed out').map((name) => `${name} (timed out)`),
     ...(skipsFail ? skipped.map((name) => `${name} was skipped, and CI=true`) : []),
   ];
   const passed = namesOf(results, 'passed').length;
   const lines = [
-    ...namesOf(firstTries, 'timed out').map((name) => `needed a second try after a time-out: ${name}`),
     ...(skipsFail ? [] : skipped.map((name) => `SKIPPED: ${name}`)),
     ...(skipsFail || skipped.length === 0 ? [] : [`${skipped.length} skipped`]),
     ...failed.map((name) => `FAILED: ${name}`),
-    ...(results.length === 0 ? ['no test ran: is the project built?'] : []),
     `${passed} passed, ${failed.length} failed`,
   ];
   return { lines, succeeded: passed > 0 && failed.length === 0 };

@@ -1,68 +1,71 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { mayTryAgain, type ProcessResult, runProcess, summarize } from './index.js';
+import { type ProcessResult, runProcess, summarize, supervise } from './index.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-runner-'));
 after(() => rmSync(directory, { recursive: true }));
 
 const PASSES = `test('passes', () => {});`;
-const TIMES_OUT = `test('waits', () => { throw new DOMException('too late', 'TimeoutError'); });`;
+const FAILS = `test('reads', () => { throw new Error('stale read'); });`;
 
-function run(code: string, timeoutMs = 60_000): Promise<ProcessResult> {
+function run(code: string, stallTimeoutMs = 60_000): Promise<ProcessResult> {
   const file = join(directory, 'example.mjs');
   writeFileSync(file, `import { before, describe, test } from 'node:test';\n${code}`);
-  return runProcess({ name: 'example', files: [file] }, timeoutMs);
+  return runProcess({ name: 'example', files: [file] }, { directory, stallTimeoutMs });
 }
 
-test('a time-out may be tried again, and is named even if the second try passes', async () => {
-  const first = await run(`describe('suite', () => { ${PASSES} ${TIMES_OUT} });`);
-  assert.ok(mayTryAgain(first));
-  assert.deepEqual(summarize([await run(PASSES)], [first], true), {
-    lines: ['needed a second try after a time-out: example: waits', '1 passed, 0 failed'],
-    succeeded: true,
+test('a failed test is named once, and the other tests still run', async () => {
+  assert.deepEqual(summarize([await run(`describe('suite', () => { ${FAILS} ${PASSES} });`)], false), {
+    lines: ['FAILED: example: reads', '1 passed, 1 failed'],
+    succeeded: false,
   });
-  assert.ok(!summarize([first], [first], true).succeeded);
-});
-
-test('a wrong answer is final, also beside a time-out', async () => {
-  const result = await run(`${TIMES_OUT} test('reads', () => { throw new Error('stale read'); });`);
-  assert.ok(!mayTryAgain(result));
-  assert.equal(summarize([result], [], false).lines[0], 'FAILED: example: reads');
 });
 
 test("a test does not inherit the caller's Hadoop configuration", async (t) => {
   process.env.HADOOP_CONF_DIR = '/etc/hadoop';
   t.after(() => delete process.env.HADOOP_CONF_DIR);
   const result = await run(`test('is isolated', () => { if (process.env.HADOOP_CONF_DIR) throw new Error('set'); });`);
-  assert.deepEqual(summarize([result], [], true).lines, ['1 passed, 0 failed']);
+  assert.deepEqual(summarize([result], true).lines, ['1 passed, 0 failed']);
 });
 
-test('a process that hangs has timed out', async () => {
-  assert.ok(mayTryAgain(await run('for (;;);', 200)));
+test('a process that hangs has failed', async () => {
+  assert.equal(summarize([await run('for (;;);', 200)], false).lines[0], 'FAILED: example: no test ended for 0.2 s');
+});
+
+test('a command has no time limit while its log changes', async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const logFile = join(directory, 'progress.log');
+  const stop = new AbortController();
+  const exit = supervise(['sleep', '600'], { logFile, stallTimeoutMs: 1000, env: process.env, signal: stop.signal });
+  for (let second = 1; second <= 100; second++) {
+    utimesSync(logFile, second, second);
+    for (let check = 0; check < 9; check++) t.mock.timers.tick(100);
+  }
+  stop.abort();
+  assert.equal((await exit).status, 'SIGINT');
 });
 
 for (const [what, code] of [
   ['crashes', `${PASSES} test('crashes', () => { process.kill(process.pid, 'SIGKILL'); });`],
-  ['exits after a time-out', `${TIMES_OUT} test('exits', () => process.exit(70));`],
+  ['exits early', `${PASSES} test('exits', () => process.exit(70));`],
   ['cannot load a file', `${PASSES} await import('missing.js');`],
   ['has a hook that fails', `describe('suite', () => { before(() => { throw new Error('no'); }); ${PASSES} });`],
   ['runs no test', ''],
 ] as const) {
   test(`a process that ${what} has failed`, async () => {
     const result = await run(code);
-    assert.ok(!mayTryAgain(result));
-    assert.match(summarize([result], [], false).lines.at(-1) as string, / [1-9] failed$/);
+    assert.match(summarize([result], false).lines.at(-1) as string, / [1-9] failed$/);
   });
 }
 
 test('a skipped test is named, and fails in CI', async () => {
   const result = await run(`${PASSES} test('browses', { skip: 'no Chromium' }, () => {});`);
-  assert.deepEqual(summarize([result], [], false), {
+  assert.deepEqual(summarize([result], false), {
     lines: ['SKIPPED: example: browses (no Chromium)', '1 skipped', '1 passed, 0 failed'],
     succeeded: true,
   });
-  assert.equal(summarize([result], [], true).lines.at(-1), '1 passed, 1 failed');
+  assert.equal(summarize([result], true).lines.at(-1), '1 passed, 1 failed');
 });

@@ -1,10 +1,8 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { ProcessResult, TestResult } from './results.js';
+import { hasFailed, type ProcessResult, type TestResult } from './results.js';
+import { supervise } from './supervise.js';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
 
@@ -15,47 +13,40 @@ export interface TestProcess {
   readonly files: readonly string[];
 }
 
-/**
- * Runs test files in a new process, with the options of this Node.js. A process that crashes or runs no test has
- * failed. One that is still there after `timeoutMs` is ended and has timed out.
- * @param variables what is added to the environment of the process
- */
+export interface ProcessOptions {
+  /** An existing directory for the output, and for the logs of the clusters that the tests start. */
+  readonly directory: string;
+  /** The process fails when no test has ended for this long. */
+  readonly stallTimeoutMs: number;
+  /** Added to the environment of the process. */
+  readonly variables?: NodeJS.ProcessEnv;
+  readonly signal?: AbortSignal;
+}
+
+/** Runs test files in a new process, with the options of this Node.js. A process that crashes or runs no test has failed. */
 export async function runProcess(
   { name, files }: TestProcess,
-  timeoutMs: number,
-  variables: NodeJS.ProcessEnv = {},
+  { directory, stallTimeoutMs, variables, signal }: ProcessOptions,
 ): Promise<ProcessResult> {
-  const directory = mkdtempSync(join(tmpdir(), 'rfs-tests-'));
   const main = join(directory, 'main.mjs');
-  const outputFile = join(directory, 'output');
+  const logFile = join(directory, 'output.log');
   const resultFile = join(directory, 'results');
   writeFileSync(main, files.map((path) => `import '${pathToFileURL(path)}';\n`).join(''));
-  writeFileSync(resultFile, '');
+  for (const file of [logFile, resultFile]) writeFileSync(file, '');
   const reporters = ['--test-reporter=spec', '--test-reporter-destination=stdout'];
   reporters.push(`--test-reporter=${REPORTER}`, `--test-reporter-destination=${resultFile}`);
-
-  const startedMs = performance.now();
-  // A file, because a daemon that is left behind would keep a pipe open.
-  const output = openSync(outputFile, 'a');
-  const child = spawn(process.execPath, [...process.execArgv.filter(isPassedOn), ...reporters, main], {
-    stdio: ['ignore', output, output],
-    env: { ...inheritedEnvironment(), ...variables },
-    timeout: timeoutMs,
-    killSignal: 'SIGKILL',
-  });
-  closeSync(output);
-  const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
-  const durationMs = performance.now() - startedMs;
+  const { status, durationMs } = await supervise(
+    [process.execPath, ...process.execArgv.filter(isPassedOn), ...reporters, main],
+    { logFile, stallTimeoutMs, signal, env: { ...inheritedEnvironment(), ...variables, RFS_TEST_LOGS: directory } },
+  );
 
   const lines = readFileSync(resultFile, 'utf8').split('\n').slice(0, -1);
   const tests = lines.map((line) => JSON.parse(line) as TestResult);
-  const hasFailure = tests.some(({ status }) => status === 'failed' || status === 'timed out');
-  if (child.killed) tests.push({ name: `the process did not end in ${timeoutMs / 1000} s`, status: 'timed out' });
-  else if (code !== 0 && !(code === 1 && hasFailure)) {
-    tests.push({ name: `the process ended with ${signal ?? code}`, status: 'failed' });
-  } else if (tests.length === 0) tests.push({ name: 'no test ran', status: 'failed' });
-  const result = { name, tests, output: readFileSync(outputFile, 'utf8'), durationMs };
-  rmSync(directory, { recursive: true });
+  const result = { name, tests, output: readFileSync(logFile, 'utf8'), durationMs };
+  const fail = (reason: string) => tests.push({ name: reason, status: 'failed' });
+  if (status === 'stalled') fail(`no test ended for ${stallTimeoutMs / 1000} s`);
+  else if (status !== 0 && !(status === 1 && hasFailed(result))) fail(`the process ended with ${status}`);
+  else if (tests.length === 0) fail('no test ran');
   return result;
 }
 

@@ -9,5 +9,5 @@ export {
   readTree,
   resolveLink,
   type SourceFile,
-  testedDirectories,
+  sourceDirectories,
 } from './tree.js';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findExports, findLinks, type Link, type OwnExport } from './links.js';
+import { findLinks, type Link } from './links.js';
 import { type Stripped, strip } from './strip.js';
 
 /** A source file of a workspace. `path` is relative to the project's directory. */
@@ -16,7 +16,6 @@ export interface SourceFile extends Stripped {
   /** A `*.test.ts` file, or a file that only tests use: `*.suite.ts`, `*.fixture.ts`, and all of `src/tests`. */
   readonly test: boolean;
   readonly links: readonly Link[];
-  readonly exports: readonly OwnExport[];
 }
 
 /** The project's directory: the nearest directory above this file whose package.json has workspaces. */
@@ -53,7 +52,6 @@ export function makeSource(path: string, text: string, workspace = path.split('/
     generated: inside.split('/').includes('generated'),
     test: /\.(test|suite|fixture)\.ts$|\/src\/tests\//.test(path),
     links: findLinks(stripped),
-    exports: findExports(stripped),
   };
 }
 
@@ -77,10 +75,10 @@ export function readPackages(root: string): Map<string, string> {
   );
 }
 
-/** The existing directories with compiled code. */
-export function testedDirectories(root: string): string[] {
+/** The `src` directories of the workspaces. */
+export function sourceDirectories(root: string): string[] {
   return workspaces(root)
-    .map((workspace) => join(root, workspace, 'dist'))
+    .map((workspace) => join(root, workspace, 'src'))
     .filter(existsSync);
 }
 

@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
-# missing-packages.sh [--all]: prints the Debian packages of the programs that run.sh needs and that are not installed.
-need() { command -v "$1" > /dev/null || echo "$2"; }
+# packages.sh check|install ci|release|all: finds the Debian packages that a tier of the tests needs and that are not
+# installed. `install` installs them if it runs as root and has apt. Otherwise the script names them, and fails.
+set -euo pipefail
+action=$1 tier=$2 missing=()
+need() { command -v "$1" > /dev/null || missing+=("$2"); }
 
 need "${CHROMIUM:-chromium}" chromium
 need curl curl
@@ -22,10 +25,11 @@ ls /usr/lib/postgresql/*/bin/initdb > /dev/null 2>&1 || need initdb postgresql
 need rsync rsync
 need script bsdutils
 need setfattr attr
+need shellcheck shellcheck
 need sqlite3 sqlite3
 need strace strace
-python3 -c 'import ensurepip, venv' 2> /dev/null || echo python3-venv
-if [ "${1:-}" = --all ]; then
+python3 -c 'import ensurepip, venv' 2> /dev/null || missing+=(python3-venv)
+if [ "$tier" != ci ]; then
   need debootstrap debootstrap
   need faketime faketime
   need mkfs.ext4 e2fsprogs
@@ -36,4 +40,13 @@ if [ "${1:-}" = --all ]; then
   need rclone rclone
   need restic restic
   need /usr/sbin/slapd slapd
+fi
+
+[ ${#missing[@]} -gt 0 ] || exit 0
+if [ "$action" = install ] && [ "$(id -u)" = 0 ] && command -v apt-get > /dev/null; then
+  apt-get update
+  DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"
+else
+  echo "Programs are missing. On Debian: apt-get install ${missing[*]}" >&2
+  exit 1
 fi

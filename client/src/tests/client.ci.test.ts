@@ -4,7 +4,7 @@ import { after, describe } from 'node:test';
 import { PROGRAM } from '@rfs/testing/cluster';
 import { connect } from 'rfs-hdfs-client';
 import { startCluster } from 'rfs-hdfs-client/testing';
-import { cancellationTests } from './cancellation.suite.js';
+import { cancellationTests, leaseReleaseTests } from './cancellation.suite.js';
 import { contentTests } from './contents.suite.js';
 import { differentialTests } from './differential.suite.js';
 import { hdfsTests } from './hdfs.suite.js';
@@ -21,11 +21,12 @@ const fs = await connect(undefined, { env });
 const bob = BOB_KEYTAB ? { keytab: { principal: 'bob@EXAMPLE.TEST', path: BOB_KEYTAB } } : { user: 'bob' };
 const target = { fs, env, bob: { ...bob, env } };
 
+after(async () => {
+  await fs.close();
+  await cluster?.stop();
+});
+
 describe('the published client', { concurrency: true }, () => {
-  after(async () => {
-    await fs.close();
-    await cluster?.stop();
-  });
   describe('answers as node:fs does', () => nodeFsTests(target));
   describe('differs from node:fs only as the guide says', () => differentialTests(target));
   describe('cancels', () => cancellationTests(target));
@@ -33,3 +34,5 @@ describe('the published client', { concurrency: true }, () => {
   describe('has what only HDFS has', () => hdfsTests(target));
   describe('begins and ends', () => lifetimeTests(target));
 });
+
+describe('the published client releases leases', () => leaseReleaseTests(target));

@@ -1,0 +1,10 @@
+// Loaded before the test files of a process.
+import { futimesSync } from 'node:fs';
+import { afterEach } from 'node:test';
+import fc from 'fast-check';
+import { PROPERTY_SEED } from './seed.js';
+
+fc.configureGlobal({ seed: PROPERTY_SEED });
+
+// Shows progress to `supervise`. The reporters write nothing while synchronous tests follow each other.
+afterEach(() => futimesSync(process.stdout.fd, new Date(), new Date()));
