@@ -12,6 +12,11 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  test-release:
+    uses: ./.github/workflows/ci.yml
+    with:
+      tier: release
+
   # This job runs the code of dependencies, so it has no right to publish.
   build:
     runs-on: ubuntu-latest
@@ -29,7 +34,6 @@ jobs:
           version=$(node -p 'require("./package.json").version')
           [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "::error::package.json has the version $version"; exit 1; }
       - run: npm ci
-      # Fails unless tools/testing/results.jsonl shows that npm run test:all has passed on the code of the tag.
       - run: npm run release
       - run: helm lint --strict "dist/rfs-${GITHUB_REF_NAME#v}.tgz"
       - uses: actions/upload-artifact@v4
@@ -39,7 +43,7 @@ jobs:
 
   # The image and the chart come first: they can be pushed again, and a version on npm cannot.
   containers:
-    needs: [ci, build]
+    needs: [ci, test-release, build]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:
