@@ -20,7 +20,7 @@ import {
   planCluster,
 } from './plan.js';
 import { PortFinder } from './ports.js';
-import { readRoles, type WebPort, waitUntilAllVote, waitUntilServing } from './ready.js';
+import { readRoles, startTimeoutMs, type WebPort, waitUntilAllVote, waitUntilServing } from './ready.js';
 import { ownS3Key, type S3Key } from './s3-key.js';
 import { type ClusterTls, makeCertificates } from './security.js';
 
@@ -179,9 +179,12 @@ export class Cluster {
    * votes.
    */
   async start(): Promise<void> {
-    await Promise.all(
-      [...this.namenodes, ...this.spares, ...this.datanodes, this.kms, this.s3].map((daemon) => daemon?.start()),
+    const all = [...this.namenodes, ...this.spares, ...this.datanodes, this.kms, this.s3].filter(
+      (each) => each !== undefined,
     );
+    // An existing namespace can take any time to load.
+    const timeoutMs = this.namenodes[0]?.plan.bootstraps ? startTimeoutMs(all.length) : undefined;
+    await Promise.all(all.map((daemon) => daemon.start(timeoutMs)));
     const { clock } = this;
     const wanted = (): boolean => !this.stopping;
     const portsOf = (daemons: readonly Daemon[]): WebPort[] => daemons.map((daemon) => this.webPortOf(daemon));

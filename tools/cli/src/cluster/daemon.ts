@@ -61,13 +61,18 @@ export class Daemon {
     return this.child?.pid ?? 0;
   }
 
-  /** Starts the child. Resolves when the child reports that it is ready, and rejects when it exits before that. */
-  start(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.launch(this.plan.bootstraps, resolve, (how) =>
-        reject(new Error(`${this.plan.id} ${how}\n${this.logTail()}`)),
-      );
-    });
+  /**
+   * Starts the child. Resolves when the child reports that it is ready. Rejects with the end of its log if it exits
+   * first, or if `timeoutMs` passes.
+   */
+  start(timeoutMs?: number): Promise<void> {
+    let timer: Timer | undefined;
+    return new Promise<void>((resolve, reject) => {
+      const fail = (how: string): void => reject(new Error(`${this.plan.id} ${how}\n${this.logTail()}`));
+      if (timeoutMs !== undefined)
+        timer = this.clock.setTimer(timeoutMs, () => fail(`is not ready after ${timeoutMs / 1000} s`));
+      this.launch(this.plan.bootstraps, resolve, fail);
+    }).finally(() => timer?.cancel());
   }
 
   /** Asks the child to stop, and kills it after `timeoutMs`. Resolves when it has exited. */

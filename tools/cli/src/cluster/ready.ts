@@ -34,6 +34,11 @@ const BLOCKS_MISSING =
   'dfsadmin -safemode leave). If a nameservice was restored from a backup, run rfs federation recover';
 const STILL_SAFE_MODE = 'Safe mode is still on, so the file system is read-only. To find the cause, run: rfs doctor';
 
+/** The time limit for one phase of the start of this many daemons. */
+export function startTimeoutMs(daemons: number): number {
+  return Math.max(MIN_TIMEOUT_MS, daemons * TIMEOUT_PER_DAEMON_MS);
+}
+
 /**
  * Resolves when one of the namenodes is active, and all of them know `datanodes` live datanodes and are out of safe
  * mode. Also resolves when the caller no longer needs the response. Reads /jmx of the namenodes.
@@ -48,7 +53,7 @@ export async function waitUntilServing(
   wanted: () => boolean,
   warn: (text: string) => void,
 ): Promise<void> {
-  const timeoutMs = Math.max(MIN_TIMEOUT_MS, (ports.length + datanodes) * TIMEOUT_PER_DAEMON_MS);
+  const timeoutMs = startTimeoutMs(ports.length + datanodes);
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   let last = 'no response';
   let safeModeSinceMs: number | undefined;
