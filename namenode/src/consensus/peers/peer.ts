@@ -218,7 +218,8 @@ export class Peer {
       this.pauseMs = 0;
       this.flush();
     };
-    client.call(peerProtocol, 'handshake', request, handshakeDone, { timeoutMs: MEMBER_TIMEOUTS.handshakeTimeoutMs });
+    const timeoutMs = Math.max(context.stuckMs, MEMBER_TIMEOUTS.handshakeTimeoutMs);
+    client.call(peerProtocol, 'handshake', request, handshakeDone, { timeoutMs });
   }
 
   private broken(client: RpcClient): void {
