@@ -17,7 +17,8 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/rfs-clients-XXXXXX")
 up_pid=
 # File systems below $work, which are unmounted after the cluster has stopped.
 disks=()
-NOT_POSSIBLE=77
+# Not the usual 77, which is also an exit code of curl.
+NOT_POSSIBLE=117
 INTERRUPTED=130
 # A script that makes a daemon refuse to start or to go on, with exit code 1, sets this.
 daemons_may_exit=

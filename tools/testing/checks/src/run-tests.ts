@@ -1,17 +1,13 @@
-/**
- * run-tests.js [--all] [PART_OF_PATH...] runs the test files of the project, or those whose path contains one of the
- * arguments. Files named *.ci.test.ts or *.slow.test.ts run only with --all. With CI=true a skipped test counts as
- * failed. The last line of the output is "N passed, N failed".
- */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+// Runs test files (docs/guides/development/testing.md). The last line of the output is "N passed, N failed".
+import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import {
   findTestFiles,
   hasFailed,
   interruption,
+  missingFeatures,
   type ProcessResult,
   runConcurrently,
   runProcess,
@@ -20,11 +16,19 @@ import {
 import { PROPERTY_SEED } from './seed.js';
 import { projectDirectory } from './source/index.js';
 
+const USAGE = `Usage: npm test -- [--all] [PART_OF_PATH...]
+       npm run test:files -- PART_OF_PATH...
+
+Runs the test files whose path contains one of the arguments, such as namenode/src/consensus/raft. Files named
+*.ci.test.ts or *.slow.test.ts run only with --all, which test:files implies. With CI=true a skipped test fails.
+`;
 const SETUP = fileURLToPath(new URL('./test-setup.js', import.meta.url));
 /** Tests with real processes wait for part of their time. Each takes up to 1 GB of memory. */
 const CONCURRENT_PROCESSES = Math.min(availableParallelism() + 1, 8);
 /** The longest single tests take about two minutes on an idle machine. */
 const STALL_TIMEOUT_MS = 10 * 60_000;
+/** A long batch is named at this interval, which also shows progress to the runner of a tier. */
+const NOTICE_MS = 3 * 60_000;
 /** Loading and optimizing the code takes longer than most test files, so this many of one package share a process. */
 const FILES_IN_PROCESS = 64;
 /** Test files that get a process of their own, because they take long or start processes and threads. */
@@ -68,25 +72,22 @@ function repeatCommand({ paths }: Batch, { tests }: ProcessResult): string {
   return `PROPERTY_SEED=${PROPERTY_SEED} npm run test:files -- ${[...new Set(failed)].join(' ')}`;
 }
 
-/** The optional features that a test file names in its first line, and that this checkout lacks. */
-function missingFeatures(path: string): string[] {
-  const source = readFileSync(join(projectDirectory, path), 'utf8');
-  const needed = /^\/\/ Needs the features: (.*)/.exec(source)?.[1]?.split(' ') ?? [];
-  return needed.filter((name) => !existsSync(join(projectDirectory, 'features', name)));
-}
-
 function withDuration({ name, durationMs }: ProcessResult): string {
   return `${name}, ${(durationMs / 1000).toFixed(1)} s`;
 }
 
-const { values, positionals: parts } = parseArgs({ options: { all: { type: 'boolean' } }, allowPositionals: true });
+const parts = process.argv.slice(2).filter((word) => word !== '--all');
+if (parts.includes('--help')) {
+  process.stdout.write(USAGE);
+  process.exit(0);
+}
 const matching = findTestFiles().filter((path) => parts.length === 0 || parts.some((part) => path.includes(part)));
 const unknown = parts.find((part) => !matching.some((path) => path.includes(part)));
 if (unknown !== undefined) {
-  process.stderr.write(`No path of a test file contains "${unknown}". An example: namenode/src/consensus/raft\n`);
+  process.stderr.write(`No path of a test file contains "${unknown}".\n\n${USAGE}`);
   process.exit(2);
 }
-const wanted = matching.filter((path) => values.all || !LATER_TIER.test(path));
+const wanted = matching.filter((path) => process.argv.includes('--all') || !LATER_TIER.test(path));
 const chosen = wanted.filter((path) => missingFeatures(path).length === 0);
 
 const signal = interruption();
@@ -96,7 +97,9 @@ const nextSteps: string[] = [];
 await runConcurrently(planBatches(chosen), CONCURRENT_PROCESSES, signal, async (batch) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-tests-'));
   const tests = { name: batch.name, files: [SETUP, ...batch.paths.map(compiledFile)] };
+  const notice = setInterval(() => process.stdout.write(`still running: ${batch.name} (${directory})\n`), NOTICE_MS);
   const result = await runProcess(tests, { directory, stallTimeoutMs: STALL_TIMEOUT_MS, signal });
+  clearInterval(notice);
   results.push(result);
   const [progress = '', details] = result.output.replace(TOTALS, '').split(FAILURES);
   process.stdout.write(`\n# ${withDuration(result)}\n${progress}`);

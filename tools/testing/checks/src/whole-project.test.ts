@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { brokenLinks, readTexts, unlistedPages } from './pages/index.js';
 import { checkRules, project } from './project.fixture.js';
 import { retiredWordsIn, staleSeams, unreadOptions } from './rules/index.js';
+import { findTestFiles, missingFeatures } from './runner/index.js';
 import { projectDirectory } from './source/index.js';
 
 checkRules({
@@ -17,6 +18,10 @@ const pages = [...texts].filter(([path]) => path.endsWith('.md'));
 
 test('every link of a page, and every page that the code names, exists', () => {
   assert.deepEqual(brokenLinks(texts), []);
+});
+
+test('no test file is left out because it names a feature that does not exist', () => {
+  assert.deepEqual(findTestFiles().flatMap(missingFeatures), []);
 });
 
 test('every page is in an index', () => {

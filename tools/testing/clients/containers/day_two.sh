@@ -3,7 +3,7 @@
 # or only the given ones. Spark and an hflush writer run in a pod all the time, and no byte that they saw acknowledged may be lost.
 # KUBERNETES_DIR=DIR uses a running cluster that has the image.
 bed=$(dirname "${BASH_SOURCE[0]}")/kubernetes.sh
-reason=$("$bed" check 2>&1) || { echo "$reason. Use chart.sh instead." >&2; exit 77; }
+reason=$("$bed" check 2>&1) || { echo "$reason. Use chart.sh instead." >&2; exit 117; }
 mode=$1
 shift
 [ $# != 0 ] || set -- upgrade last_replica scale_datanodes scale_namenodes drain lost_volumes crashed_node restore reinstall

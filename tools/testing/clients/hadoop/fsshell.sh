@@ -35,7 +35,8 @@ same "$(fs -count / | awk '{print $1, $2}')" "7 6" "count of directories and fil
 fs -truncate -w 100 /big > /dev/null
 same "$(fs -stat %b /big)" "100" "truncate"
 fs -rm -r -skipTrash /big /odd > /dev/null
-same "$(fs -ls /)" "" "rm -r leaves nothing"
+listing=$(fs -ls /)
+same "$listing" "" "rm -r leaves nothing"
 
 hadoop org.apache.hadoop.hdfs.tools.DFSAdmin -report > "$work/report"
 grep -q '^Live datanodes (3):$' "$work/report" && grep -q '^Configured Capacity: ' "$work/report" || { cat "$work/report"; wrong "DFSAdmin -report"; }

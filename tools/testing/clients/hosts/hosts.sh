@@ -21,7 +21,7 @@ usage() { sed -n '2,/^set /s/^# \?//p' "$self" >&2; exit 2; }
 [ $# -gt 0 ] || usage
 bed=$(realpath -m "${HOSTS_DIR:?must name the directory of the test bed}")
 prefix=rfs-$(sha256sum <<< "$bed" | head -c 8)
-NOT_POSSIBLE=77
+NOT_POSSIBLE=117
 
 inside() { ip netns exec "$prefix-$1" "${@:2}"; }
 ip_of() { ip -n "$prefix-$1" "${@:2}"; }

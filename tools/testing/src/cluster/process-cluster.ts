@@ -1,4 +1,4 @@
-import { existsSync, linkSync, mkdtempSync, readdirSync, readFileSync, writeSync } from 'node:fs';
+import { existsSync, linkSync, mkdtempSync, readdirSync, readFileSync, statSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UpProcess } from '@rfs/client/local-cluster';
 import { PROGRAM } from './run-rfs.js';
@@ -127,10 +127,10 @@ export class ProcessCluster {
     return join(dirname(this.description.conf), 'logs');
   }
 
-  /** Links the daemons' logs into the directory that the test runner keeps after a failure. */
+  /** Links the daemons' logs into the directory that the test runner keeps after a failure, if it is on their file system. */
   private keepLogs(): void {
     const { RFS_TEST_LOGS } = process.env;
-    if (RFS_TEST_LOGS === undefined) return;
+    if (RFS_TEST_LOGS === undefined || statSync(RFS_TEST_LOGS).dev !== statSync(this.logs).dev) return;
     const directory = mkdtempSync(join(RFS_TEST_LOGS, 'cluster-'));
     for (const name of readdirSync(this.logs)) linkSync(join(this.logs, name), join(directory, name));
   }

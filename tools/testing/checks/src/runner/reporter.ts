@@ -1,5 +1,5 @@
 import type { TestEvent } from 'node:test/reporters';
-import type { TestResult } from './results.js';
+import { END_OF_RESULTS, type TestResult } from './results.js';
 
 /** A reporter for node:test. It writes one {@link TestResult} as a line of JSON for each test, for the runner to read. */
 export default async function* reporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
@@ -7,11 +7,13 @@ export default async function* reporter(events: AsyncIterable<TestEvent>): Async
     const result = resultOf(event);
     if (result !== undefined) yield `${JSON.stringify(result)}\n`;
   }
+  yield `${END_OF_RESULTS}\n`;
 }
 
 function resultOf(event: TestEvent): TestResult | undefined {
   if (event.type === 'test:pass') {
-    const { name, skip, details } = event.data;
+    const { name, details } = event.data;
+    const skip = event.data.skip ?? event.data.todo;
     if (skip !== undefined && skip !== false) return { name: `${name} (${skip})`, status: 'skipped' };
     return details.type === 'suite' ? undefined : { name, status: 'passed' };
   }

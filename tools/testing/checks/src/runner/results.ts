@@ -1,3 +1,6 @@
+/** The last line of the reporter. It is missing if the process has exited before all tests have run. */
+export const END_OF_RESULTS = 'end';
+
 export interface TestResult {
   /** For a skipped test, with the reason. */
   readonly name: string;

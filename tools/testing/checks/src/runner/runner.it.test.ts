@@ -10,6 +10,8 @@ after(() => rmSync(directory, { recursive: true }));
 
 const PASSES = `test('passes', () => {});`;
 const FAILS = `test('reads', () => { throw new Error('stale read'); });`;
+const AWAITS_RESULT = `const { stat } = await import('node:fs/promises');
+  while ((await stat(process.env.RFS_TEST_LOGS + '/results')).size === 0);`;
 
 function run(code: string, stallTimeoutMs = 60_000): Promise<ProcessResult> {
   const file = join(directory, 'example.mjs');
@@ -51,6 +53,7 @@ test('a command has no time limit while its log changes', async (t) => {
 for (const [what, code] of [
   ['crashes', `${PASSES} test('crashes', () => { process.kill(process.pid, 'SIGKILL'); });`],
   ['exits early', `${PASSES} test('exits', () => process.exit(70));`],
+  ['exits with 0 after a result', `${PASSES} test('exits', async () => { ${AWAITS_RESULT} process.exit(0); });`],
   ['cannot load a file', `${PASSES} await import('missing.js');`],
   ['has a hook that fails', `describe('suite', () => { before(() => { throw new Error('no'); }); ${PASSES} });`],
   ['runs no test', ''],

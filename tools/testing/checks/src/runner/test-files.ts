@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { projectDirectory, sourceDirectories } from '../source/index.js';
 
@@ -11,4 +11,11 @@ export function findTestFiles(): string[] {
         .map((name) => relative(projectDirectory, join(directory, name))),
     )
     .sort();
+}
+
+/** The optional features that a test file names in its first line, and that this checkout lacks. */
+export function missingFeatures(path: string): string[] {
+  const source = readFileSync(join(projectDirectory, path), 'utf8');
+  const needed = /^\/\/ Needs the features: (.*)/.exec(source)?.[1]?.split(' ') ?? [];
+  return needed.filter((name) => !existsSync(join(projectDirectory, 'features', name)));
 }

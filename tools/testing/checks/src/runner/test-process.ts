@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { hasFailed, type ProcessResult, type TestResult } from './results.js';
+import { END_OF_RESULTS, hasFailed, type ProcessResult, type TestResult } from './results.js';
 import { supervise } from './supervise.js';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
@@ -16,7 +16,7 @@ export interface TestProcess {
 export interface ProcessOptions {
   /** An existing directory for the output, and for the logs of the clusters that the tests start. */
   readonly directory: string;
-  /** The process fails when no test has ended for this long. */
+  /** The process fails when it has neither ended a test nor printed anything for this long. */
   readonly stallTimeoutMs: number;
   /** Added to the environment of the process. */
   readonly variables?: NodeJS.ProcessEnv;
@@ -41,12 +41,13 @@ export async function runProcess(
   );
 
   const lines = readFileSync(resultFile, 'utf8').split('\n').slice(0, -1);
-  const tests = lines.map((line) => JSON.parse(line) as TestResult);
+  const tests = lines.filter((line) => line !== END_OF_RESULTS).map((line) => JSON.parse(line) as TestResult);
   const result = { name, tests, output: readFileSync(logFile, 'utf8'), durationMs };
   const fail = (reason: string) => tests.push({ name: reason, status: 'failed' });
   if (status === 'stalled') fail(`no test ended for ${stallTimeoutMs / 1000} s`);
   else if (status !== 0 && !(status === 1 && hasFailed(result))) fail(`the process ended with ${status}`);
   else if (tests.length === 0) fail('no test ran');
+  else if (!lines.includes(END_OF_RESULTS)) fail('the process exited before its last test');
   return result;
 }
 

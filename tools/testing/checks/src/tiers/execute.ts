@@ -5,7 +5,7 @@ import { supervise } from '../runner/index.js';
 /** A script prints a line for each check. One check can include the download and the build of a client. */
 const STALL_TIMEOUT_MS = 20 * 60_000;
 /** The exit code of `not_possible` in clients/lib.sh. */
-const NOT_POSSIBLE = 77;
+const NOT_POSSIBLE = 117;
 const DAEMON_EXIT_SECONDS = 60;
 
 export type Outcome = { readonly output: string; readonly durationMs: number } & (

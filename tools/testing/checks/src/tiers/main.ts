@@ -23,6 +23,8 @@ const TESTING = join(projectDirectory, 'tools/testing');
 /** The names of the runs that `--resume` skips. Git ignores this file. */
 const PASSED_FILE = join(projectDirectory, '.passed-runs');
 
+const signal = interruption();
+
 function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
@@ -37,7 +39,6 @@ function writePassed(names: readonly string[]): void {
 
 /** Executes the runs and prints their results. Returns true if none has failed. */
 async function executeAll(runs: readonly Run[]): Promise<boolean> {
-  const signal = interruption();
   const notes: string[] = [];
   let [passed, failed, ended] = [0, 0, 0];
   const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;

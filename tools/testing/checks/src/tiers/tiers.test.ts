@@ -49,7 +49,7 @@ for (const [script, expected] of Object.entries({
   'echo 5 passed, 0 failed': { status: 'passed', checks: 5 },
   'echo nothing': { status: 'failed', reason: 'checked nothing' },
   'echo ok a; exit 124': { status: 'failed', reason: 'exited with 124' },
-  'echo no FUSE; exit 77': { status: 'forbidden', reason: 'no FUSE' },
+  'echo no FUSE; exit 117': { status: 'forbidden', reason: 'no FUSE' },
 })) {
   test(`the run "${script}" counts as ${expected.status}`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'rfs-tiers-'));
