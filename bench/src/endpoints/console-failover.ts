@@ -13,7 +13,7 @@ try {
   const { http, pid } = cluster.description.namenodes[0]!;
   const page = await browser.newPage();
   await page.goto(`http://${http}/?user.name=${userInfo().username}`);
-  await page.getByRole('heading', { name: /^All / }).waitFor();
+  await page.getByRole('heading', { name: /^There is no data yet/ }).waitFor();
   const startedMs = performance.now();
   killHard(pid);
   await page

@@ -60,11 +60,17 @@ test('damaged replicas are reported and stay, and errors of the target do not bl
 
   const other = await lopsided();
   t.after(() => other.end());
-  const inOrder = systemFiles.inOrder!;
+  const { inOrder, open } = systemFiles;
   const readOnly = Object.assign(new Error('read-only'), { code: 'EROFS' });
-  t.mock.method(systemFiles as Required<FileSystem>, 'inOrder', (steps: Parameters<typeof inOrder>[0]) =>
-    steps.some((step) => step.kind === 'open' && step.mode === 'create') ? Promise.reject(readOnly) : inOrder(steps),
-  );
+  if (inOrder === undefined) {
+    t.mock.method(systemFiles, 'open', (...[path, mode]: Parameters<typeof open>) =>
+      mode === 'create' ? Promise.reject(readOnly) : open(path, mode),
+    );
+  } else {
+    t.mock.method(systemFiles as Required<FileSystem>, 'inOrder', (steps: Parameters<typeof inOrder>[0]) =>
+      steps.some((step) => step.kind === 'open' && step.mode === 'create') ? Promise.reject(readOnly) : inOrder(steps),
+    );
+  }
   await new DiskBalancer(other.pool, SETTINGS).balance();
   await other.store.serialized(1 as BlockId, () => Promise.resolve());
   const failures = other.store.volumes.map(({ failure }) => failure?.message);
