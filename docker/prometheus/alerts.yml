@@ -68,6 +68,37 @@ groups:
           summary: 'The disk of the namenode {{ $labels.instance }} has been unresponsive for {{ $value | humanizeDuration }}.'
           action: 'Check the disk or replace it. Other namenodes continue.'
           runbook: docs/guides/operations/namenodes.md#failover-and-behavior-during-failures
+      - alert: RfsNamespaceUntrusted
+        expr: rfs_member_trusted == 0 and on (instance) rfs_raft_is_leader == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The namespace of the leader {{ $labels.instance }} is damaged or disputed. No replicas are deleted.'
+          action: '"rfs haadmin -status" names the cause and the command that settles it.'
+          runbook: docs/guides/emergencies/damaged-member.md
+      - alert: RfsMemberUnhealthy
+        expr: rfs_member_healthy == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} is damaged, makes no progress or keeps restarting.'
+          action: '"rfs haadmin -status" names the cause. Do not stop another member.'
+          runbook: docs/guides/emergencies/damaged-member.md
+      - alert: RfsMemberRepaired
+        expr: increase(rfs_member_repairs_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has replaced a damaged or diverged store.'
+          action: 'Check the disk and the memory of its machine.'
+          runbook: docs/guides/emergencies/damaged-member.md
+      - alert: RfsMemberUnverified
+        expr: time() - rfs_member_verified_timestamp_seconds > 2 * 86400
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has not completed a scrub for a long time.'
+          action: 'Run "rfs haadmin -verify", and check rfs.namenode.scrub.interval.'
+          runbook: docs/guides/emergencies/damaged-member.md
       - alert: RfsNameDirectoryFailed
         expr: rfs_name_directories_failed > 0
         labels: { severity: warning }

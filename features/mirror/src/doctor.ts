@@ -26,7 +26,10 @@ export async function checkMirrors(client: DfsClient, clock: Clock): Promise<rea
   } catch (error) {
     if (!(error instanceof FailureError || error instanceof MirrorRefused)) throw error;
     found.push(
-      unknown(`The mirrors were not checked: ${error.message.split('\n')[0]}`, 'Run rfs doctor as a superuser.'),
+      unknown(
+        `The mirrors were not checked: ${error.message.split('\n')[0]}`,
+        'This check needs a superuser and a readable namespace.',
+      ),
     );
   } finally {
     timer.cancel();

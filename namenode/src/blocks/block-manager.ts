@@ -115,6 +115,15 @@ export class BlockManager {
     this.tasks = new PeriodicTasks(context, datanodes, deps);
   }
 
+  /** True while the namespace may be wrong, so that it is no proof for the deletion of a replica. */
+  get suspendsDeletions(): boolean {
+    return this.context.suspendsDeletions;
+  }
+
+  set suspendsDeletions(suspends: boolean) {
+    this.context.suspendsDeletions = suspends;
+  }
+
   get placement(): PlacementPolicy {
     return this.context.placement;
   }

@@ -63,6 +63,8 @@ export class BlockContext {
    * commands.
    */
   leader = false;
+  /** True while the namespace may be wrong. Deletions stay queued. */
+  suspendsDeletions = false;
   /** True while the map is being loaded from the store, so that an unknown block may still be added. */
   rebuilding = false;
   /**

@@ -11,7 +11,7 @@ import type { Callers } from './callers.js';
 import type { GatedCall } from './policy-gate.js';
 
 export interface DispatcherDeps {
-  readonly machine: Pick<StateMachine, 'misses' | 'mayMiss'>;
+  readonly machine: Pick<StateMachine, 'misses'>;
   readonly blocks: BlockManager;
   readonly callers: Callers;
   /** Counts calls by user, method, job and directory. */
@@ -45,8 +45,6 @@ export function bindCalls<Deps, Table extends Calls<Deps>>(deps: Deps, calls: Ta
     ]),
   ) as Record<keyof Table, BoundCall>;
 }
-
-const runNow = (step: () => void): void => step();
 
 /**
  * Serves a call from this node's own state: identifies the caller, and runs the handler of the method. When a step of
@@ -103,14 +101,13 @@ export class Dispatcher {
   ): void {
     const { machine, callers } = this.deps;
     const { handler, deps } = call;
-    const resume = machine.mayMiss ? (step: () => void) => withRows(machine.misses, step, sink) : runNow;
+    const resume = (step: () => void) => withRows(machine.misses, step, sink);
     if (isFailure(caller)) sink.fail(caller);
     else if (callers.gate?.appliesTo(caller)) {
       callers.gate.serve(caller, gatedCallOf(method, call, request, context), sink, (admitted, audited) =>
         resume(() => handler(deps, request as never, context, admitted, audited, resume)),
       );
-    } else if (machine.mayMiss) resume(() => handler(deps, request as never, context, caller, sink, resume));
-    else handler(deps, request as never, context, caller, sink, resume);
+    } else resume(() => handler(deps, request as never, context, caller, sink, resume));
   }
 }
 

@@ -1,5 +1,6 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { RowMiss } from '@rfs/base/store';
+import { unlessDamaged } from '@rfs/base/store';
 import { type BlockManager, type EarlyChanges, MAP_STATES, BlockState as MapState } from '../blocks/index.js';
 import {
   type BlockScan,
@@ -71,7 +72,8 @@ export class BlockMapLoader implements SlicedWork {
   private advance(): boolean {
     if (this.phase === 'FILES') return this.stepFiles();
     if (this.phase !== 'KEPT') return true;
-    if (this.present.stepSnapshotBlocks(this.stepRows, (block) => this.restore(block))) return false;
+    if (unlessDamaged(() => this.present.stepSnapshotBlocks(this.stepRows, (block) => this.restore(block))))
+      return false;
     this.checkCount();
     this.blocks.endRestoring();
     this.phase = 'FILLED';
@@ -82,13 +84,20 @@ export class BlockMapLoader implements SlicedWork {
   /**
    * Checks that the map has all blocks, because replicas of a missing block would be deleted. The map may also contain
    * the copies that truncates are making. The check is skipped during a purge, when the map may lack blocks of deleted
-   * files that are still counted, and likewise while files are imported from other nameservices.
+   * files that are still counted, and likewise while files are imported from other nameservices. A namenode that
+   * knows of damage deletes no replicas.
    */
   private checkCount(): void {
     const found = this.blocks.blockCount;
-    const { state, needsPurge, federation } = this.machine;
+    const { state, needsPurge, federation, damage } = this.machine;
     const { blockCount } = state;
-    if (found >= blockCount || needsPurge || (federation?.participation.imports.length ?? 0) > 0) return;
+    if (
+      found >= blockCount ||
+      damage !== undefined ||
+      needsPurge ||
+      (federation?.participation.imports.length ?? 0) > 0
+    )
+      return;
     throw new Error(
       `the namespace has ${blockCount} blocks, but its store has the rows of only ${found}. The store has lost ` +
         'rows, or its restore has not finished. No replica was deleted because of that. Restore the store',
@@ -112,14 +121,18 @@ export class BlockMapLoader implements SlicedWork {
   }
 
   private readAgain(inode: InodeId): void {
+    unlessDamaged(() => this.restoreFile(inode));
+    this.lastRead = inode;
+    this.unread.delete(inode);
+  }
+
+  private restoreFile(inode: InodeId): void {
     const { present, blocks } = this;
     const hiding = this.machine.hidingOf(inode);
     if (hiding === undefined) for (const block of present.ofFile(inode)) this.restore(block);
     // Rows awaiting eviction never return to this nameservice, and their new owner has the blocks.
     else if (hiding !== 'EVICTION')
       for (const block of present.ofImportedFile(inode, hiding.procedureId)) blocks.events.blockImported(block);
-    this.lastRead = inode;
-    this.unread.delete(inode);
   }
 
   private finish(): void {

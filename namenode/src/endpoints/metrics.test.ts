@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
+import { MemberCondition } from '../generated/raft.js';
 import { StateMachine } from '../namespace/index.js';
 import { MemoryStore } from '../store/index.js';
 import { NamenodeMetrics } from './metrics.js';
@@ -25,6 +26,7 @@ function setUp() {
       journalBytes: 4096,
     },
     fetched: () => undefined,
+    integrity: { own: { condition: MemberCondition.HEALTHY, isScrubbing: false }, isTrusted: true, repairCount: 0 },
     directories: { failed: [] },
     rpc: {
       stats: {

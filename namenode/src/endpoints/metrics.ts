@@ -1,11 +1,13 @@
 import type { Clock } from '@rfs/base/env';
 import type { CounterSeries, Instruments } from '@rfs/base/metrics';
 import { type HistogramSeries, LATENCY_BUCKETS, type Metrics, type SeriesFamily } from '@rfs/base/metrics';
+import { unlessDamaged } from '@rfs/base/store';
 import { protocols, type RpcServerStats } from '@rfs/protocol/rpc';
 import type { RetentionMonitor, TrialMonitor } from '../active/index.js';
 import type { Latencies } from '../admin/index.js';
 import type { ClusterStats } from '../blocks/index.js';
 import type { CacheMonitor } from '../clients/index.js';
+import type { IntegrityMonitor } from '../consensus/integrity/index.js';
 import type { ReplicationObserver } from '../consensus/replicator/index.js';
 import { forwardProtocol, type RoutingCounts } from '../routing/index.js';
 
@@ -67,6 +69,7 @@ export interface MetricSources {
   readonly rpc: { readonly stats: RpcServerStats };
   /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
   readonly fetched: () => number | undefined;
+  readonly integrity: Pick<IntegrityMonitor, 'own' | 'isTrusted' | 'repairCount'>;
   readonly blocks: {
     readonly safeMode: { readonly on: boolean };
     stats(nowMs: number): ClusterStats;
@@ -95,12 +98,32 @@ export interface MetricSources {
 }
 
 /** The sources that a journal node has too. */
-type GroupSources = Pick<MetricSources, 'replication' | 'groupId' | 'rpc' | 'fetched' | 'directories'>;
+type GroupSources = Pick<MetricSources, 'replication' | 'groupId' | 'rpc' | 'fetched' | 'integrity' | 'directories'>;
 
 type Reading<Source> = readonly [name: string, help: string, read: (source: Source) => number];
 
 const GROUP_GAUGES: readonly Reading<GroupSources>[] = [
   ['rfs_raft_is_leader', '1 while this node is the Raft leader', ({ replication }) => Number(replication.leading)],
+  [
+    'rfs_member_healthy',
+    '0 while this member is damaged, disputed, recovering or stalled, or keeps restarting',
+    ({ integrity }) => Number(integrity.own.problem === undefined),
+  ],
+  [
+    'rfs_member_trusted',
+    '0 while the namespace of this member is damaged or disputed',
+    ({ integrity }) => Number(integrity.isTrusted),
+  ],
+  [
+    'rfs_member_verified_timestamp_seconds',
+    'End of the last scrub that found no damage; 0 before the first',
+    ({ integrity }) => (integrity.own.verifiedMs ?? 0) / MS,
+  ],
+  [
+    'rfs_member_compared_index',
+    'Index of the last entry after which another namenode had an equal state',
+    ({ integrity }) => integrity.own.comparedIndex ?? 0,
+  ],
   ['rfs_raft_term', 'Term of the Raft group', ({ replication }) => replication.term],
   ['rfs_applied_index', 'Index of the last entry applied', ({ replication }) => replication.appliedIndex],
   ['rfs_committed_index', 'Index of the last entry known committed', ({ replication }) => replication.committedIndex],
@@ -177,11 +200,16 @@ const GAUGES: readonly Reading<MetricSources>[] = [
   ],
 ];
 
-const RPC_TOTALS: readonly Reading<GroupSources>[] = [
+const GROUP_TOTALS: readonly Reading<GroupSources>[] = [
   [
     'rfs_rpc_connections_refused_total',
     'Connections rejected because of the connection limit',
     ({ rpc }) => rpc.stats.connectionsRefused,
+  ],
+  [
+    'rfs_member_repairs_total',
+    'Damaged or diverged stores that were replaced',
+    ({ integrity }) => integrity.repairCount,
   ],
   ['rfs_rpc_calls_total', 'RPC calls received', ({ rpc }) => rpc.stats.calls],
   ['rfs_rpc_malformed_total', 'Connections closed because of malformed data', ({ rpc }) => rpc.stats.malformed],
@@ -362,7 +390,8 @@ export class NamenodeMetrics implements ReplicationObserver {
   /** Registers the metrics that are read from the components. Must be called once, when all components exist. */
   watch(sources: MetricSources): void {
     this.watchGroup(sources);
-    for (const [name, help, read] of GAUGES) this.metrics.measure(name, help, () => read(sources));
+    for (const [name, help, read] of GAUGES)
+      this.metrics.measure(name, help, () => unlessDamaged(() => read(sources)) ?? Number.NaN);
     for (const [name, help, read] of TOTALS) this.metrics.measureTotal(name, help, () => read(sources));
     const { blocks, clock } = sources;
     let stats: ClusterStats | undefined;
@@ -383,7 +412,7 @@ export class NamenodeMetrics implements ReplicationObserver {
   watchGroup(sources: GroupSources): void {
     this.metrics.describe('rfs_raft_group_info', 'Always 1; the label names the Raft group', 'group', sources.groupId);
     for (const [name, help, read] of GROUP_GAUGES) this.metrics.measure(name, help, () => read(sources));
-    for (const [name, help, read] of RPC_TOTALS) this.metrics.measureTotal(name, help, () => read(sources));
+    for (const [name, help, read] of GROUP_TOTALS) this.metrics.measureTotal(name, help, () => read(sources));
   }
 
   /** From now on, the duration of each client call is recorded in `latencies`. */

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { MalformedBytes } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
-import { MemoryStore } from '../store/index.js';
+import { computeDigest, MemoryStore } from '../store/index.js';
 import { Harness } from './harness.fixture.js';
-import { CommandKind, stateHash } from './index.js';
+import { CommandKind } from './index.js';
 
 /** Simulates a bug in the program that appears in the middle of a change: entries with this name cannot be written. */
 class FaultyStore extends MemoryStore {
@@ -50,7 +50,7 @@ describe('an entry that triggers a bug in the program', () => {
     for (let size = 1; size <= names.length; size++) {
       const cut = applied(names, size);
       assert.deepEqual(cut.refused, whole.refused);
-      assert.equal(stateHash(cut.harness.store), stateHash(whole.harness.store));
+      assert.equal(computeDigest(cut.harness.store), computeDigest(whole.harness.store));
     }
     const root = whole.harness.machine.tree.root();
     assert.deepEqual([root?.childCount, root?.directoryCount], [3, 6]);

@@ -182,7 +182,6 @@ export { accessListText, getXAttrs, readableXAttrs } from './reads/xattrs.js';
 export type { Refusal } from './refusal.js';
 export { safeModeRefusal } from './refusal.js';
 export { RETRY_EXPIRY_MS } from './retry-cache/retry-cache.js';
-export { StateHash, stateHash } from './rows/hash.js';
 export { HARD_NAME_BYTES, idInKey, nameInKey, Table, tableBounds } from './rows/keys.js';
 export type { Limits } from './rows/limits.js';
 export type { BlockRow, StampRange } from './rows/records.js';

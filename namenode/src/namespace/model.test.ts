@@ -4,9 +4,9 @@ import { isFailure } from '@rfs/base/failure';
 import { type AclEntry, xattrText } from '@rfs/protocol/attributes';
 import fc from 'fast-check';
 import { AclChange } from '../generated/command.js';
-import { MemoryStore } from '../store/index.js';
+import { computeDigest, MemoryStore } from '../store/index.js';
 import { callerOf, Harness, type User } from './harness.fixture.js';
-import { CommandKind, getAclStatus, getFileInfo, getXAttrs, stateHash, type XAttr } from './index.js';
+import { CommandKind, getAclStatus, getFileInfo, getXAttrs, type XAttr } from './index.js';
 import { type Answer, ModelFs } from './model.fixture.js';
 import { namesIn } from './reads/listing.fixture.js';
 import type { CommittedEntry } from './state-machine.js';
@@ -245,7 +245,7 @@ describe('the namespace compared with a simple model', () => {
           again.apply(entries.slice(at, at + size));
         }
         assert.deepEqual(again.rows(), harness.rows());
-        assert.equal(stateHash(again.store), stateHash(harness.store));
+        assert.equal(computeDigest(again.store), computeDigest(harness.store));
         assert.equal(again.machine.state.detachedCount, 0);
         const root = again.machine.tree.root();
         const inodes = (root?.fileCount ?? 0) + (root?.directoryCount ?? 0);

@@ -2,7 +2,7 @@ import { AssertionFailure, assert } from '@rfs/base/assert';
 import { ByteReader } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
 import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@rfs/base/ids';
-import { MissScope, RowMiss, type Store, type StoreSnapshot } from '@rfs/base/store';
+import { MissScope, RowMiss, type Store, type StoreCorruption, type StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
 import { BatchView } from './batch/batch-view.js';
 import type { OpContext } from './batch/context.js';
@@ -85,8 +85,6 @@ export class StateMachine {
   readonly tree: Tree;
   /** Controls what a read does after a cache miss in a remote store. */
   readonly misses: MissScope;
-  /** False with a local store, whose reads never miss a row. */
-  readonly mayMiss: boolean;
   readonly release: Release;
   readonly hashSeed: number;
   readonly leases = new Leases();
@@ -122,7 +120,6 @@ export class StateMachine {
   constructor(store: Store, events: NamespaceEvents, options: StateMachineOptions = {}) {
     this.store = store;
     this.misses = store.misses ?? new MissScope();
-    this.mayMiss = store.misses !== undefined;
     this.target = events;
     this.maxBatchBytes = options.maxBatchBytes ?? MAX_BATCH_BYTES;
     this.release = options.release ?? RELEASE;
@@ -190,6 +187,11 @@ export class StateMachine {
   /** The index of the last applied entry. It is the state id of everything that is read here. */
   get appliedIndex(): number {
     return this.view.state.appliedIndex;
+  }
+
+  /** See `Store.damage`. */
+  get damage(): StoreCorruption | undefined {
+    return this.store.damage;
   }
 
   get appliedTerm(): number {
@@ -282,8 +284,13 @@ export class StateMachine {
     this.tree.use(this.store);
     this.broken = false;
     const leases = new Leases();
-    leases.loadSome(this.store, Number.POSITIVE_INFINITY);
-    this.reopen(leases);
+    try {
+      leases.loadSome(this.store, Number.POSITIVE_INFINITY);
+      this.reopen(leases);
+    } catch (cause) {
+      // This must not pass for a RowMiss, because the data in memory is incomplete now.
+      throw new Error(`a batch could not be rolled back: ${(cause as Error).message}`, { cause });
+    }
   }
 
   /**

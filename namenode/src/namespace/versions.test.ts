@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { computeDigest } from '../store/index.js';
 import { Harness, NEXT_RELEASE } from './harness.fixture.js';
-import { CommandKind, NEWEST_VERSION, PreparedState, stateHash } from './index.js';
+import { CommandKind, NEWEST_VERSION, PreparedState } from './index.js';
 
 const NEXT = { release: NEXT_RELEASE };
 const version = NEXT_RELEASE.newestVersion;
@@ -37,15 +38,15 @@ describe('the version of the log', () => {
         again.apply(log.slice(at, at + size));
         again.restart();
       }
-      assert.equal(stateHash(again.store), stateHash(store), `in batches of ${size}`);
+      assert.equal(computeDigest(again.store), computeDigest(store), `in batches of ${size}`);
     }
   });
 
   test('stops an older release before the entry that raises it', () => {
     const harness = Harness.made();
-    const before = stateHash(harness.store);
+    const before = computeDigest(harness.store);
     assert.throws(() => harness.run('root', CommandKind.RAISE_VERSION, { version }), { name: 'NewerRelease' });
-    assert.equal(stateHash(harness.store), before);
+    assert.equal(computeDigest(harness.store), before);
   });
 
   test('makes an older release refuse the store, at a start and after a state transfer', () => {

@@ -1,7 +1,9 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { type Failure, FailureError } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
 import { RowMiss, type Store } from '@rfs/base/store';
+import { failure } from '@rfs/protocol/exceptions';
 import { BlockManager, type PolicyOf } from '../blocks/index.js';
 import { type ClusterIdentity, makeIdentity } from '../consensus/replicator/index.js';
 import { NamenodeMetrics } from '../endpoints/index.js';
@@ -23,6 +25,7 @@ import type { NodeConfig } from './node-config.js';
 import { rpcAddress } from './ports/addresses.js';
 import { checkNotExported } from './storage/directories/files.js';
 import { type NameDirectories, openNameDirectories } from './storage/directories/name-directories.js';
+import { openHistory } from './storage/history-file.js';
 import { openLocalState } from './storage/local-state.js';
 import { openRemoteState } from './storage/remote-state.js';
 import type { NamenodeState, StateListener } from './storage/state.js';
@@ -37,6 +40,8 @@ export interface NamenodeCore extends RaftMember {
   readonly machine: StateMachine;
   readonly metrics: Metrics;
   readonly nodeMetrics: NamenodeMetrics;
+  /** Why this node's state must not be read by work that bypasses the router, such as an export; undefined if it may. */
+  checkState(): Failure | undefined;
   /** Must complete before the replicator creates a group. Throws StartRefused. */
   prepareBootstrap(): Promise<void>;
 }
@@ -55,6 +60,7 @@ export async function openCore(
 ): Promise<NamenodeCore> {
   const directories = await openNameDirectories(config, env, lifecycle);
   checkNotExported(env.disk, directories.first);
+  const history = openHistory(directories.first, env, lifecycle);
 
   const unset = defaultStoragePolicy(config);
   const policyOf: PolicyOf = (owner) => {
@@ -81,6 +87,7 @@ export async function openCore(
     config,
     env,
     directories,
+    history,
     isAlone: nodeConfig.isAlone,
     openMachine,
     listener,
@@ -93,6 +100,15 @@ export async function openCore(
   let fetched: ClusterIdentity | undefined;
   const base = {
     directories,
+    history,
+    state: {
+      store: state.store,
+      machine,
+      sizes: state.sizes,
+      onTrustChanged: (isTrusted: boolean) => {
+        blocks.suspendsDeletions = !isTrusted;
+      },
+    },
     ...state.replication,
     observer: nodeMetrics,
     bootstraps,
@@ -114,6 +130,11 @@ export async function openCore(
   return {
     ...member,
     prepareBootstrap,
+    checkState: () => {
+      if (member.replicator.isWithdrawn)
+        return failure('RetriableException', `${member.group.fault}; use another namenode`);
+      return state.store.damage && failure('IOException', state.store.damage.message);
+    },
     state,
     replicatedLog,
     directories,
@@ -141,4 +162,12 @@ function bootstrapCommand(
     nameservice,
   });
   return { clusterId: groupIdOf(identity.clusterId, nameservice), entry };
+}
+
+/** Makes the store durable, so that another thread can read it. The refusal of `checkState` becomes a FailureError. */
+export function whenReadable({ state, checkState }: NamenodeCore, done: (error: Error | null) => void): void {
+  state.store.whenDurable((error) => {
+    const refusal = checkState();
+    done(refusal === undefined ? error : new FailureError(refusal));
+  });
 }

@@ -42,7 +42,7 @@ import {
 import { ForwardedCalls } from '../routing/forwarded-calls.js';
 import type { RoutedCall } from '../routing/routed-call.js';
 import type { ForwardCallback, LeaderForwarder, Router } from '../routing/router.js';
-import { MemoryStore } from '../store/index.js';
+import { MemoryStore, VerifiedStore } from '../store/index.js';
 import { callQueueSettings } from './call-queue-config.js';
 import { Services } from './services.js';
 
@@ -258,7 +258,7 @@ export class TestNode implements Group, LeaderForwarder {
     this.blocks = new BlockManager({ ...DEFAULT_BLOCK_MANAGER_CONFIG, safeModeMinDatanodes: 1 }, seededRandom(self));
     this.blocks.endRebuild(0 as GenerationStamp);
     if (!starts) this.blocks.setManualSafeMode(false);
-    const store = new MemoryStore();
+    const store = new VerifiedStore(new MemoryStore());
     this.machine = new StateMachine(store, this.blocks.events, { release });
     const { machine, blocks } = this;
     const groups = new GroupMapping('root=supergroup;alice=staff', (_user, done) => done([]), clock, 1e6);

@@ -7,6 +7,13 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
+  type HistoryStore,
+  type IntegrityHistory,
+  IntegrityMonitor,
+  type MonitoredState,
+} from '../consensus/integrity/index.js';
+import { JournalCorruption } from '../consensus/journal/index.js';
+import {
   checkConflictingGroups,
   GroupJoiner,
   HaTransitions,
@@ -42,6 +49,7 @@ export interface RaftMember {
   readonly links: PeerLinks;
   readonly membershipManager: MembershipManager;
   readonly takeover: HaTransitions;
+  readonly integrity: IntegrityMonitor;
   /** Empty while the id is not known yet. */
   readonly clusterId: () => string;
   /** The name of this node, if it was configured to create a cluster. */
@@ -56,7 +64,10 @@ export interface RaftMember {
 
 export interface RaftMemberDeps {
   readonly directories: NameDirectories;
+  readonly history: HistoryStore;
   readonly applier: Applier;
+  /** Absent on a journal node. */
+  readonly state?: MonitoredState;
   /** The store; absent on a journal node, and with a remote store. */
   readonly engine?: StateEngine;
   /**
@@ -87,7 +98,7 @@ export async function openGroup(
   lifecycle: Lifecycle,
 ): Promise<RaftMember> {
   const { clock, random, defer, log, user } = env;
-  const { engine, directories, versions } = base;
+  const { engine, directories, versions, history, state } = base;
   const { disk, first: directory } = directories;
   const clusterId = (): string => group.roster.clusterId || base.stateClusterId();
   checkStaysSecure(config, directory);
@@ -154,6 +165,12 @@ export async function openGroup(
             members: [{ ...nodeConfig.node, id: FIRST_MEMBER_ID }],
           }),
         fatal: env.fatal,
+        onLoss: (isDropped) =>
+          log.warn(
+            isDropped
+              ? 'dropped the broken last write of the journal; unless a power loss has interrupted it, acknowledged changes may be lost'
+              : 'the journal has lost a write; this member recovers with the help of the others',
+          ),
         onJournalGrowth: (bytes, maxBytes) =>
           log.warn(
             'the journal keeps growing because a namenode still needs its entries; writes are blocked at the limit',
@@ -185,6 +202,25 @@ export async function openGroup(
   );
   checkOwnJournal(replicator, nodeConfig, directory);
   const group = new GroupView(replicator);
+  const canRejoin = nodeConfig.contacts.length > 0;
+  if (canRejoin) checkJournalOfGroup(replicator, history.current, directories.journal);
+  const fetched = (): number | undefined => fetcher?.progress;
+  const onTrustChanged = (isTrusted: boolean): void => {
+    state?.onTrustChanged(isTrusted);
+    source?.revoke();
+  };
+  const integrity: IntegrityMonitor = new IntegrityMonitor({
+    replicator,
+    group,
+    state: state && { ...state, onTrustChanged },
+    history,
+    broadcast: (report) => links.broadcast(report),
+    fetched,
+    canRejoin,
+    scrubIntervalMs: config.get(options.scrubIntervalMs),
+    clock,
+    log,
+  });
   const source =
     engine &&
     new SnapshotSource({
@@ -196,6 +232,8 @@ export async function openGroup(
       defer,
       membershipAt: (index) => replicator.membershipAt(index),
       pinAbove: (index) => replicator.retention.pinAbove(index),
+      isTrusted: () => integrity.isTrusted,
+      onDamage: (damage) => state?.store.report(damage),
     });
   if (source !== undefined) lifecycle.add('copies of the state', () => source.close());
   replicator.watch(() => links.follow(group.roster));
@@ -203,8 +241,10 @@ export async function openGroup(
   const membershipManager = new MembershipManager(replicator, group, clusterId, versions, clock, log, isJournalNode);
   lifecycle.add('membership manager', () => membershipManager.close());
   const takeover = new HaTransitions(group, membershipManager, callerFor('takeover'));
-  const fetched = (): number | undefined => fetcher?.progress;
+  lifecycle.add('integrity monitor', () => integrity.close());
+  integrity.start();
   return {
+    integrity,
     nodeConfig,
     replicator,
     group,
@@ -218,6 +258,17 @@ export async function openGroup(
     source,
     fetched,
   };
+}
+
+/** Throws JournalCorruption if a node with other members in its configuration must not use its journal. */
+function checkJournalOfGroup(replicator: Replicator, history: IntegrityHistory, directory: string): void {
+  if (replicator.isSoleVoter) {
+    if (replicator.loss !== 'unknown') return;
+    const finding = 'its end is lost, which may have given other members a vote (if not, use "rfs restore --in-place")';
+    throw new JournalCorruption(directory, 0, finding);
+  }
+  // A member that has crashed on an old segment, which it read for another member, would do so again.
+  if (history.isDamaged || history.unexplainedCrashes > 0) Array.from(replicator.scrubJournal());
 }
 
 /**

@@ -17,7 +17,14 @@ export type { NewLog, SoleMember } from './offline/forced-cluster.js';
 export { becomeSoleMember } from './offline/forced-cluster.js';
 export type { Position, Target } from './offline/state-ends.js';
 export { checkRemoteTarget, localSource, localTarget, remoteSource, remoteTarget } from './offline/state-ends.js';
-export { clusterOfStore, emptyDirectories, openRemote, STATE_FILES, whileStopped } from './offline/stopped-node.js';
+export {
+  clusterOfStore,
+  emptyDirectories,
+  openRemote,
+  STATE_FILES,
+  storeWithoutJournal,
+  whileStopped,
+} from './offline/stopped-node.js';
 export { UnpackedBackup } from './offline/unpacked-backup.js';
 export { rpcAddress } from './ports/addresses.js';
 export { markSecure, openSecret, secretPath } from './secret.js';

@@ -15,6 +15,7 @@ import { addHaProtocol, NamenodeMetrics, openHttp } from '../endpoints/index.js'
 import { NEWEST_VERSION } from '../namespace/index.js';
 import type { NamenodeEnv } from './env.js';
 import { mustRejoin, openGroup, openJoining } from './group.js';
+import { withJournalRepair } from './journal-repair.js';
 import type { RunningNamenode } from './node.js';
 import { nodeConfigOf } from './node-config.js';
 import { httpAddress, rpcAddress } from './ports/addresses.js';
@@ -22,6 +23,7 @@ import { httpHosts, httpPorts } from './ports/http.js';
 import { listen } from './ports/listening.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { openNameDirectories } from './storage/directories/name-directories.js';
+import { openHistory } from './storage/history-file.js';
 import { settled } from './storage/storage.js';
 
 /**
@@ -29,7 +31,11 @@ import { settled } from './storage/storage.js';
  * only until it has transferred leadership. Its components close in reverse order. Resolves when its ports are open.
  * Throws StartRefused if no other members are configured.
  */
-export async function startJournalNode(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
+export function startJournalNode(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
+  return withJournalRepair(config, system, (env) => startMember(config, env));
+}
+
+async function startMember(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
   const { clock, log } = system;
   const nodeConfig = nodeConfigOf(config);
   if (nodeConfig.contacts.length === 0) {
@@ -37,12 +43,17 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
   }
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
-  const directories = await openNameDirectories(config, env, lifecycle);
+  const giveUp = async (refusal: unknown): Promise<never> => {
+    await lifecycle.close();
+    throw refusal;
+  };
+  const directories = await openNameDirectories(config, env, lifecycle).catch(giveUp);
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
   const applier = new JournalNodeApplier();
   const base = {
     directories,
+    history: openHistory(directories.first, env, lifecycle),
     applier,
     onReset: (index: LogIndex, done: () => void) => {
       applier.appliedIndex = index;
@@ -56,7 +67,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
     stateClusterId: () => '',
     versions: { known: NEWEST_VERSION, valid: undefined },
   };
-  const deps = await openGroup(config, env, nodeConfig, base, lifecycle);
+  const deps = await openGroup(config, env, nodeConfig, base, lifecycle).catch(giveUp);
   const { replicator, group } = deps;
   directories.start();
 
@@ -95,6 +106,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
     groupId: deps.clusterId,
     rpc: server,
     fetched: deps.fetched,
+    integrity: deps.integrity,
     directories,
   });
   const web = httpAddress(config);
@@ -126,10 +138,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
   );
   const joining = openJoining(config, env, deps, { rpc: server.port, http: httpServer.port, member }, lifecycle);
   // A journal node is never restored, so this check can only refuse the start.
-  await mustRejoin(env, deps).catch(async (refusal) => {
-    await lifecycle.close();
-    throw refusal;
-  });
+  await mustRejoin(env, deps).catch(giveUp);
   if (!replicator.mustJoin) replicator.start(() => undefined);
   deps.membershipManager.start();
   joining.start();

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { unlessDamaged } from '@rfs/base/store';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
 import type { ClientService } from '@rfs/protocol/service';
 import {
@@ -267,7 +268,7 @@ export function adminLayer(
   const activity = new Activity({
     clock,
     stats: (nowMs) => blocks.stats(nowMs),
-    fileCount: () => machine.tree.root()?.fileCount ?? 0,
+    fileCount: () => unlessDamaged(() => machine.tree.root())?.fileCount ?? 0,
     leading: () => group.leading,
   });
   const admin = {

@@ -10,6 +10,7 @@ import type { NamenodeEnv } from './env.js';
 import type { CoreDependencies, NamenodeFeature } from './feature.js';
 import { awaitAssignment, runSpare } from './federation/spare.js';
 import { mustRejoin, openJoining, transferLeadership } from './group.js';
+import { withJournalRepair } from './journal-repair.js';
 import { nodeConfigOf } from './node-config.js';
 import { discardRestoredState } from './offline/stopped-node.js';
 import { openServices } from './open-services.js';
@@ -38,7 +39,10 @@ export function startNamenode(
   features: readonly NamenodeFeature[],
   bootstrap = false,
 ): Promise<RunningNamenode> {
-  if (!config.get(options.isSpare)) return startMember(config, system, features, bootstrap);
+  if (!config.get(options.isSpare))
+    return withJournalRepair(config, system, (env, isFirst) =>
+      startMember(config, env, features, bootstrap && isFirst),
+    );
   return runSpare(config, system, (removed) => startMember(config, system, features, false, removed));
 }
 

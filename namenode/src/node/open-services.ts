@@ -30,6 +30,7 @@ import { openAudit } from './audit.js';
 import { callQueueSettings } from './call-queue-config.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
+import { whenReadable } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import type { CoreDependencies } from './feature.js';
 import { openKeyProvider } from './key-provider.js';
@@ -131,7 +132,7 @@ export async function openServices(
     blocks,
     group,
     log: core.replicatedLog,
-    isStateVerified: state.isVerified,
+    isStateVerified: () => !replicator.isWithdrawn && state.isVerified?.() !== false,
     logger: log,
     clock,
     defer,
@@ -148,7 +149,12 @@ export async function openServices(
     blockTokens: blockTokenSettings(config, core.secret),
     metaFiles: new MetaFiles(env.disk, logDirectory(config, core.directories.first)),
     saveNamespace: (done) => trimmer.save(done),
-    openReader: () => new ThreadReader(state.location, (done) => state.store.whenDurable(done)),
+    openReader: () =>
+      new ThreadReader(
+        state.location,
+        (done) => whenReadable(core, done),
+        () => core.integrity.scrubber.force(),
+      ),
     forwarder,
     clusterId,
     links: new RpcLinks({ clock, log, identity, user, secret: core.secret }),
@@ -235,13 +241,14 @@ function blockTokenSettings(config: Config, secret: ClusterSecret): BlockTokenSe
   };
 }
 
-function loadSourcesOf({ replicator, membershipManager }: NamenodeCore): NamenodeHost {
+function loadSourcesOf({ replicator, membershipManager, integrity }: NamenodeCore): NamenodeHost {
   return {
     busyMs: eventLoopBusyMs,
     term: () => replicator.term,
     standingOf: (id) => ({
       votes: replicator.membership?.voters.includes(id) === true,
       isResponsive: replicator.progressOf(id)?.reachable === true,
+      problem: integrity.of(id)?.problem,
     }),
     release: (name, done) => membershipManager.release(name, done),
   };

@@ -82,7 +82,7 @@ export class CooperativeScheduler {
     const guardedStep = (): boolean => {
       try {
         const isDone = this.misses.orMiss(() => work.step());
-        if (isDone instanceof RowMiss) refuse(storeUnavailable());
+        if (isDone instanceof RowMiss) refuse(storeUnavailable(isDone));
         return isDone !== false;
       } catch (error) {
         if (!isDefect(error)) throw error;

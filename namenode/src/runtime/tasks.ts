@@ -2,7 +2,9 @@ import { assert } from '@rfs/base/assert';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, FailureError, isDefect, isFailure, orThrow } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { StoreCorruption } from '@rfs/base/store';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
+import { storeUnavailable } from './with-rows.js';
 
 /**
  * Work with several steps that wait for callbacks, written like an async function with `yield*` for `await`. Unlike a
@@ -61,6 +63,7 @@ function advance<T>(
     return task.next(input);
   } catch (error) {
     if (error instanceof FailureError) return { done: true, value: error.failure };
+    if (error instanceof StoreCorruption) return { done: true, value: storeUnavailable(error) };
     if (!isDefect(error)) throw error;
     return { done: true, value: defectRefusal(error) };
   }

@@ -1,5 +1,5 @@
 import { type Failure, FailureError, isDefect } from '@rfs/base/failure';
-import { type MissScope, RowMiss } from '@rfs/base/store';
+import { type MissScope, RowMiss, StoreCorruption } from '@rfs/base/store';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 
 /**
@@ -12,8 +12,10 @@ const FREE_MISSES = 16;
  */
 const MAX_MISSES = 80;
 
-/** The refusal of a call that needs a remote store which does not respond. */
-export function storeUnavailable(): Failure {
+/** The refusal of a call that needs a damaged row, or a remote store which does not respond. */
+export function storeUnavailable(miss?: RowMiss): Failure {
+  if (miss instanceof StoreCorruption)
+    return failure(miss.canFailOver ? 'StandbyException' : 'IOException', miss.message);
   return failure('RetriableException', 'The store of the namespace (rfs.store) is not available; try again later');
 }
 
@@ -28,7 +30,7 @@ export function withRows(scope: MissScope, work: () => void, sink: { fail(refusa
   miss.whenFetched((isFetched) => {
     try {
       if (isFetched && misses < MAX_MISSES) withRows(scope, work, sink, misses + 1);
-      else sink.fail(storeUnavailable());
+      else sink.fail(storeUnavailable(miss));
     } catch (error) {
       // Only the first run is covered by the RPC server's error handler, so restarted runs catch unexpected errors
       // themselves.
@@ -43,6 +45,6 @@ export function withRows(scope: MissScope, work: () => void, sink: { fail(refusa
  */
 export function rowsOrRefusal<T>(scope: MissScope, read: () => T): T {
   const result = scope.orMiss(read);
-  if (result instanceof RowMiss) throw new FailureError(storeUnavailable());
+  if (result instanceof RowMiss) throw new FailureError(storeUnavailable(result));
   return result;
 }

@@ -3,24 +3,23 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { Store } from '@rfs/base/store';
 import { VirtualClock } from '@rfs/base/system';
-import { openLmdbStore } from './index.js';
+import { type ExchangeableStore, openLmdbStore } from './index.js';
 
 const KEY = Buffer.from('key');
 
 interface Flushing {
   readonly clock: VirtualClock;
-  readonly store: Store;
+  readonly store: ExchangeableStore;
   /** The value that the files contain now, without rows that are still collected in memory. */
   readonly written: (key: Uint8Array) => Promise<string | undefined>;
 }
 
 /** A store that collects rows for one second or up to 10,000 bytes. */
-function openFlushing(t: TestContext): Flushing {
+function openFlushing(t: TestContext, flushBytes = 10_000): Flushing {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-flush-'));
   const clock = new VirtualClock();
-  const store = openLmdbStore(directory, { clock, flushIntervalMs: 1000, flushBytes: 10_000 });
+  const store = openLmdbStore(directory, { clock, flushIntervalMs: 1000, flushBytes });
   t.after(async () => {
     await settled((done) => store.close(done));
     rmSync(directory, { recursive: true, force: true });
@@ -55,18 +54,16 @@ test('rows are collected until their time is over, or until there are enough of 
   assert.equal(await written(KEY), 'b'.repeat(9000));
 });
 
-test('beside a long reader, rows are collected for longer, because each flush enlarges the file', async (t) => {
-  const { clock, store } = openFlushing(t);
-  const setTimer = t.mock.method(clock, 'setTimer');
-  const nextDelayMs = async (): Promise<number | undefined> => {
-    store.write((writer) => writer.put(KEY, Buffer.from('value')));
-    await settled((done) => store.whenDurable(done));
-    return setTimer.mock.calls.at(-1)?.arguments[0];
-  };
-  const reader = store.snapshot();
-  assert.deepEqual([await nextDelayMs(), await nextDelayMs()], [1000, 20_000]);
-  reader.close();
-  assert.equal(await nextDelayMs(), 1000);
+test('overwritten values do not fill the buffer, and a snapshot keeps the values that it has seen', (t) => {
+  const { store } = openFlushing(t, 8 << 20);
+  const put = (key: Uint8Array, fill: number) => store.write((writer) => writer.put(key, Buffer.alloc(4000, fill)));
+  put(Buffer.from('constant'), 1);
+  put(KEY, 2);
+  const snapshot = store.snapshot();
+  for (let i = 0; i < 1500; i++) put(KEY, 3);
+  assert.ok(store.backlogBytes < 2 << 20, `${store.backlogBytes} bytes`);
+  assert.deepEqual([store.get(Buffer.from('constant'))?.[0], snapshot.get(KEY)?.[0], store.get(KEY)?.[0]], [1, 2, 3]);
+  snapshot.close();
 });
 
 test('a request for durability does not wait for that time, and writes the last value of each key', async (t) => {
@@ -92,3 +89,25 @@ function turn(): Promise<void> {
 function settled(begin: (done: (error: Error | null) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => begin((error) => (error === null ? resolve() : reject(error))));
 }
+
+test('rows that a range read has to sort in great numbers are flushed early', (t) => {
+  const { store, clock } = openFlushing(t, 8 << 20);
+  store.write((writer) => {
+    for (let i = 0; i < 2000; i++) writer.delete(Buffer.from(`purged ${i}`));
+  });
+  clock.advance(300);
+  assert.equal(store.engine.buffer.activeRows, 2000);
+  store.range(Buffer.from('p'), Buffer.from('q'), () => true);
+  clock.advance(300);
+  assert.equal(store.engine.buffer.activeRows, 0);
+});
+
+test('a key that was found absent is found after it was written and flushed', async (t) => {
+  const { store } = openFlushing(t);
+  store.write((writer) => {
+    assert.equal(writer.get(KEY), undefined);
+    writer.put(KEY, KEY);
+  });
+  await settled((done) => store.whenDurable(done));
+  assert.ok(store.get(KEY));
+});

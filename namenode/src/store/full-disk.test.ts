@@ -7,7 +7,6 @@ import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { VirtualClock } from '@rfs/base/system';
 import { openLmdbStore, openLmdbView } from './lmdb.js';
-import type { NativeDatabase } from './lmdb-database.js';
 
 /** A store whose first write fails with `status`. */
 function failingOnce(t: TestContext, status: number) {
@@ -18,7 +17,7 @@ function failingOnce(t: TestContext, status: number) {
     await new Promise((done) => store.close(done));
     rmSync(directory, { recursive: true });
   });
-  const { env } = (store as unknown as { database: NativeDatabase }).database;
+  const { env } = store.engine.database;
   const { startWriting } = env;
   const replace = (value: typeof startWriting) =>
     Object.defineProperty(env, 'startWriting', { value, configurable: true });

@@ -1,4 +1,18 @@
 export {
+  addToDigest,
+  computeDigest,
+  DIGEST_KEY,
+  digestMismatch,
+  digestRow,
+  END_KEY,
+  FIRST_KEY,
+  MAX_KEY_BYTES,
+  recordedDigest,
+} from './integrity/digest.js';
+export { checkLmdbFile, PageCorruption } from './integrity/lmdb-file-check.js';
+export { CHECKSUM_BYTES, readChecksum, rowChecksum, verifiedValue, withChecksum } from './integrity/row-checksum.js';
+export { VerifiedStore, verifiedSnapshot } from './integrity/verified-store.js';
+export {
   discardLmdbStore,
   type ExchangeableStore,
   LMDB_FILE,

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { ReusedBytes } from '@rfs/base/bytes';
-import { minOf } from '@rfs/base/collections';
+import { StoreCorruption } from '@rfs/base/store';
 import { closeOnExec } from '@rfs/base/system';
 import { nativeAddon, open, type RootDatabase, type Transaction } from 'lmdb';
 
@@ -89,8 +89,21 @@ export function errorOf(status: number): Error | null {
   try {
     return nativeAddon.lmdbError(status);
   } catch (error) {
-    return error as Error;
+    return classified(error as Error);
   }
+}
+
+/** MDB_MAP_FULL, MDB_READERS_FULL, MDB_TXN_FULL and MDB_MAP_RESIZED. */
+const LIMIT_CODES = [-30792, -30790, -30788, -30785];
+
+/**
+ * Converts an error of lmdb to StoreCorruption, unless it comes from the system or from a limit. A damaged page can
+ * cause any error, including a RangeError, which would otherwise pass for a bug that all namenodes share.
+ */
+export function classified(error: Error): Error {
+  const { code } = error as { code?: unknown };
+  if (typeof code === 'number' && (code > 0 || LIMIT_CODES.includes(code))) return error;
+  return new StoreCorruption(`LMDB reports "${error.message}"`);
 }
 
 /** The size of the address space that is mapped at first, in bytes. The map grows with the data. */
@@ -125,10 +138,4 @@ export function openDatabase(directory: string): NativeDatabase {
   // LMDB would let child processes inherit this descriptor, such as the process that runs a user's SQL.
   closeOnExec(`${directory}/data.mdb`);
   return database;
-}
-
-/** The id of the oldest open read transaction of any thread; undefined without one. */
-export function oldestReadTransaction(database: NativeDatabase): number | undefined {
-  const ids = Array.from(database.readerList().matchAll(/ (\d+)$/gm), ([, id]) => Number(id));
-  return ids.length === 0 ? undefined : minOf(ids);
 }

@@ -1,6 +1,11 @@
+import { ReusedBytes } from '@rfs/base/bytes';
+import type { StoreCorruption } from '@rfs/base/store';
 import type { Transaction } from 'lmdb';
+import { damagedRow, isIntact } from './integrity/row-checksum.js';
+import type { EngineReader } from './integrity/verified-store.js';
 import type { NativeDatabase } from './lmdb-database.js';
-import type { RowView } from './write-buffer/first-rows.js';
+import { classified } from './lmdb-database.js';
+import { compareKey } from './write-buffer/first-rows.js';
 import { OrderedRows } from './write-buffer/ordered-rows.js';
 import type { WriteBuffer } from './write-buffer/write-buffer.js';
 
@@ -10,7 +15,7 @@ const VIEWS = 1024;
  * lmdb returns a fast read in one shared buffer whose `length` property it overrides. Copying functions ignore that.
  * This class returns real views of that buffer: one for each length, created once.
  */
-export class SharedValues {
+class SharedValues {
   private views: (Buffer | undefined)[] = [];
   private source: Buffer | null = null;
 
@@ -33,66 +38,127 @@ export class SharedValues {
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
-interface Row {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-}
-
-/** Visits the rows on disk and the rows in memory as one sequence. */
-export function visitRange(
-  database: NativeDatabase,
-  buffer: WriteBuffer,
-  from: Uint8Array,
-  to: Uint8Array,
-  visit: Visit,
-  reverse: boolean,
-  transaction: Transaction | undefined,
-): void {
-  if (Buffer.compare(from, to) >= 0) return;
-  const ours = new OrderedRows(buffer, from, to, reverse);
-  database.encoder.begin();
-  try {
-    visitBoth(diskRows(database, from, to, reverse, transaction), ours, visit, reverse);
-  } finally {
-    database.encoder.end();
-  }
-}
-
-function visitBoth(disk: Iterable<Row>, ours: OrderedRows, visit: Visit, reverse: boolean): void {
-  for (const { key, value } of disk) {
-    let order = 1;
-    for (let row = ours.next; row !== undefined; row = ours.next) {
-      order = Buffer.compare(row.key, key) * (reverse ? -1 : 1);
-      if (order > 0) break;
-      ours.pass();
-      if (!visitRow(row, visit)) return;
-      if (order === 0) break;
-    }
-    if (order !== 0 && !visit(key, value)) return;
-  }
-  for (let row = ours.next; row !== undefined; row = ours.next) {
-    ours.pass();
-    if (!visitRow(row, visit)) return;
-  }
-}
-
 /**
- * lmdb includes the first bound and excludes the second one, in the direction of the iteration. The store contract
- * always includes the lower bound and excludes the upper one.
+ * Reads the rows on disk and the rows in memory as one sequence. A search that a damaged key has misled ends beside
+ * that key, or between two rows that do not enclose the wanted key. So the rows on both sides of each gap are verified.
  */
-function diskRows(
-  database: NativeDatabase,
-  from: Uint8Array,
-  to: Uint8Array,
-  reverse: boolean,
-  transaction: Transaction | undefined,
-): Iterable<Row> {
-  const bounds = reverse
-    ? { start: to, end: from, reverse: true, exclusiveStart: true, inclusiveEnd: true }
-    : { start: from, end: to };
-  return database.getRange(transaction === undefined ? bounds : { ...bounds, transaction });
+export class LmdbReader implements EngineReader {
+  database: NativeDatabase;
+  buffer: WriteBuffer;
+  /** PERF: a command looks up a new key several times. This must be cleared when the rows on disk change. */
+  protected lastAbsent: Uint8Array | undefined;
+  private readonly absentBytes = new ReusedBytes();
+  private readonly values = new SharedValues();
+  private readonly scope: { transaction: Transaction } | undefined;
+
+  /** @param transaction by default, each read sees the newest transaction */
+  constructor(database: NativeDatabase, buffer: WriteBuffer, transaction?: Transaction) {
+    this.database = database;
+    this.buffer = buffer;
+    this.scope = transaction && { transaction };
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    const value = this.buffer.get(key);
+    if (value !== undefined) return value ?? undefined;
+    if (this.isLastAbsent(key)) return undefined;
+    try {
+      return this.values.view(this.database.getBinaryFast(key, this.scope));
+    } catch (error) {
+      throw classified(error as Error);
+    }
+  }
+
+  confirmAbsent(key: Uint8Array): void {
+    if (this.isLastAbsent(key) || this.buffer.get(key) !== undefined) return;
+    if (this.confirmNeighbour(key, false) || this.confirmNeighbour(key, true)) throw misplaced(key);
+    this.lastAbsent = this.absentBytes.copy(key, 0, key.length);
+  }
+
+  private isLastAbsent(key: Uint8Array): boolean {
+    return this.lastAbsent?.length === key.length && compareKey(key, 0, key.length, this.lastAbsent) === 0;
+  }
+
+  keyAhead(from: Uint8Array, rows: number): Uint8Array | undefined {
+    let ahead: Uint8Array | undefined;
+    this.scan(from, false, rows, (key) => {
+      if (Buffer.compare(key, from) > 0) ahead = Uint8Array.from(key);
+      return false;
+    });
+    return ahead;
+  }
+
+  range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false, skipsDamage = false): void {
+    if (Buffer.compare(from, to) >= 0) return;
+    const [start, direction] = reverse ? [to, -1] : [from, 1];
+    const buffered = new OrderedRows(this.buffer, from, to, reverse);
+    let isFirst = true;
+    let goesOn = true;
+    /** Visits the buffered rows up to `key`. Returns true if one of them replaces the row on disk. */
+    const visitBuffered = (key: Uint8Array | undefined): boolean => {
+      for (let row = buffered.next; goesOn && row !== undefined; row = buffered.next) {
+        const order = key === undefined ? -1 : Buffer.compare(row.key, key) * direction;
+        if (order > 0) break;
+        buffered.pass();
+        goesOn = row.value === null || visit(row.key, row.value);
+        if (order === 0) return true;
+      }
+      return false;
+    };
+    const confirmStart = (order: number): void => {
+      isFirst = false;
+      if (skipsDamage || order === 0) return;
+      if (order < 0 || this.confirmNeighbour(start, !reverse)) throw misplaced(start);
+    };
+    this.scan(start, reverse, 0, (key, value) => {
+      // The key of a damaged row says nothing about its position. The visitor rejects or skips that row.
+      if (!isIntact(key, value)) return visit(key, value);
+      if (isFirst) {
+        const order = Buffer.compare(key, start) * direction;
+        confirmStart(order);
+        if (reverse && order === 0) return true;
+      }
+      if (reverse ? compareKey(key, 0, key.length, from) < 0 : compareKey(key, 0, key.length, to) >= 0) return false;
+      if (!visitBuffered(key) && goesOn) goesOn = visit(key, value);
+      return goesOn;
+    });
+    if (isFirst) confirmStart(1);
+    visitBuffered(undefined);
+  }
+
+  /** Verifies the nearest row on disk at `key` or in one direction from it. Returns true if that row has the key. */
+  private confirmNeighbour(key: Uint8Array, reverse: boolean): boolean {
+    let order = 1;
+    this.scan(key, reverse, 0, (found, value) => {
+      if (!isIntact(found, value)) throw damagedRow(found);
+      order = reverse ? Buffer.compare(key, found) : Buffer.compare(found, key);
+      return false;
+    });
+    if (order < 0) throw misplaced(key);
+    return order === 0;
+  }
+
+  /** Visits the rows on disk from `start` (included) on, without the first `offset`, until `visit` returns false. */
+  private scan(start: Uint8Array, reverse: boolean, offset: number, visit: Visit): void {
+    const { database } = this;
+    // Without the explicit end, a reverse scan would omit the lowest keys.
+    const options = { start, end: undefined, reverse, offset, transaction: this.scope?.transaction };
+    let isVisiting = false;
+    database.encoder.begin();
+    try {
+      for (const { key, value } of database.getRange(options as object)) {
+        isVisiting = true;
+        if (!visit(key, value)) break;
+        isVisiting = false;
+      }
+    } catch (error) {
+      throw isVisiting ? error : classified(error as Error);
+    } finally {
+      database.encoder.end();
+    }
+  }
 }
 
-function visitRow({ key, value }: RowView, visit: Visit): boolean {
-  return value === null || visit(key, value);
+function misplaced(key: Uint8Array): StoreCorruption {
+  return damagedRow(key, 'cannot be found by its key');
 }

@@ -1,10 +1,12 @@
 import { existsSync, mkdirSync, renameSync, rm, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { AssertionFailure, assert } from '@rfs/base/assert';
+import { assert } from '@rfs/base/assert';
 import type { Clock, Timer } from '@rfs/base/env';
-import type { LocalStore, Store, StoreSnapshot, StoreWriter } from '@rfs/base/store';
-import { type NativeDatabase, oldestReadTransaction, openDatabase } from './lmdb-database.js';
-import { SharedValues, visitRange } from './lmdb-reads.js';
+import type { LocalStore, StoreSnapshot, StoreWriter } from '@rfs/base/store';
+import { StoreCorruption } from '@rfs/base/store';
+import { VerifiedStore, verifiedSnapshot } from './integrity/verified-store.js';
+import { type NativeDatabase, openDatabase } from './lmdb-database.js';
+import { LmdbReader } from './lmdb-reads.js';
 import { LmdbSnapshot } from './lmdb-snapshot.js';
 import type { RowSet } from './write-buffer/row-set.js';
 import { WriteBuffer } from './write-buffer/write-buffer.js';
@@ -26,7 +28,7 @@ export interface FlushOptions {
  * flushed as soon as the previous flush has completed.
  */
 export function openLmdbStore(directory: string, flushOptions?: FlushOptions): ExchangeableStore {
-  return new LmdbStore(directory, flushOptions);
+  return new ExchangeableStore(new LmdbStore(directory, flushOptions));
 }
 
 /**
@@ -36,7 +38,7 @@ export function openLmdbStore(directory: string, flushOptions?: FlushOptions): E
  */
 export function openLmdbView(directory: string): StoreSnapshot | undefined {
   if (!existsSync(join(directory, LMDB_FILE))) return undefined;
-  return new LmdbSnapshot(openDatabase(directory), new WriteBuffer(), new Set());
+  return verifiedSnapshot(new LmdbSnapshot(openDatabase(directory), new WriteBuffer(), new Set()));
 }
 
 /** Deletes a store that is not open and will not be opened again. A missing store is not an error. */
@@ -62,31 +64,57 @@ export const LMDB_FILE = 'data.mdb';
 
 /** The pause before a write is repeated after the disk was full. */
 const FULL_RETRY_MS = 1000;
-/**
- * The factor by which flushes are delayed while an export, a backup or a scan holds a read transaction. LMDB then
- * reuses no pages, so each flush grows the file by all the pages that it changes. Rarer flushes change each page only
- * once for many rows.
- */
-const LONG_READER_DELAY_FACTOR = 20;
+/** A write buffer that slows reads down is flushed within this time. */
+const EARLY_FLUSH_MS = 300;
 
-/** A store whose content can be replaced, during use, by the content of another directory. */
-export interface ExchangeableStore extends LocalStore {
+/** A store on LMDB, whose content can be replaced, during use, by the content of another directory. */
+export class ExchangeableStore extends VerifiedStore<LmdbStore> implements LocalStore {
   /** The directory that holds the store's current content. */
-  readonly directory: string;
+  get directory(): string {
+    return this.engine.directory;
+  }
+
   /**
    * True if the last write found the disk full. Its rows stay readable in memory, and the write is retried until it
    * succeeds. Meanwhile `whenDurable` reports the error at once. Without `flushOptions`, which supplies the clock for
    * retries, the error is final.
    */
-  readonly isDiskFull: boolean;
-  /** The size of the free pages in the store's file. New rows reuse them before the file grows. */
-  readonly reusableBytes: number;
+  get isDiskFull(): boolean {
+    return this.engine.isDiskFull;
+  }
+
+  /** The size of the pages with rows, and of the free pages, which new rows reuse before the file grows. */
+  get space(): { readonly usedBytes: number; readonly reusableBytes: number } {
+    const stats = this.engine.database.getStats() as Record<
+      'pageSize' | 'lastPageNumber' | 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages',
+      number
+    >;
+    const usedPages = stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages;
+    return {
+      usedBytes: usedPages * stats.pageSize,
+      reusableBytes: (stats.lastPageNumber - usedPages) * stats.pageSize,
+    };
+  }
+
+  override restartScrub(): void {
+    super.restartScrub();
+    if (!existsSync(join(this.directory, LMDB_FILE))) this.report(new StoreCorruption('its file was removed'));
+  }
+
+  /** The copy is not verified; see `checkLmdbFile`. */
+  hotCopy(directory: string, done: (error: Error | null) => void): void {
+    this.engine.hotCopy(directory, done);
+  }
+
   /**
    * From now on, all reads and writes use the content of `other`. The old content is dropped. Nothing may have been
    * written to `other`, and `other` must not be used afterwards. Open snapshots are closed. `done` is called when the old
    * files are closed.
    */
-  exchange(other: Store, done: (error: Error | null) => void): void;
+  exchange(other: ExchangeableStore, done: (error: Error | null) => void): void {
+    this.engine.exchange(other.engine, done);
+    this.onReplaced();
+  }
 }
 
 /**
@@ -94,11 +122,8 @@ export interface ExchangeableStore extends LocalStore {
  * rows go into a write buffer, which every read checks first. A background thread writes the buffer as one lmdb
  * transaction, which contains only whole store transactions and only the last value of each key.
  */
-class LmdbStore implements ExchangeableStore {
+class LmdbStore extends LmdbReader implements LocalStore {
   directory: string;
-  database: NativeDatabase;
-  buffer = new WriteBuffer();
-  readonly values = new SharedValues();
   private readonly transaction: LmdbWriter;
   private readonly flushOptions: FlushOptions | undefined;
   private readonly snapshots = new Set<StoreSnapshot>();
@@ -111,11 +136,10 @@ class LmdbStore implements ExchangeableStore {
   /** The error of the last write, while that write awaits a retry. */
   private diskFullError: Error | null = null;
   private closing = false;
-  private oldestReader: number | undefined;
 
   constructor(directory: string, flushOptions: FlushOptions | undefined) {
+    super(openDatabase(directory), new WriteBuffer());
     this.directory = directory;
-    this.database = openDatabase(directory);
     this.writer = new DatabaseWriter(this.database);
     this.flushOptions = flushOptions;
     this.transaction = new LmdbWriter(this);
@@ -129,35 +153,9 @@ class LmdbStore implements ExchangeableStore {
     return this.diskFullError !== null;
   }
 
-  get reusableBytes(): number {
-    const stats = this.database.getStats() as Record<
-      'pageSize' | 'lastPageNumber' | 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages',
-      number
-    >;
-    return (
-      (stats.lastPageNumber - stats.treeBranchPageCount - stats.treeLeafPageCount - stats.overflowPages) *
-      stats.pageSize
-    );
-  }
-
   /** The error that prevents flushes to disk; null while flushes succeed. */
   private get error(): Error | null {
     return this.failure ?? this.diskFullError;
-  }
-
-  get(key: Uint8Array): Uint8Array | undefined {
-    const value = this.buffer.get(key);
-    if (value !== undefined) return value ?? undefined;
-    return this.values.view(this.database.getBinaryFast(key));
-  }
-
-  range(
-    from: Uint8Array,
-    to: Uint8Array,
-    visit: (key: Uint8Array, value: Uint8Array) => boolean,
-    reverse = false,
-  ): void {
-    visitRange(this.database, this.buffer, from, to, visit, reverse, undefined);
   }
 
   write<T>(body: (writer: StoreWriter) => T): T {
@@ -210,15 +208,16 @@ class LmdbStore implements ExchangeableStore {
     });
   }
 
-  exchange(other: Store, done: (error: Error | null) => void): void {
+  exchange(other: LmdbStore, done: (error: Error | null) => void): void {
     assert(!this.transaction.active && !this.closing, 'an exchange of a store that is being written or closed');
-    assert(other instanceof LmdbStore && other.backlogBytes === 0, 'an exchange for a store that was written');
+    assert(other.backlogBytes === 0, 'an exchange for a store that was written');
     for (const snapshot of this.snapshots) snapshot.close();
     const { database, writer } = this;
     this.directory = other.directory;
     this.database = other.database;
     this.writer = other.writer;
     this.buffer = new WriteBuffer();
+    this.lastAbsent = undefined;
     this.failure = null;
     this.diskFullError = null;
     this.stopTimer();
@@ -240,18 +239,14 @@ class LmdbStore implements ExchangeableStore {
     if (this.writer.busy || this.error !== null || buffer.activeRows === 0) return;
     if (flushOptions === undefined || this.waiting.length > 0 || buffer.activeBytes >= flushOptions.flushBytes) {
       this.beginFlush();
-    } else
-      this.timer ??= flushOptions.clock.setTimer(
-        flushOptions.flushIntervalMs * this.flushDelayFactor(),
-        this.beginFlush,
-      );
+    } else if (this.timer === null) this.flushWithin(flushOptions.flushIntervalMs, flushOptions.clock);
   }
 
-  /** Called once between two flushes. A read transaction that has outlived the last flush belongs to a long reader. */
-  private flushDelayFactor(): number {
-    const before = this.oldestReader;
-    this.oldestReader = oldestReadTransaction(this.database);
-    return before !== undefined && before === this.oldestReader ? LONG_READER_DELAY_FACTOR : 1;
+  private flushWithin(leftMs: number, clock: Clock): void {
+    this.timer = clock.setTimer(Math.min(leftMs, EARLY_FLUSH_MS), () => {
+      if (leftMs <= EARLY_FLUSH_MS || this.buffer.slowsReads) this.beginFlush();
+      else this.flushWithin(leftMs - EARLY_FLUSH_MS, clock);
+    });
   }
 
   private readonly beginFlush = (): void => {
@@ -284,6 +279,7 @@ class LmdbStore implements ExchangeableStore {
     // This event loop iteration may have a read transaction that is too old to see the new rows.
     this.database.resetReadTxn();
     this.buffer.endFlush();
+    this.lastAbsent = undefined;
     this.diskFullError = null;
     this.notifyWaiters(false);
     this.maybeFlush();
@@ -374,17 +370,11 @@ class LmdbWriter implements StoreWriter {
 
   put(key: Uint8Array, value: Uint8Array): void {
     assert(this.active, 'put outside a write transaction');
-    this.set(key, value);
+    this.store.buffer.set(key, value);
   }
 
   delete(key: Uint8Array): void {
     assert(this.active, 'delete outside a write transaction');
-    this.set(key, null);
-  }
-
-  private set(key: Uint8Array, value: Uint8Array | null): void {
-    // PERF: this does not use `assert`, because the message would be built on every call.
-    if (key.length === 0 || key.length > 511) throw new AssertionFailure(`a key of ${key.length} bytes`);
-    this.store.buffer.set(key, value);
+    this.store.buffer.set(key, null);
   }
 }

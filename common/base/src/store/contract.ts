@@ -1,9 +1,11 @@
+import type { StoreCorruption } from './corruption.js';
 import type { MissScope } from './miss.js';
 
 /**
  * The ordered key-value store for the namespace: a small synchronous interface. LMDB, memory and the remote store
- * implement it, and one test suite checks them all. Keys have 1 to 511 bytes, do not begin with 255, and are compared
- * as unsigned bytes. Values are bytes. A read of a remote store may miss (`MissPolicy`).
+ * implement it, and one test suite checks them all. Keys have 1 to 511 bytes, do not begin with 255, are not the single
+ * byte 0, and are compared as unsigned bytes. Values are bytes. A read of a remote store may miss (`MissPolicy`). A read
+ * that needs a damaged row throws StoreCorruption.
  */
 export interface StoreReader {
   /** The value for a key. It is valid only until the next call on the store, so decode it at once. */
@@ -12,12 +14,14 @@ export interface StoreReader {
    * Visits the rows from `from` (included) to `to` (excluded) in order, or backwards with `reverse`, until `visit`
    * returns false. Key and value are valid only during the visit, because the next row overwrites them. The visitor may
    * read from the store but not write.
+   * @param skipsDamage omits damaged rows instead of throwing. The caller must then check `Store.damage`
    */
   range(
     from: Uint8Array,
     to: Uint8Array,
     visit: (key: Uint8Array, value: Uint8Array) => boolean,
     reverse?: boolean,
+    skipsDamage?: boolean,
   ): void;
 }
 
@@ -34,7 +38,9 @@ export interface StoreSnapshot extends StoreReader {
 
 export interface Store extends StoreReader {
   /** Only a store whose reads can miss has one. */
-  readonly misses?: MissScope;
+  readonly misses?: MissScope | undefined;
+  /** The first damage that was found in the present content, if the store verifies its rows. */
+  readonly damage?: StoreCorruption | undefined;
   /**
    * Memory used by rows that are already visible but not yet written to the engine's files. Writers may wait until it
    * is less.

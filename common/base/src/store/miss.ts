@@ -8,7 +8,7 @@ export type MissPolicy = 'WAIT' | 'WAIT_BRIEFLY' | 'THROW';
 
 /** A row is not in memory. This is neither a defect nor a result: the same read may succeed later. */
 export class RowMiss extends Error {
-  override readonly name = 'RowMiss';
+  override readonly name: string = 'RowMiss';
   /**
    * Calls `done(true)` when it is worth reading again, or `done(false)`, maybe at once, if the store does not respond.
    */

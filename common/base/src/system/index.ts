@@ -13,7 +13,7 @@ export {
   socketPair,
 } from './local-ipc.js';
 export { type MemoryLocker, systemMemoryLocker } from './locked-memory.js';
-export { freeMemory, memoryShare, workersThatFit } from './memory.js';
+export { freeMemory, memoryShare, usableMemory, workersThatFit } from './memory.js';
 export { ownRequire } from './packages.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';

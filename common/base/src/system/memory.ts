@@ -17,7 +17,7 @@ export function freeMemory(memory: ArrayBuffer): void {
 }
 
 /** The memory of the machine, or the lower limit of this process's container or systemd unit, in bytes. */
-function usableMemory(): number {
+export function usableMemory(): number {
   return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }
 

@@ -100,7 +100,7 @@ function checkReplaceable(place: string, found: string | undefined, { clusterId,
 function clusterOfJournal(disk: Disk, directory: string): string | undefined {
   try {
     const journal = inspectJournal(disk, directory);
-    return (journal && rosterIn(journal.log)?.clusterId) || undefined;
+    return (journal && rosterIn(journal)?.clusterId) || undefined;
   } catch (error) {
     if (error instanceof JournalCorruption) return undefined;
     throw error;

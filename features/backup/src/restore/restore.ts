@@ -22,6 +22,7 @@ import {
   remoteTarget,
   removeDurably,
   type SoleMember,
+  storeWithoutJournal,
   whileStopped,
 } from '@rfs/namenode/node';
 import { parseHead, readHead } from '@rfs/namenode/store';
@@ -76,14 +77,16 @@ export async function restoreBackup(
 
 /**
  * Makes the stopped namenode of this configuration the only member of its group, keeping its namespace. Used after the
- * other members are permanently lost, or after a remote store has lost its newest changes. Throws StartRefused or
- * JournalCorruption.
+ * other members are permanently lost, after a remote store has lost its newest changes, or after a damaged journal was
+ * removed. Throws StartRefused or JournalCorruption.
  */
 export function restoreInPlace(config: Config, env: OfflineEnv): Promise<Restored> {
   return whileStopped(config, env, async (lifecycle) => {
     const { first, disk } = await openNameDirectories(config, env, lifecycle);
     await checkNobodyLeads(config, env, first);
     const engine = await openRemote(config, env, lifecycle);
+    const stored = engine === undefined ? await storeWithoutJournal(env, first) : undefined;
+    if (stored !== undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: stored });
     // First finish the installation of another member's state if a crash interrupted it: the journal may start after that state.
     if (engine === undefined) await openStateDirectory(env.disk, first, env);
     const head = engine && (await readHead(engine));

@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import { FailureError } from '@rfs/base/failure';
 import type { Child } from '@rfs/base/threads';
 import { type Channel, startThread } from '@rfs/base/threads';
 import type { BlockManager, ReplicaLocations, Storage } from '@rfs/namenode/blocks';
@@ -76,7 +77,8 @@ export class Exports {
     }
     const demand = new Demand();
     this.deps.whenDurable((error) => {
-      if (error !== null) listener.failed(error);
+      if (error instanceof FailureError) listener.refused(error.failure);
+      else if (error !== null) listener.failed(error);
       else if (!demand.isStopped) {
         this.inThread(listener, demand, [], (thread) =>
           thread.call('run', this.deps.location(), request, demand.stopped),

@@ -1,4 +1,5 @@
 import { isSecure } from '@rfs/base/config';
+import { FailureError } from '@rfs/base/failure';
 import type { NamenodeFeature, ServingNamenode } from '@rfs/namenode/node';
 import { settled } from '@rfs/namenode/node';
 import { failure } from '@rfs/protocol/exceptions';
@@ -34,6 +35,7 @@ function imagesOf({ env: { log }, machine, state }: ServingNamenode): ImageEndpo
       log.info('a user requested an image', { user, txid: image.txid, bytes: image.sizeBytes });
       return image;
     } catch (error) {
+      if (error instanceof FailureError) return error.failure;
       const reason = (error as Error).message;
       log.warn('an image requested by a user was not created', { user, reason });
       return failure('IOException', `No image was created: ${reason}`);

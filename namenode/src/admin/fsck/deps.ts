@@ -1,4 +1,5 @@
 import type { Clock } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
 import type { BlockManager } from '../../blocks/index.js';
 import type { AuditLog, ClientsConfig } from '../../clients/index.js';
 import type { StateMachine } from '../../namespace/index.js';
@@ -13,4 +14,6 @@ export interface FsckDeps {
   readonly config: Pick<ClientsConfig, 'corruptFilesLimit'>;
   readonly audit?: AuditLog | undefined;
   readonly poolId: () => string;
+  /** Refuses while the namespace is damaged, because the block map may then lack intact blocks. */
+  readonly checkState?: () => Failure | undefined;
 }

@@ -74,7 +74,14 @@ export class Fsck {
       const remove = (path: string, done: (gone: boolean) => void): void => this.remove(path, context, done);
       const rescue = (file: LossyFile, done: (whole: boolean | Failure) => void): void =>
         this.lostFound.rescue(file, user, done);
-      const job = { options, caller, report, checkStep: checkPart, remove, rescue };
+      const job = {
+        options,
+        caller,
+        report,
+        checkStep: () => this.deps.checkState?.() ?? checkPart?.(),
+        remove,
+        rescue,
+      };
       new FsckRun(this.deps, this.settings, job, output).schedule();
     });
   }

@@ -95,7 +95,8 @@ export class CommandDispatcher {
     assert(queue.size === 0 || this.context.populating, 'deletions have outlived the leadership that ordered them');
     const known: BlockRef[] = [];
     const unknown: BlockRef[] = [];
-    const limit = nowMs < this.context.config.deletesFromMs ? 0 : this.context.config.invalidateLimit;
+    const { config, suspendsDeletions } = this.context;
+    const limit = suspendsDeletions || nowMs < config.deletesFromMs ? 0 : config.invalidateLimit;
     const maxExamined = Math.min(queue.size, limit * ENTRIES_PER_COMMAND);
     for (
       let examined = 0;

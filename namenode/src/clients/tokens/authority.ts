@@ -1,6 +1,7 @@
 import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { unlessDamaged } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
@@ -87,7 +88,12 @@ export class DelegationTokenAuthority implements TokenAuthority {
     const token = delegationTokenOf({ identifier });
     if (isFailure(token)) return true;
     const { machine, registry } = this.deps;
-    return registry.isElsewhere ? this.hadEnded(token, identifier) : this.isOver(token, expiryOf(machine, token));
+    return registry.isElsewhere
+      ? this.hadEnded(token, identifier)
+      : this.isOver(
+          token,
+          unlessDamaged(() => expiryOf(machine, token)),
+        );
   }
 
   isRevoked(owner: string, sinceMs: number, done: (result: boolean | Failure) => void): void {
@@ -95,7 +101,7 @@ export class DelegationTokenAuthority implements TokenAuthority {
     const token = { owner, realUser: '', sequenceNumber: STATELESS, issueDateMs: Math.ceil(sinceMs), maxDateMs: 1 };
     const respond = (expiryMs: Expiry | Failure): void => done(isFailure(expiryMs) ? expiryMs : expiryMs === undefined);
     if (registry.isElsewhere) registry.expiryOf(token, respond);
-    else respond(expiryOf(machine, token));
+    else respond(unlessDamaged(() => expiryOf(machine, token)));
   }
 
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure {

@@ -1,6 +1,6 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { EntryKind, type HardState, type LogEntry } from '../raft/index.js';
+import { EntryKind, type HardState, type LogEntry, type WriteSummary } from '../raft/index.js';
 import { beginFrame, ENTRY_RECORD_BYTES, endFrame, FRAME_HEADER_BYTES, writeEntry, writeHardState } from './format.js';
 import type { MembershipRecord } from './segment.js';
 
@@ -74,15 +74,20 @@ export class WriteBatch {
     this.entryCount++;
   }
 
-  /** Ends the batch. A hard state is written last, so that it is never on disk without the entries before it. */
-  finish(hardState: HardState | null): void {
+  /**
+   * Ends the batch. A hard state is written last, so that it is never on disk without the entries before it.
+   * @param before the state of the journal without this batch
+   */
+  finish(hardState: HardState | null, before: WriteSummary): void {
+    const { lastIndex, lastTerm } =
+      this.entryCount === 0 ? before : { lastIndex: this.runLast, lastTerm: this.runTerm };
     if (hardState !== null) {
       this.openFrame();
       writeHardState(this.writer, hardState);
       this.frameRecords++;
       this.hardState = hardState;
     }
-    this.closeFrame();
+    this.closeFrame({ term: Math.max((hardState ?? before).term, lastTerm) as Term, lastIndex, lastTerm });
   }
 
   private openFrame(): void {
@@ -92,10 +97,10 @@ export class WriteBatch {
     this.runLast = 0 as LogIndex;
   }
 
-  private closeFrame(): void {
+  private closeFrame(summary?: WriteSummary): void {
     if (this.frameAt < 0) return;
     this.closeRun();
-    endFrame(this.writer, this.frameAt, this.start + this.frameAt, this.start, this.frameRecords, this.salt);
+    endFrame(this.writer, this.frameAt, this.start + this.frameAt, this.start, this.frameRecords, this.salt, summary);
     this.frameAt = -1;
   }
 

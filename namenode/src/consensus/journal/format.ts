@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import { NewerRelease } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { HardState, LogEntry, PeerId } from '../raft/index.js';
+import type { HardState, LogEntry, PeerId, WriteSummary } from '../raft/index.js';
 
 /**
  * The journal's format. `docs/reference/formats/journal.md` describes every byte and the history of versions.
@@ -15,7 +15,7 @@ const FORMAT_VERSION = 1;
  * corrupt.
  */
 export const SEGMENT_HEADER_BYTES = 4096;
-export const FRAME_HEADER_BYTES = 40;
+export const FRAME_HEADER_BYTES = 64;
 /** Frames start at multiples of this. */
 export const FRAME_ALIGNMENT = 8;
 const RECORD_PREFIX_BYTES = 8;
@@ -27,7 +27,7 @@ export const MAX_FRAME_CONTENT_BYTES = 64 << 20;
 export const MAX_MEMBERSHIP_BYTES = 3900;
 export const JOURNAL_ID_BYTES = 16;
 
-const SEGMENT_MAGIC = 0x5246534a; // "RFSJ"
+const SEGMENT_MAGIC = 0x5246534c; // "RFSL"
 export const FRAME_MAGIC = 0x52465342; // "RFSB"
 const FLAG_RESET = 1;
 
@@ -75,6 +75,11 @@ function hex(value: number): string {
   return value.toString(16).padStart(16, '0');
 }
 
+/** The length of a header without its padding. */
+export function segmentHeaderBytes({ membership }: SegmentHeader): number {
+  return 112 + membership.length;
+}
+
 /** Encodes the header as the whole first page of a segment. */
 export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   const writer = new ByteWriter(SEGMENT_HEADER_BYTES);
@@ -108,7 +113,7 @@ export function decodeSegmentHeader(page: Uint8Array, path: string): SegmentHead
   const reader = new ByteReader(page);
   if (reader.uint32() !== SEGMENT_MAGIC) throw new MalformedBytes('no segment header');
   const version = reader.uint32();
-  if (version > FORMAT_VERSION)
+  if (version > FORMAT_VERSION && !hasDamagedVersion(page, path))
     throw new NewerRelease(`The journal segment ${path} has version ${version}`, FORMAT_VERSION);
   const journalId = Uint8Array.from(reader.bytes(JOURNAL_ID_BYTES));
   const owner = reader.int64();
@@ -136,6 +141,19 @@ export function decodeSegmentHeader(page: Uint8Array, path: string): SegmentHead
     membershipIndex,
     membership,
   };
+}
+
+/** True if the page would be a valid header with this program's version. */
+function hasDamagedVersion(page: Uint8Array, path: string): boolean {
+  const corrected = Buffer.from(page);
+  corrected.writeUInt32BE(FORMAT_VERSION, 4);
+  try {
+    decodeSegmentHeader(corrected, path);
+    return true;
+  } catch (error) {
+    if (error instanceof MalformedBytes) return false;
+    throw error;
+  }
 }
 
 export function readHardState(reader: ByteReader): HardState {
@@ -174,7 +192,8 @@ export function writeHardState(writer: ByteWriter, hardState: HardState): void {
 
 /**
  * Fills in the header of the frame that was started at `at`, and pads the frame. `position` is the frame's future
- * position in the file. `synced` is the length of the file that is known to be durable now.
+ * position in the file. `synced` is the length of the file that is known to be durable now. Only the last frame of
+ * a write has a `summary`, which identifies the write even if its content is broken.
  */
 export function endFrame(
   writer: ByteWriter,
@@ -183,6 +202,7 @@ export function endFrame(
   synced: number,
   records: number,
   salt: number,
+  summary: WriteSummary | undefined,
 ): void {
   const end = writer.offset;
   const contentStart = at + FRAME_HEADER_BYTES;
@@ -193,6 +213,9 @@ export function endFrame(
   writer.int64(synced);
   writer.uint32(records);
   writer.uint32(crc32c(writer.buffer.subarray(contentStart, end), salt));
+  writer.int64(summary?.term ?? 0);
+  writer.int64(summary?.lastIndex ?? 0);
+  writer.int64(summary?.lastTerm ?? 0);
   writer.uint32(0);
   writer.uint32(crc32c(writer.buffer.subarray(at, at + FRAME_HEADER_BYTES - 4), salt));
   writer.offset = end;

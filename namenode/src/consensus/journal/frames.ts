@@ -1,5 +1,8 @@
+import { ByteReader } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import type { DiskFile } from '@rfs/base/env';
+import type { LogIndex, Term } from '@rfs/base/ids';
+import type { JournalLoss } from '../raft/index.js';
 import { FRAME_ALIGNMENT, FRAME_HEADER_BYTES, FRAME_MAGIC, frameBytes, MAX_FRAME_CONTENT_BYTES } from './format.js';
 
 const CHUNK_BYTES = 1 << 20;
@@ -68,6 +71,34 @@ export class FrameReader {
       if (this.headerProblem(at) === undefined && this.synced > position) return at;
     }
     return undefined;
+  }
+
+  /**
+   * Examines the rest of the file from the invalid frame at `position` on. Returns undefined for unused space, and the
+   * summary of the broken write if an intact frame header accounts for all that follows it.
+   */
+  lossFrom(position: number): JournalLoss | undefined {
+    let loss: JournalLoss | undefined;
+    for (let at = position; at < this.end; at += FRAME_ALIGNMENT) {
+      const length = Math.min(FRAME_ALIGNMENT, this.end - at);
+      if (!this.fill(at, length)) return 'unknown';
+      let bits = 0;
+      for (let i = 0; i < length; i++) bits |= this.buffer[at - this.base + i]!;
+      if (bits === 0) continue;
+      loss = 'unknown';
+      if (this.headerProblem(at) !== undefined) continue;
+      const fields = new ByteReader(this.buffer, at - this.base + 32);
+      const summary = {
+        term: fields.int64() as Term,
+        lastIndex: fields.int64() as LogIndex,
+        lastTerm: fields.int64() as Term,
+      };
+      const end = at + frameBytes(this.view.getUint32(at - this.base + 4));
+      // A file that ends within the frame may have been truncated by any number of writes.
+      if (summary.term > 0 && end <= this.end) loss = summary;
+      at = end - FRAME_ALIGNMENT;
+    }
+    return loss;
   }
 
   private headerProblem(position: number): string | undefined {

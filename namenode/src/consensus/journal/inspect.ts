@@ -1,6 +1,8 @@
 import type { Disk } from '@rfs/base/env';
+import type { JournalLoss, PeerId } from '../raft/index.js';
 import { JournalContents } from './contents.js';
 import type { LogRange } from './has-entry.js';
+import { readLoss } from './loss-marker.js';
 import { recoverJournal } from './recovery.js';
 
 /** The properties by which the journals of redundant name directories are compared. */
@@ -11,9 +13,12 @@ export interface JournalCopy {
   readonly sequence: number;
   /** The length of the newest segment. */
   readonly endBytes: number;
-  /** Equal for copies that have the same segments with the same lengths. */
+  readonly loss: JournalLoss | undefined;
+  /** Equal for copies that have the same segments with the same lengths, and the same loss. */
   readonly fingerprint: string;
-  readonly log: LogRange & Pick<JournalContents, 'memberships'>;
+  readonly log: LogRange;
+  readonly memberships: JournalContents['memberships'];
+  readonly owner: PeerId;
 }
 
 /**
@@ -29,11 +34,16 @@ export function inspectJournal(disk: Disk, directory: string): JournalCopy | und
   } finally {
     for (const { file } of segments) file.close();
   }
+  const loss = readLoss(disk, directory);
   return {
+    loss,
     id: Buffer.from(active.header.journalId).toString('hex'),
     sequence: active.header.sequence,
     endBytes: active.end,
-    fingerprint: segments.map(({ header, end }) => `${header.sequence}.${header.salt}.${end}`).join(),
+    fingerprint:
+      segments.map(({ header, end }) => `${header.sequence}.${header.salt}.${end}`).join() + JSON.stringify(loss),
     log,
+    memberships: log.memberships,
+    owner: active.header.owner,
   };
 }

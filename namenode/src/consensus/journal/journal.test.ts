@@ -37,7 +37,7 @@ describe('appending', () => {
     const entries = Array.from({ length: 100 }, (_, i) => entry(i + 1, 1, 'x'.repeat(76)));
     watched.journal.append(entries, null);
     disk.runAll();
-    assert.equal(watched.writes.length, 12, 'nine entries in each');
+    assert.equal(watched.writes.length, 13, 'eight entries in each');
     assert.equal(logText(watched.journal).length, 100);
   });
 
@@ -54,7 +54,7 @@ describe('appending', () => {
       }
       return [...new Set(lengths)];
     };
-    const frame = 60_064;
+    const frame = 60_088;
     assert.deepEqual(append(1, 18), [4096 + frame + (1 << 20)]);
     assert.deepEqual(append(19, 40), [2 << 20, 4096 + 35 * frame], 'up to the segment, or its last write');
     assert.equal(disk.list(DIRECTORY).length, 2);
@@ -270,6 +270,46 @@ describe('damage and failing disks', () => {
     }
   });
 
+  test('a broken last write is a loss until that is cleared, and its intact header identifies it', () => {
+    const lossAfter = (damage: (disk: SimulatedDisk, path: string, size: number) => void) => {
+      const { disk, size } = threeBatches();
+      damage(disk, only(disk), size);
+      const { loss } = opened(disk).journal;
+      const { journal } = opened(disk);
+      assert.deepEqual(journal.loss, loss);
+      journal.setLoss(undefined);
+      assert.equal(opened(disk).journal.loss, undefined);
+      return loss;
+    };
+    assert.equal(
+      lossAfter(() => undefined),
+      undefined,
+    );
+    assert.deepEqual(
+      lossAfter((disk, path, size) => disk.damage(path, size - 12)),
+      { term: 1, lastIndex: 3, lastTerm: 1 },
+    );
+    assert.equal(
+      lossAfter((disk, path, size) => disk.damage(path, size - (size - 4096) / 3 + 40)),
+      'unknown',
+    );
+    assert.equal(
+      lossAfter((disk, path) => disk.open(path).truncateSync(4096 + 70)),
+      'unknown',
+    );
+  });
+
+  test('a scrub finds damage in the header and in the last frame of an open journal', () => {
+    for (const at of [6, -12]) {
+      const { disk, size } = threeBatches();
+      const { journal } = opened(disk);
+      Array.from(journal.scrub());
+      disk.damage(only(disk), (size + at) % size);
+      assert.throws(() => Array.from(journal.scrub()), JournalCorruption);
+      if (at > 0) assert.throws(() => opened(disk), JournalCorruption, 'a damaged version is no newer release');
+    }
+  });
+
   test('nothing proves that the last batch was synced, so a broken one is cut off', () => {
     const { disk, size } = threeBatches();
     disk.damage(only(disk), size - 12);
@@ -385,5 +425,5 @@ describe('damage and failing disks', () => {
 /** True for the padding bytes of a frame of `length`, which no checksum covers. */
 function isPadding(at: number, length: number): boolean {
   const content = 24 + 'entry 1'.length + 32;
-  return at % length >= 40 + content;
+  return at % length >= 64 + content;
 }

@@ -2,15 +2,18 @@ import { assert } from '@rfs/base/assert';
 import { makeDurableDirectory } from '@rfs/base/disk';
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { HardState, LogEntry, PeerId, SavedLog } from '../raft/index.js';
+import type { HardState, JournalLoss, LogEntry, PeerId, SavedLog } from '../raft/index.js';
 import { WriteBatch } from './batch.js';
 import { JournalContents } from './contents.js';
+import { JournalCorruption } from './corruption.js';
 import type { Segment } from './extents.js';
 import { encodeSegmentHeader, JOURNAL_ID_BYTES, SEGMENT_HEADER_BYTES, segmentName } from './format.js';
 import { type JournalIdentity, type LogStart, nextHeader, resetHeader } from './headers.js';
+import { clearLoss, readLoss, recordLoss } from './loss-marker.js';
 import type { JournalObserver, JournalOptions } from './options.js';
 import { recoverJournal } from './recovery.js';
 import type { MembershipRecord } from './segment.js';
+import { scrubSegment } from './segment.js';
 
 type Done = (error: Error | null) => void;
 
@@ -63,6 +66,7 @@ export class Journal implements SavedLog {
   private identity: JournalIdentity | undefined;
   /** busy: a segment is being removed; stopped: a removal failed, and removing the next segment would leave a gap. */
   private truncating: 'idle' | 'busy' | 'stopped' = 'idle';
+  private recordedLoss: JournalLoss | undefined;
   private onClosed: (() => void) | undefined;
 
   private constructor(options: JournalOptions, contents: JournalContents) {
@@ -76,6 +80,7 @@ export class Journal implements SavedLog {
     this.batch = new WriteBatch(1 << 20, options.frameBytes ?? 1 << 20);
     this.contents = contents;
     this.identity = contents.active?.header;
+    this.recordedLoss = readLoss(this.disk, this.directory);
   }
 
   /** Recovers the journal in the directory. Throws JournalCorruption with file and offset when it cannot be trusted. */
@@ -117,6 +122,28 @@ export class Journal implements SavedLog {
     let size = 0;
     for (const segment of this.contents.segments) size += segment.end;
     return size;
+  }
+
+  /** The evidence of lost writes that was found or set, in this run or an earlier one, and not cleared since. */
+  get loss(): JournalLoss | undefined {
+    return this.recordedLoss;
+  }
+
+  /** Durably records a loss of unknown extent, or clears all losses. It blocks, which is acceptable for so rare an event. */
+  setLoss(loss: 'unknown' | undefined): void {
+    if (loss === undefined) clearLoss(this.disk, this.directory);
+    else recordLoss(this.disk, this.directory, loss);
+    this.recordedLoss = loss;
+  }
+
+  /** Rereads all that is durable now, and yields between steps. Throws JournalCorruption. */
+  *scrub(): Generator<void, void> {
+    for (const segment of [...this.contents.segments]) {
+      const steps = scrubSegment(segment);
+      while (this.state !== 'stopped' && this.contents.segments.includes(segment) && !steps.next().done) yield;
+      if (this.contents.segments.includes(segment) && !this.disk.exists(segment.path))
+        throw new JournalCorruption(segment.path, 0, 'the file was removed');
+    }
   }
 
   /** The most recently issued ticket. */
@@ -257,7 +284,10 @@ export class Journal implements SavedLog {
       done++;
     }
     this.waiting.splice(0, done);
-    batch.finish(hardState);
+    const { lastIndex } = this;
+    const { previousIndex, previousTerm } = active.header;
+    const lastTerm = lastIndex === previousIndex ? previousTerm : this.term(lastIndex);
+    batch.finish(hardState, { term: this.hardState.term, lastIndex, lastTerm });
     this.startedMs = this.clock.monotonicMs();
     this.begin(this.writeFrames);
   }

@@ -4,6 +4,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import { JournalCorruption } from './corruption.js';
 import type { Segment } from './extents.js';
 import { decodeSegmentHeader, SEGMENT_HEADER_BYTES, type SegmentHeader, sequenceOf } from './format.js';
+import { recordLoss } from './loss-marker.js';
 import { SegmentContent } from './segment.js';
 
 /**
@@ -16,8 +17,8 @@ export interface RecoveredJournal {
 }
 
 /**
- * Opens the journal in `directory`: checks that its files are consistent, reads the newest segment, and truncates what
- * was never durable. Throws JournalCorruption with file and offset when durable data is missing or corrupt.
+ * Opens the journal in `directory`: checks that its files are consistent, reads the newest segment, and truncates a
+ * broken last write, which it records as a loss. Throws JournalCorruption with file and offset when durable data is missing or corrupt.
  */
 export function recoverJournal(disk: Disk, directory: string): RecoveredJournal | undefined {
   const segments = openSegments(disk, directory);
@@ -27,6 +28,7 @@ export function recoverJournal(disk: Disk, directory: string): RecoveredJournal 
   if (active === undefined) return undefined;
   let newest = new SegmentContent(active);
   active.end = newest.scan(active.file.size(), true);
+  if (newest.loss !== undefined) recordLoss(disk, directory, newest.loss);
   if (active.end === SEGMENT_HEADER_BYTES && segments.length > 1 && !active.header.reset) {
     // The first batch of this segment never became durable. It may have been meant to replace entries of older
     // segments.
@@ -59,10 +61,13 @@ function openSegments(disk: Disk, directory: string): Segment[] {
   const segments: Segment[] = [];
   for (const [i, { sequence, path }] of named.entries()) {
     const file = disk.openSynced(path);
-    const header = readHeader(path, file.size(), (into) => file.readSync(into, 0));
+    const size = file.size();
+    const header = readHeader(path, size, (into) => file.readSync(into, 0));
     if (header === undefined) {
       file.close();
       if (i !== named.length - 1) throw new JournalCorruption(path, 0, 'another segment follows one without a header');
+      // A segment that was truncated within its header looks the same.
+      if (size > 0 && i > 0) recordLoss(disk, directory, 'unknown');
       disk.removeSync(path);
       disk.syncDirectorySync(directory);
     } else {

@@ -1,9 +1,9 @@
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { EntryKind, type HardState } from '../raft/index.js';
+import { EntryKind, type HardState, type JournalLoss } from '../raft/index.js';
 import { JournalCorruption } from './corruption.js';
 import { ExtentIndex, type Segment } from './extents.js';
-import { SEGMENT_HEADER_BYTES } from './format.js';
+import { encodeSegmentHeader, SEGMENT_HEADER_BYTES, segmentHeaderBytes } from './format.js';
 import { FrameReader } from './frames.js';
 import { type RecordVisitor, visitRecords } from './records.js';
 
@@ -18,6 +18,8 @@ export class SegmentContent implements RecordVisitor {
   readonly extents = new ExtentIndex();
   lastHardState: HardState;
   memberships: MembershipRecord[] = [];
+  /** The broken write at which `scan` has ended the segment, if any. */
+  loss: JournalLoss | undefined;
   private readonly segment: Segment;
   private readonly records = new ByteReader(new Uint8Array(0));
   private lastIndex: LogIndex;
@@ -48,6 +50,7 @@ export class SegmentContent implements RecordVisitor {
     if (proof !== undefined) {
       throw new JournalCorruption(path, position, `${broken}; the frame at ${proof} proves that this byte was durable`);
     }
+    this.loss = reader.lossFrom(position);
     return position;
   }
 
@@ -115,4 +118,16 @@ export class SegmentContent implements RecordVisitor {
       this.extents.add(this.runFirst, this.lastIndex, this.runTerm, this.segment, this.position);
     }
   }
+}
+
+const SCRUB_STEP_BYTES = 256 << 10;
+
+/** Rereads the header and the durable frames of a segment, and yields between steps. Throws JournalCorruption. */
+export function* scrubSegment(segment: Segment): Generator<void, void> {
+  const page = Buffer.alloc(SEGMENT_HEADER_BYTES);
+  segment.file.readSync(page, 0);
+  const length = segmentHeaderBytes(segment.header);
+  if (page.compare(encodeSegmentHeader(segment.header), 0, length, 0, length) !== 0)
+    throw new JournalCorruption(segment.path, 0, 'the header has changed');
+  for (const content = new SegmentContent(segment); !content.readOn(SCRUB_STEP_BYTES); ) yield;
 }

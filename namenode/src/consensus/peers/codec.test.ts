@@ -38,7 +38,7 @@ const MESSAGES: readonly Message[] = [
     hintIndex: 2 as LogIndex,
     hintTerm: 1 as Term,
   },
-  { type: 'heartbeat', ...ENVELOPE, commit: 8 as LogIndex, readContext: 2 ** 51 + 1 },
+  { type: 'heartbeat', commitTerm: 3 as Term, ...ENVELOPE, commit: 8 as LogIndex, readContext: 2 ** 51 + 1 },
   { type: 'heartbeatReply', ...ENVELOPE, readContext: 4, fetching: true, knownVersion: 5 },
   { type: 'installSnapshot', ...ENVELOPE, mark: { index: 4 as LogIndex, term: 3 as Term, membership } },
   { type: 'readIndex', ...ENVELOPE, context: 5 },

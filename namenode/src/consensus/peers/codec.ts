@@ -47,6 +47,7 @@ export function wireMessage(message: Message): PeerMessageProto {
       return {
         ...empty(Type.HEARTBEAT, from, to, term),
         commit: message.commit,
+        logTerm: message.commitTerm,
         context: message.readContext,
       };
     case 'heartbeatReply':
@@ -71,6 +72,17 @@ export function wireMessage(message: Message): PeerMessageProto {
       return { ...empty(Type.READ_INDEX_REPLY, from, to, term), context: message.context, index: message.index };
     case 'timeoutNow':
       return empty(Type.TIMEOUT_NOW, from, to, term);
+    case 'recovery':
+      return { ...empty(Type.RECOVERY, from, to, term), context: message.nonce };
+    case 'recoveryReply':
+      return {
+        ...empty(Type.RECOVERY_REPLY, from, to, term),
+        context: message.nonce,
+        index: message.lastIndex,
+        logTerm: message.lastTerm,
+        flag: message.isRecovering,
+        membership: encodeMembership(message.membership),
+      };
   }
 }
 
@@ -106,7 +118,7 @@ export function messageOf(wire: PeerMessageProto): Message {
       return { type: 'appendEntriesReply', from, to, term, index, refused: flag, hintIndex, hintTerm };
     }
     case Type.HEARTBEAT:
-      return { type: 'heartbeat', from, to, term, commit, readContext: context };
+      return { type: 'heartbeat', from, to, term, commit, commitTerm: logTerm, readContext: context };
     case Type.HEARTBEAT_REPLY:
       return {
         type: 'heartbeatReply',
@@ -128,6 +140,13 @@ export function messageOf(wire: PeerMessageProto): Message {
       return { type: 'readIndexReply', from, to, term, context, index };
     case Type.TIMEOUT_NOW:
       return { type: 'timeoutNow', from, to, term };
+    case Type.RECOVERY:
+      return { type: 'recovery', from, to, term, nonce: context };
+    case Type.RECOVERY_REPLY: {
+      if (wire.membership === undefined) throw new MalformedBytes('a recovery response without a membership');
+      const log = { lastIndex: index, lastTerm: logTerm, membership: decodeMembership(wire.membership) };
+      return { type: 'recoveryReply', from, to, term, nonce: context, isRecovering: flag, ...log };
+    }
     default:
       throw new MalformedBytes(`a message of unknown type ${wire.type}`);
   }

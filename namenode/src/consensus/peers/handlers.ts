@@ -7,6 +7,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import { guarded, type ProtocolTable, type RpcCall } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
 import type { DatanodesOfReleaseProto, DescribeGroupResponseProto, NextVersionProto } from '../../generated/raft.js';
+import type { IntegrityMonitor } from '../integrity/index.js';
 import { encodeMembership, type Message } from '../raft/index.js';
 import {
   type GroupView,
@@ -28,6 +29,7 @@ export interface GroupServices {
   readonly replicator: Replicator;
   readonly group: GroupView;
   readonly membershipManager: MembershipManager;
+  readonly integrity: IntegrityMonitor;
   readonly clusterId: () => string;
   /** The name of this node, if it is configured to bootstrap a cluster. */
   readonly bootstrapsAs?: string | undefined;
@@ -81,6 +83,10 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
       if (noReply === true) call.end();
       else call.reply(NOTHING);
     },
+    report: (call, report) => {
+      services.integrity.onReport(report);
+      call.reply(NOTHING);
+    },
   });
   table.add(groupProtocol, {
     describe: (call) => call.reply(describeGroup(services)),
@@ -109,11 +115,19 @@ export function addGroupProtocol(
   superusers: ServicePolicy,
   datanodes: () => DatanodesOfReleaseProto[],
 ): void {
-  const { membershipManager } = services;
+  const { membershipManager, integrity } = services;
+  const respond = (call: RpcCall<object>, refusal: Failure | undefined): void =>
+    refusal === undefined ? call.reply(NOTHING) : call.fail(refusal);
   table.add(groupProtocol, {
     ...guarded<typeof groupProtocol.methods>(superusers, {
       remove: (call, { member }) => runOnLeader(services, call, (done) => membershipManager.remove(member, done)),
       transfer: (call, { member }) => runOnLeader(services, call, (done) => membershipManager.transfer(member, done)),
+      verify: (call) => {
+        integrity.scrubber.force();
+        call.reply(NOTHING);
+      },
+      repair: (call) => respond(call, integrity.requestRepair()),
+      acceptLoss: (call) => respond(call, integrity.acceptLoss()),
     }),
     describe: (call) => call.reply({ ...describeGroup(services), datanodes: datanodes() }),
   });
@@ -166,6 +180,7 @@ export function describeGroup({
   bootstrapsAs,
   versions,
   fetched,
+  integrity,
 }: GroupServices): DescribeGroupResponseProto {
   const share = fetched?.();
   const voters = replicator.membership?.voters ?? [];
@@ -186,6 +201,7 @@ export function describeGroup({
         voter: voters.includes(member.id),
         matchIndex: progress?.match,
         reachable: progress?.reachable,
+        integrity: integrity.of(member.id),
       };
     }),
     leading: group.leading,

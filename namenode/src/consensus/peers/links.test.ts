@@ -88,6 +88,7 @@ function linksTo(
 
 const heartbeat = (readContext: number): Message => ({
   type: 'heartbeat',
+  commitTerm: 0 as Term,
   from: 1,
   to: 2,
   term: 1 as Term,

@@ -1,4 +1,5 @@
 import { maxOf } from '@rfs/base/collections';
+import type { IntegrityReportProto } from '../../generated/raft.js';
 import type { Message, PeerId } from '../raft/index.js';
 import { type PeerLink, peerAddress, type Roster } from '../replicator/index.js';
 import { Peer, type PeerContext } from './peer.js';
@@ -42,6 +43,11 @@ export class PeerLinks implements PeerLink {
     for (const message of messages) this.peers.get(message.to)?.send(message);
     // All messages of one event-loop iteration are sent to each member as one frame.
     for (const peer of this.peers.values()) peer.flush();
+  }
+
+  /** Sends a report to all members that are connected. */
+  broadcast(report: IntegrityReportProto): void {
+    for (const peer of this.peers.values()) peer.report(report);
   }
 
   /** Updates the connections to match the membership in the log. */

@@ -212,7 +212,8 @@ export class MembershipManager {
     let best: Member | undefined;
     let bestMatch = 0;
     for (const member of this.group.members) {
-      if (member.role === 'journal' || member.id === this.group.self) continue;
+      if (member.role === 'journal' || member.id === this.group.self || this.replicator.unfitPeers.has(member.id))
+        continue;
       const progress = this.replicator.progressOf(member.id);
       if (progress === undefined || !progress.reachable || !progress.isCaughtUp || progress.match <= bestMatch)
         continue;
@@ -248,12 +249,12 @@ export class MembershipManager {
   }
 
   /**
-   * True if this leader is a journal node, or cannot accept changes because its disk is full or hung while the disks of
-   * other members work.
+   * True if this leader is a journal node or withdrawn, or cannot accept changes because its disk is full or hung while
+   * the disks of other members work.
    */
   private shouldStepDown(): boolean {
-    const { spaceGuard, disks } = this.replicator;
-    return this.isJournalNode || spaceGuard.isFull || spaceGuard.wantsHandover || disks.shouldStepDown;
+    const { spaceGuard, disks, isWithdrawn } = this.replicator;
+    return this.isJournalNode || isWithdrawn || spaceGuard.isFull || spaceGuard.wantsHandover || disks.shouldStepDown;
   }
 
   private leadsOthers(): boolean {

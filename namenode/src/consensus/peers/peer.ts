@@ -5,7 +5,7 @@ import type { Logger } from '@rfs/base/log';
 import { ReachabilityLog } from '@rfs/base/network';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { NOT_A_MEMBER, RpcClient } from '@rfs/protocol/rpc';
-import type { DeliverRequestProto, PeerMessageProto } from '../../generated/raft.js';
+import type { DeliverRequestProto, IntegrityReportProto, PeerMessageProto } from '../../generated/raft.js';
 import type { Message, PeerId } from '../raft/index.js';
 import type { DurableIndexReport } from '../replicator/index.js';
 import { wireBytes, wireMessage } from './codec.js';
@@ -100,6 +100,19 @@ export class Peer {
     this.waiting.push(wireMessage(message));
     this.waitingBytes += wireBytes(message);
     if (!this.handshakeDone) this.open();
+  }
+
+  /** Sends a report if the connection is open. */
+  report(report: IntegrityReportProto): void {
+    if (!this.handshakeDone || this.client === null) return;
+    // Followers send each other nothing else, so only this request's timeout reveals a stuck connection between them.
+    const { client } = this;
+    const done = (result: object | Failure): void => {
+      if (isFailure(result)) this.broken(client);
+    };
+    client.call(peerProtocol, 'report', report, done, {
+      timeoutMs: Math.max(this.context.stuckMs, MEMBER_TIMEOUTS.handshakeTimeoutMs),
+    });
   }
 
   /** Immediately sends all messages queued by `send` as one batch. */

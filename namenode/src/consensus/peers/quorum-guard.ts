@@ -3,7 +3,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { PeerId } from '../raft/index.js';
 import type { Member, Replicator, Roster } from '../replicator/index.js';
 
-type Progress = Pick<Replicator, 'progressOf'>;
+type Progress = Pick<Replicator, 'progressOf' | 'unfitPeers'>;
 
 /**
  * Checks whether `voters` may become the voting members. Returns undefined if a majority of them is reachable and
@@ -34,6 +34,8 @@ export function refusalForTransfer(group: Progress, { id, name, role }: Member):
     return failure('ServiceFailedException', `${name} is a journal node and cannot become the leader`);
   if (progress?.reachable !== true)
     return failure('ServiceFailedException', `${name} does not respond; restart it first`);
+  if (group.unfitPeers.has(id))
+    return failure('ServiceFailedException', `${name} must be repaired first (see rfs haadmin -status)`);
   if (progress.isCaughtUp) return undefined;
   return failure('ServiceFailedException', `${name} is behind and must catch up first (see rfs haadmin -status)`);
 }

@@ -8,6 +8,7 @@ import type { Message } from './messages.js';
 import type { RaftOptions } from './options.js';
 import { onReadIndex } from './reads/read-index.js';
 import type { PeerProgress, Ready } from './ready.js';
+import { finishRecovery, missingVoters, startRecovery, tickRecovery } from './recovery.js';
 import { RaftState } from './state.js';
 import { step } from './step.js';
 import {
@@ -36,6 +37,7 @@ export class RaftCore {
     this.member = new RaftState(options);
     this.handedHardState = options.hardState;
     this.handedTo = options.applied;
+    if (options.loss !== undefined) startRecovery(this.member, options.loss);
   }
 
   get self(): PeerId {
@@ -65,6 +67,40 @@ export class RaftCore {
 
   get lastIndex(): LogIndex {
     return this.member.log.lastIndex;
+  }
+
+  get appliedIndex(): LogIndex {
+    return this.member.log.applied;
+  }
+
+  /**
+   * True while this member may lack something that it has acknowledged. The caller must make that fact durable before
+   * it processes the next Ready, and pass it as `RaftOptions.loss` after a restart.
+   */
+  get isRecovering(): boolean {
+    return this.member.recovery !== undefined;
+  }
+
+  /** The voters whose responses a recovery lacks. */
+  get missingVoters(): PeerId[] {
+    const { member } = this;
+    return member.recovery === undefined ? [] : missingVoters(member, member.recovery);
+  }
+
+  /** Lets a recovery end without the missing voters. Committed entries that only they have are lost. */
+  acceptLoss(): void {
+    if (this.member.recovery !== undefined) this.member.recovery.acceptsLoss = true;
+  }
+
+  /** See `RaftState.conflictIndex`. */
+  get conflictIndex(): LogIndex | undefined {
+    return this.member.conflictIndex;
+  }
+
+  /** Changes `RaftOptions.extraElectionTicks`. */
+  setExtraElectionTicks(ticks: number): void {
+    this.member.extraElectionTicks = ticks;
+    this.member.randomizeTimeout();
   }
 
   /** The log index of the current membership. */
@@ -132,6 +168,7 @@ export class RaftCore {
   get idleTicks(): number {
     const { role, progress, timeoutTicks, heartbeatTicks, heartbeatElapsed, electionTicks, electionElapsed } =
       this.member;
+    if (this.isRecovering) return heartbeatTicks;
     if (role !== 'leader') return timeoutTicks - electionElapsed;
     if (progress.size === 0) return electionTicks;
     return Math.min(heartbeatTicks - heartbeatElapsed, electionTicks - electionElapsed);
@@ -207,6 +244,7 @@ export class RaftCore {
   saved(index: LogIndex, term: Term): void {
     const { member } = this;
     member.log.markSaved(index, term);
+    finishRecovery(member);
     if (member.role === 'leader') advanceCommit(member);
   }
 
@@ -288,6 +326,7 @@ export class RaftCore {
       if (tickLeader(member)) restartElection(member);
       return;
     }
+    if (member.recovery !== undefined) tickRecovery(member, member.recovery);
     member.electionElapsed++;
     if (member.electionElapsed < member.timeoutTicks) return;
     member.electionElapsed = 0;
@@ -295,7 +334,8 @@ export class RaftCore {
     startElection(member);
   }
 
-  private applicable(): LogIndex {
+  /** The last entry that is committed, and durable on this member. */
+  applicable(): LogIndex {
     const { log } = this.member;
     return Math.min(log.committed, log.saved) as LogIndex;
   }

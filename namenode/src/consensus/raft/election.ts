@@ -1,5 +1,6 @@
 import type { Term } from '@rfs/base/ids';
 import { assumeLeadership } from './leader.js';
+import { isUpToDate } from './log.js';
 import { countVotes, votersOf } from './membership/quorum.js';
 import type { RequestVote, RequestVoteReply } from './messages.js';
 import type { RaftState } from './state.js';
@@ -50,7 +51,8 @@ export function onRequestVote(member: RaftState, message: RequestVote): void {
   const free =
     member.vote === message.from || (member.vote === NO_PEER && member.leader === NO_PEER && mayVoteForOther);
   const mayVote = free || (message.pre && message.term > member.term);
-  const granted = mayVote && member.log.isUpToDate(message.lastIndex, message.lastTerm);
+  const floor = member.recovery?.floor ?? member.log;
+  const granted = mayVote && isUpToDate(message, member.log) && isUpToDate(message, floor);
   if (granted && !message.pre) {
     member.electionElapsed = 0;
     member.vote = message.from;
@@ -87,7 +89,7 @@ export function onRequestVoteReply(member: RaftState, message: RequestVoteReply)
 }
 
 function mayCampaign(member: RaftState): boolean {
-  return member.mayLead && member.restoring === null && !member.diskStalled;
+  return member.mayLead && member.restoring === null && !member.diskStalled && member.recovery === undefined;
 }
 
 /** Requests votes from all voters. This member's own vote, like any other, counts only once it is durable. */

@@ -1,5 +1,6 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { AppendEntries, Heartbeat, InstallSnapshot } from './messages.js';
+import { finishRecovery, startRecovery } from './recovery.js';
 import type { RaftState } from './state.js';
 import type { SnapshotMeta } from './types.js';
 
@@ -7,8 +8,14 @@ export function onAppendEntries(member: RaftState, message: AppendEntries): void
   const { log } = member;
   member.onLeaderContact(message.from);
   if (member.restoring !== null) return;
+  if (contradictsCommitted(member, message.prevIndex, message.prevTerm)) return;
   if (message.prevIndex < log.committed) {
-    if (!message.noReply) accept(member, message.from, log.committed);
+    const last = message.entries.findLast(({ index }) => index <= log.committed);
+    if (last !== undefined && contradictsCommitted(member, last.index, last.term)) return;
+    // Only an entry of the leader's own term shows without a comparison that the logs are equal up to it.
+    const compared = Math.max(last?.index ?? message.prevIndex, log.firstIndex - 1) as LogIndex;
+    if (!message.noReply)
+      accept(member, message.from, log.term(log.committed) === message.term ? log.committed : compared);
     return;
   }
   const merged = log.merge(message.prevIndex, message.prevTerm, message.entries);
@@ -23,7 +30,16 @@ export function onAppendEntries(member: RaftState, message: AppendEntries): void
 
 export function onHeartbeat(member: RaftState, message: Heartbeat): void {
   member.onLeaderContact(message.from);
-  if (member.restoring === null) member.log.commitTo(Math.min(message.commit, member.log.lastIndex) as LogIndex);
+  if (member.restoring === null) {
+    const { commit, commitTerm } = message;
+    if (contradictsCommitted(member, commit, commitTerm)) return;
+    if (commit > member.log.lastIndex || differs(member, commit, commitTerm)) {
+      // This member has acknowledged the entry, so its disk was rolled back.
+      startRecovery(member, 'unknown');
+      return;
+    }
+    member.log.commitTo(commit);
+  }
   member.send({
     type: 'heartbeatReply',
     from: member.self,
@@ -42,6 +58,7 @@ export function onInstallSnapshot(member: RaftState, message: InstallSnapshot): 
   member.onLeaderContact(message.from);
   const { mark } = message;
   if (member.restoring !== null) return;
+  if (contradictsCommitted(member, mark.index, mark.term)) return;
   if (mark.index <= member.log.committed) {
     accept(member, message.from, member.log.committed);
     return;
@@ -62,6 +79,7 @@ export function onInstallSnapshot(member: RaftState, message: InstallSnapshot): 
 export function restored(member: RaftState, mark: SnapshotMeta): void {
   member.restoring = null;
   member.restore(mark);
+  finishRecovery(member);
   if (member.leader !== 0) accept(member, member.leader, mark.index);
 }
 
@@ -71,6 +89,17 @@ export function restoreFailed(member: RaftState): void {
   member.restoring = null;
   if (mark === null || member.leader === 0) return;
   refuseAt(member, member.leader, mark.index, member.log.committed);
+}
+
+/** True if both logs know the term of the entry at `index`, and the terms are not equal. */
+function differs({ log }: RaftState, index: LogIndex, leaderTerm: Term): boolean {
+  return leaderTerm !== 0 && (log.term(index) ?? leaderTerm) !== leaderTerm;
+}
+
+/** Raft excludes this conflict, unless the voters of the leader had lost entries without evidence. */
+function contradictsCommitted(member: RaftState, index: LogIndex, leaderTerm: Term): boolean {
+  if (index <= member.log.committed && differs(member, index, leaderTerm)) member.conflictIndex ??= index;
+  return member.conflictIndex !== undefined;
 }
 
 function accept(member: RaftState, to: number, index: LogIndex): void {

@@ -1,4 +1,5 @@
 export { RaftCore } from './core.js';
+export { isUpToDate } from './log.js';
 export type { ChangeRefusal, MembershipChange } from './membership/changes.js';
 export { decodeMembership, encodeMembership, soleMember } from './membership/membership.js';
 export type { Message } from './messages.js';
@@ -8,6 +9,7 @@ export {
   EntryKind,
   type HardState,
   type IndexRange,
+  type JournalLoss,
   type LogEntry,
   type Membership,
   type MembershipAt,
@@ -17,4 +19,5 @@ export {
   type Role,
   type SavedLog,
   type SnapshotMeta,
+  type WriteSummary,
 } from './types.js';

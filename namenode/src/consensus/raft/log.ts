@@ -1,6 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { HardState, LogEntry, SavedLog } from './types.js';
+import type { HardState, LogEnd, LogEntry, SavedLog } from './types.js';
 
 /**
  * The window's array is compacted after this many entries were dropped from its front, which amortizes the cost of
@@ -101,12 +101,6 @@ export class RaftLog {
     return this.savedLog.term(index);
   }
 
-  /** True when a log that ends with (`lastTerm`, `lastIndex`) is at least as up to date as this one (thesis 3.6.1). */
-  isUpToDate(lastIndex: LogIndex, lastTerm: Term): boolean {
-    const own = this.lastTerm;
-    return lastTerm > own || (lastTerm === own && lastIndex >= this.lastIndex);
-  }
-
   /** Adds a new entry of a leader. */
   push(entry: LogEntry): void {
     this.window.push(entry);
@@ -160,6 +154,11 @@ export class RaftLog {
   /**
    * The journal is durable up to `index`, whose entry had `term` then. If that entry was replaced since then, nothing
    * changes.
+   *
+   * This would be wrong if the entry had been replaced and then received again while its first write was running: the
+   * journal would still have to write the replacement over it (the ABA problem of etcd's asynchronous writes). That
+   * cannot happen, because a later leader resends the entry only after this member has refused an append, and a refusal
+   * waits for all earlier writes (`Ready.messagesAfterSave`).
    */
   markSaved(index: LogIndex, term: Term): void {
     if (index <= this.savedIndex || index > this.handedIndex || this.term(index) !== term) return;
@@ -258,6 +257,11 @@ export class RaftLog {
       this.head = 0;
     }
   }
+}
+
+/** True when the log `a` is at least as up to date as the log `b` (thesis 3.6.1). */
+export function isUpToDate(a: LogEnd, b: LogEnd): boolean {
+  return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex >= b.lastIndex);
 }
 
 /** The memory that an entry needs on a member. */

@@ -1,5 +1,5 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { LogEntry, PeerId, SnapshotMeta } from './types.js';
+import type { LogEnd, LogEntry, Membership, PeerId, SnapshotMeta } from './types.js';
 
 interface Envelope {
   readonly from: PeerId;
@@ -58,7 +58,10 @@ export interface AppendEntriesReply extends Envelope {
 /** A heartbeat. A `readContext` above 0 requests confirmation of a round of reads (thesis 6.4). */
 export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat';
+  /** At most the last index that the receiver has acknowledged. */
   readonly commit: LogIndex;
+  /** The term of the entry at `commit`; 0 if the leader has compacted that entry. */
+  readonly commitTerm: Term;
   readonly readContext: number;
 }
 
@@ -97,6 +100,22 @@ export interface TimeoutNow extends Envelope {
   readonly type: 'timeoutNow';
 }
 
+/** A member whose journal has lost writes requests the end of another member's log; see `recovery.ts`. */
+export interface RecoveryRequest extends Envelope {
+  readonly type: 'recovery';
+  /** Random. It excludes the responses to an earlier recovery. */
+  readonly nonce: number;
+}
+
+export interface RecoveryReply extends Envelope, LogEnd {
+  readonly type: 'recoveryReply';
+  readonly nonce: number;
+  /** True if the sender may have lost writes too. */
+  readonly isRecovering: boolean;
+  /** The newest membership in the sender's log. */
+  readonly membership: Membership;
+}
+
 /** The messages between members. Each one may be lost, duplicated, delayed or reordered. */
 export type Message =
   | RequestVote
@@ -108,4 +127,6 @@ export type Message =
   | InstallSnapshot
   | ReadIndexRequest
   | ReadIndexReply
-  | TimeoutNow;
+  | TimeoutNow
+  | RecoveryRequest
+  | RecoveryReply;

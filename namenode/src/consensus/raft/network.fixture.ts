@@ -15,7 +15,7 @@ import {
   type SnapshotMeta,
 } from './index.js';
 import { decodeMembership } from './membership/membership.js';
-import { EntryKind } from './types.js';
+import { EntryKind, type JournalLoss } from './types.js';
 
 /** A journal in memory. Everything in it counts as durable. */
 class MemoryLog implements SavedLog {
@@ -97,13 +97,13 @@ class TestNode {
   }
 
   /** Loses everything that was not saved, and starts again. */
-  restart(): void {
+  restart(loss?: JournalLoss): void {
     this.saves = [];
     this.fetching = null;
     this.readStates = [];
     this.applied = this.log.base.index as LogIndex;
     this.alive = true;
-    this.core = this.make();
+    this.core = this.make(loss);
   }
 
   /** Carries out all Readys. With `save`, also makes them durable at once. */
@@ -161,13 +161,14 @@ class TestNode {
     this.core.applied(to);
   }
 
-  private make(): RaftCore {
+  private make(loss?: JournalLoss): RaftCore {
     return new RaftCore({
       self: this.self,
       hardState: this.hardState,
       memberships: this.log.memberships,
       log: this.log,
       applied: this.applied,
+      loss,
       random: seededRandom(this.network.seed).fork(`${this.self}/${++this.starts}`),
       ...this.options,
     });

@@ -1,5 +1,5 @@
 import type { LogIndex } from '@rfs/base/ids';
-import type { HardState, MembershipAt, PeerId, SavedLog } from './types.js';
+import type { HardState, JournalLoss, MembershipAt, PeerId, SavedLog } from './types.js';
 
 /** The random numbers that the core needs. */
 export interface RandomSource {
@@ -36,6 +36,8 @@ export interface RaftOptions {
    * for no other member.
    */
   readonly restarted?: boolean;
+  /** If set, the member recovers with the help of the others before it takes part in elections. */
+  readonly loss?: JournalLoss | undefined;
   /** Ticks between a leader's heartbeats. */
   readonly heartbeatTicks?: number;
   /** The maximum size in bytes, and the maximum number, of the entries in one append. */

@@ -3,12 +3,13 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import { RaftLog } from './log.js';
 import { decodeMembership } from './membership/membership.js';
 import { isVoter, membersOf, votersOf } from './membership/quorum.js';
-import type { AppendEntriesReply, Message } from './messages.js';
+import type { AppendEntriesReply, Message, RecoveryReply } from './messages.js';
 import type { RaftOptions, RandomSource } from './options.js';
 import { Progress } from './progress.js';
 import { ReadQueue } from './reads/read-queue.js';
 import {
   EntryKind,
+  type LogEnd,
   type LogEntry,
   type Membership,
   type MembershipAt,
@@ -24,6 +25,19 @@ import {
  */
 const STAGGER_TICKS = 3;
 
+/** The progress of a member whose journal has lost writes; see `recovery.ts`. */
+export interface Recovery {
+  readonly nonce: number;
+  /** The newest response of each member, and the tick in which it arrived. */
+  readonly replies: Map<PeerId, RecoveryReply & { readonly tick: number }>;
+  /** A term above all terms in which the member may have voted or acknowledged entries. */
+  fenceTerm?: Term;
+  /** A log that is this up to date has all committed entries that the member has lost. Without it, the member is passive. */
+  floor?: LogEnd;
+  /** True if an operator has given up the entries that only the missing voters may have. */
+  acceptsLoss?: boolean;
+}
+
 /** The state of one member. The other files in this directory change it; {@link RaftCore} is its public interface. */
 export class RaftState {
   readonly self: PeerId;
@@ -34,8 +48,8 @@ export class RaftState {
   readonly appendBytes: number;
   readonly appendCount: number;
   readonly knownVersion: number;
-  private readonly extraElectionTicks: number;
-  private readonly random: RandomSource;
+  extraElectionTicks: number;
+  readonly random: RandomSource;
   private readonly windowCount: number;
   private readonly windowBytes: number;
 
@@ -63,6 +77,9 @@ export class RaftState {
   transferTarget: PeerId = NO_PEER;
   /** True if TimeoutNow was sent in this term. */
   timeoutNowSent = false;
+  recovery: Recovery | undefined;
+  /** A committed entry of this member that differs from the leader's entry. The member cannot continue. */
+  conflictIndex: LogIndex | undefined;
   /** The snapshot being fetched. */
   restoring: SnapshotMeta | null = null;
   /** True if `restoring` has not yet been returned in a Ready. */

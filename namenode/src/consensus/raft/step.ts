@@ -5,18 +5,21 @@ import { onAppendEntries, onHeartbeat, onInstallSnapshot } from './follower.js';
 import { onAppendEntriesReply, onHeartbeatReply } from './leader.js';
 import type { Message } from './messages.js';
 import { onReadIndex } from './reads/read-index.js';
+import { onRecoveryReply, onRecoveryRequest, requestLogEnds } from './recovery.js';
 import type { RaftState } from './state.js';
 import { NO_PEER, type PeerId } from './types.js';
 
 /** Compares the term of a message with the member's, and passes the message to the code for its type. */
 export function step(member: RaftState, message: Message): void {
   assert(message.to === member.self, `a message for ${message.to} arrived at ${member.self}`);
-  if (message.term > member.term && !handleHigherTerm(member, message)) return;
-  if (message.term < member.term) {
-    handleLowerTerm(member, message);
-    return;
-  }
-  dispatch(member, message);
+  const { recovery } = member;
+  if (message.type === 'recovery') onRecoveryRequest(member, message);
+  else if (message.type === 'recoveryReply') onRecoveryReply(member, message);
+  else if (recovery !== undefined && (recovery.floor === undefined || message.term < member.term)) {
+    // The leader may have joined the group by one of the lost entries.
+    if (message.type === 'heartbeat') requestLogEnds(member, [message.from]);
+  } else if (message.term < member.term) handleLowerTerm(member, message);
+  else if (message.term === member.term || handleHigherTerm(member, message)) dispatch(member, message);
 }
 
 /** Makes this member a follower in the message's later term. Returns false if the message must be ignored. */

@@ -84,6 +84,20 @@ export interface SnapshotMeta {
   readonly membership: Membership;
 }
 
+/** The last entry of a log. */
+export interface LogEnd {
+  readonly lastIndex: LogIndex;
+  readonly lastTerm: Term;
+}
+
+/** A member's term and last entry after one write to its journal. */
+export interface WriteSummary extends LogEnd {
+  readonly term: Term;
+}
+
+/** Evidence that a journal has lost writes that may have been acknowledged: the last of them, if it is known. */
+export type JournalLoss = WriteSummary | 'unknown';
+
 /** Indexes `from` to `to`, both included. */
 export interface IndexRange {
   readonly from: LogIndex;

@@ -1,11 +1,14 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
+import { StoreCorruption } from '@rfs/base/store';
 import type { LogEntry } from '../raft/index.js';
 import type { ReplicatorLimits } from './options.js';
 import type { Applier, Defer, ReplicationObserver } from './types.js';
 
 /** The initial and minimum batch size. Right after startup, code runs fifty times slower than after JIT warm-up. */
 const MIN_BATCH = 32;
+/** A batch never spans a multiple of this index, so all namenodes have a state there that they can compare. */
+export const COMPARED_EVERY = 1024;
 
 /** Provides the entries for the apply loop, and receives its results. */
 export interface ApplySource {
@@ -14,6 +17,8 @@ export interface ApplySource {
   appliedBatch(entries: readonly LogEntry[], results: readonly unknown[]): void;
   /** Applying or reading has failed. No more entries will be applied. */
   applyFailed(error: Error): void;
+  /** The state is damaged. No more entries will be applied until it is replaced. */
+  applyBlocked(damage: StoreCorruption): void;
 }
 
 /**
@@ -41,6 +46,10 @@ export class ApplyLoop {
   private pausedMs: number | undefined;
   /** When the newest batch began, in monotonic ms. */
   batchSinceMs = 0;
+  /** Why nothing can be applied until the state is replaced. */
+  damage: StoreCorruption | undefined;
+  /** Is notified of each change of the state. */
+  listener: { onApplied(): void; onReplaced(): void } | undefined;
 
   constructor(
     applier: Applier,
@@ -59,6 +68,7 @@ export class ApplyLoop {
     this.batchCount = Math.min(MIN_BATCH, limits.applyCount);
     this.done = applier.appliedIndex;
     this.target = applier.appliedIndex;
+    this.damage = applier.unusable;
   }
 
   get appliedIndex(): LogIndex {
@@ -99,6 +109,15 @@ export class ApplyLoop {
     this.pausedMs = undefined;
     this.done = index;
     this.target = index;
+    this.damage = undefined;
+    this.listener?.onReplaced();
+  }
+
+  /** Applies nothing until `restart` is called. */
+  block(damage: StoreCorruption): void {
+    this.damage = damage;
+    this.pausedMs = undefined;
+    this.source.applyBlocked(damage);
   }
 
   /** Stops the loop. No more entries are applied. */
@@ -132,8 +151,11 @@ export class ApplyLoop {
         now = after;
       }
     } catch (error) {
-      this.stopped = true;
-      this.source.applyFailed(error as Error);
+      if (error instanceof StoreCorruption) this.block(error);
+      else {
+        this.stopped = true;
+        this.source.applyFailed(error as Error);
+      }
     } finally {
       this.running = false;
     }
@@ -155,14 +177,15 @@ export class ApplyLoop {
   }
 
   private hasWork(): boolean {
-    return !this.stopped && !this.held && this.done < this.target;
+    return !this.stopped && !this.held && this.damage === undefined && this.done < this.target;
   }
 
   /** Applies one batch. Returns the number of its entries. */
   private batch(): number {
     const { applier, source, results } = this;
     const from = (this.done + 1) as LogIndex;
-    let entries = source.entries(from, this.target, this.limits.applyBytes, this.batchCount);
+    const to = Math.min(this.target, Math.ceil(from / COMPARED_EVERY) * COMPARED_EVERY) as LogIndex;
+    let entries = source.entries(from, to, this.limits.applyBytes, this.batchCount);
     results.length = 0;
     for (let i = 0; i < entries.length; i++) results.push(undefined);
     applier.applyBatch(entries, results);
@@ -170,6 +193,7 @@ export class ApplyLoop {
     this.pausedMs = undefined;
     if (results.length < entries.length) entries = entries.slice(0, results.length);
     this.done = entries[entries.length - 1]!.index;
+    this.listener?.onApplied();
     source.appliedBatch(entries, results);
     return entries.length;
   }

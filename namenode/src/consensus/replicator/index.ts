@@ -1,3 +1,4 @@
+export { COMPARED_EVERY } from './apply-loop.js';
 export { JournalNodeApplier } from './journal-node-applier.js';
 export { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from './members/force-new-cluster.js';
 export { type Group, isSameNode, type Member, peerAddress } from './members/group.js';
@@ -8,7 +9,7 @@ export { type LogVersions, missingVersion, refusalForVersion } from './members/v
 export type { PeerLink, ReplicatorLimits, ReplicatorOptions } from './options.js';
 export { Replicator } from './replicator.js';
 export type { DurableIndexReport } from './retention/durable-indexes.js';
-export { FIRST_MEMBER_ID, isSoleVoterIn, rosterIn } from './start.js';
+export { FIRST_MEMBER_ID, hasOtherNamenodeIn, isSoleVoterIn, rosterIn } from './start.js';
 export type {
   Applier,
   Defer,

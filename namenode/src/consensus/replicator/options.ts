@@ -106,6 +106,8 @@ export interface ReplicatorOptions {
   readonly onJournalGrowth?: (bytes: number, maxBytes: number) => void;
   /** Called when a disk now counts as hung, and with undefined when all disks respond again. */
   readonly hung?: (disk: HungDisk | undefined) => void;
+  /** Called when the journal turns out to have lost a write. A sole voter drops it, and any other member recovers. */
+  readonly onLoss?: (isDropped: boolean) => void;
   readonly limits?: Partial<ReplicatorLimits>;
 }
 

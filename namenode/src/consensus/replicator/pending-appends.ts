@@ -20,6 +20,7 @@ const NOTHING: readonly Message[] = [];
  */
 function replaces(next: Message, old: Message): boolean {
   if (next.to !== old.to || next.term < old.term) return false;
+  if (next.type === 'recovery' || next.type === 'recoveryReply') return old.type === next.type;
   if (next.type === 'appendEntriesReply') return old.type === 'appendEntriesReply' && next.refused === old.refused;
   return (
     next.type === 'requestVoteReply' &&

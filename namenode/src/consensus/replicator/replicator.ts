@@ -1,8 +1,11 @@
 import { assert } from '@rfs/base/assert';
 import type { Failure } from '@rfs/base/failure';
+import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
+import { StoreCorruption } from '@rfs/base/store';
 import { Journal, type JournalObserver } from '../journal/index.js';
 import {
+  type JournalLoss,
   type LogEntry,
   type Membership,
   type MembershipChange,
@@ -22,11 +25,21 @@ import { DEFAULT_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from '.
 import { PendingAppends } from './pending-appends.js';
 import { PendingReads } from './pending-reads.js';
 import { Proposals } from './proposals/proposals.js';
-import { diskFull, notChangeable, notLeading, stopping } from './proposals/refusals.js';
+import { diskFull, notChangeable, notLeading, stopping, storeDamaged } from './proposals/refusals.js';
 import { SpaceGuard } from './proposals/space-guard.js';
 import { type JournalOwner, Retention } from './retention/retention.js';
 import { SnapshotInstaller, type SnapshotTarget } from './snapshot-installer.js';
-import { bootstrap, checkStart, coreOf, isBlank, isSoleVoterIn, readForOthers, rosterIn } from './start.js';
+import {
+  bootstrap,
+  checkStart,
+  coreOf,
+  hasState,
+  isBlank,
+  isSoleVoterIn,
+  readForOthers,
+  resetToState,
+  rosterIn,
+} from './start.js';
 import type { ProposalSink, ReadSink } from './types.js';
 
 /** The number of read contexts for one run of a member. Runs use different ranges, all below 2^53. */
@@ -58,6 +71,13 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   private readonly elections: ElectionClock | undefined;
   private whenServing: (() => void) | undefined;
   private isStopped = false;
+  private withdrawn = false;
+  /** True while the journal, which has lost writes, lacks the last entry of the state. */
+  private isStateAhead = false;
+  /** The journal's ticket that must be durable before the core begins. */
+  private startTicket = 0;
+  /** The other namenodes that have reported that they must not lead. */
+  readonly unfitPeers = new Set<PeerId>();
 
   private constructor(options: ReplicatorOptions) {
     this.options = options;
@@ -141,8 +161,46 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
 
   /** True while this member leads and has applied the first entry of its term. Then it accepts proposals. */
   get leading(): boolean {
-    if (this.isStopped || this.core?.role !== 'leader' || this.options.isJournalNode === true) return false;
+    if (this.isStopped || this.core?.role !== 'leader' || this.options.isJournalNode === true || this.isWithdrawn)
+      return false;
     return this.leadership.serves(this.loop.appliedIndex);
+  }
+
+  /** True while this member only votes and stores the log, like a journal node, because its state must not be used. */
+  get isWithdrawn(): boolean {
+    return this.withdrawn || (this.loop.damage !== undefined && this.core?.isSoleVoter !== true);
+  }
+
+  /** Sets `isWithdrawn` at once. The consequences follow later, so this may be called in the middle of a read. */
+  withdraw(withdrawn: boolean): void {
+    if (withdrawn === this.withdrawn) return;
+    this.withdrawn = withdrawn;
+    this.options.defer(() => {
+      if (this.isStopped || this.core === undefined) return;
+      this.core.setExtraElectionTicks(this.isWithdrawn ? (this.options.peers?.electionTicks ?? 0) : 0);
+      this.processReady();
+      if (this.isWithdrawn) this.refuseAll(notLeading());
+    });
+  }
+
+  /** True while a state is being fetched or installed. */
+  get isFetching(): boolean {
+    return this.installer.isBusy;
+  }
+
+  /** See `SnapshotInstaller.repair`. */
+  repairFrom(peer: PeerId): void {
+    this.installer.repair(this.core!, peer);
+  }
+
+  /** Defined while the journal may lack something that this member has acknowledged. */
+  get recovery(): Pick<RaftCore, 'missingVoters' | 'acceptLoss'> | undefined {
+    return this.core?.isRecovering ? this.core : undefined;
+  }
+
+  /** See `Journal.scrub`. */
+  scrubJournal(): Generator<void, void> {
+    return this.journal.scrub();
   }
 
   /** See `Group.leased`. */
@@ -163,7 +221,11 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   /** Creates the cluster if there is none, and replays the log. `serving` is called when this member first leads. */
   start(serving: () => void): void {
     this.whenServing = serving;
-    if (isBlank(this.journal)) bootstrap(this.journal, this.options);
+    const { journal, options, isSoleVoter } = this;
+    if (journal.loss !== undefined) options.onLoss?.(isSoleVoter);
+    if (isBlank(journal)) bootstrap(journal, options);
+    else if (isSoleVoter && this.appliedIndex > journal.lastIndex)
+      this.startTicket = resetToState(journal, options.applier);
     else this.begin();
   }
 
@@ -175,6 +237,11 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   /** True when the newest membership in the journal needs no vote of another member. */
   get isSoleVoter(): boolean {
     return isSoleVoterIn(this.journal);
+  }
+
+  /** See `Journal.loss`. */
+  get loss(): JournalLoss | undefined {
+    return this.journal.loss;
   }
 
   /** The roster stored in the journal, also available before startup. */
@@ -246,7 +313,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
    * its leader (thesis 6.4.1). The read is refused when there is no leader or the leader does not respond.
    */
   readIndex(sink: ReadSink): void {
-    if (this.isStopped || this.leader === NO_PEER) {
+    if (this.isStopped || this.leader === NO_PEER || this.isWithdrawn) {
       sink.refused(notLeading());
       return;
     }
@@ -256,7 +323,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
 
   /** The state machine has everything below `index` on disk, so the journal may drop it (see Retention). */
   compactBelow(index: LogIndex): void {
-    this.retention.compactBelow(index);
+    if (!this.isStateAhead && this.loop.damage === undefined) this.retention.compactBelow(index);
   }
 
   /** Fails pending requests, waits for the running write, then calls `done`. No method may be called afterwards. */
@@ -270,7 +337,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.spaceGuard.onWriteSucceeded();
     const core = this.core;
     if (core === undefined) {
-      this.begin();
+      if (ticket >= this.startTicket) this.begin();
       return;
     }
     this.deliver(this.pendingAppends.durable(ticket, core));
@@ -327,6 +394,14 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.failed(error);
   }
 
+  /** @inheritdoc ApplySource */
+  applyBlocked(damage: StoreCorruption): void {
+    if (this.isWithdrawn) this.withdraw(true);
+    // A sole leader has acknowledged nothing beyond its state, so it can still serve reads. During the replay it cannot.
+    else if (this.leading) this.refuseAll(storeDamaged(damage));
+    else this.failed(damage);
+  }
+
   /** @inheritdoc SnapshotTarget */
   restored(mark: SnapshotMeta | null): void {
     if (mark === null) this.core!.restoreFailed();
@@ -337,6 +412,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   private begin(joined?: Membership): void {
     const core = coreOf(this.journal, this.options, joined);
     this.core = core;
+    this.isStateAhead = this.loop.damage === undefined && !hasState(this.journal, this.options.applier);
     if (core.isSoleVoter) core.campaign();
     this.elections?.start(core);
     this.processReady();
@@ -346,6 +422,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   /** Does the work that the core asks for, in the order that `Ready` requires. */
   private processReady(): void {
     const core = this.core!;
+    this.checkLoss(core);
     this.checkLeadership(core);
     while (!this.isStopped && core.hasReady()) {
       const ready = core.ready();
@@ -357,9 +434,22 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
       if (ready.committed !== null) this.loop.raise(ready.committed.to);
       this.checkLeadership(core);
     }
-    this.reads.release(this.loop.appliedIndex);
+    if (!this.isWithdrawn) this.reads.release(this.loop.appliedIndex);
     this.elections?.wakeEarlier();
     this.leadership.notify(this.leading, core);
+  }
+
+  /** Keeps the journal's record of a loss in step with the core, and handles what a loss may leave behind. */
+  private checkLoss(core: RaftCore): void {
+    const { journal } = this;
+    if (this.isStopped) return;
+    if (core.conflictIndex !== undefined) this.failed(committedEntryLost(core.conflictIndex, this.options.directory));
+    if (core.isRecovering && journal.loss === undefined) this.options.onLoss?.(false);
+    if (core.isRecovering !== (journal.loss !== undefined)) journal.setLoss(core.isRecovering ? 'unknown' : undefined);
+    if (!this.isStateAhead || this.isFetching || (core.isRecovering && core.applicable() < this.appliedIndex)) return;
+    this.isStateAhead = false;
+    if (!hasState(journal, this.options.applier))
+      this.loop.block(new StoreCorruption(`it holds entry ${this.appliedIndex}, which the group has lost`));
   }
 
   /** Sends messages to other members. Those to this member itself are processed at once. */
@@ -406,6 +496,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
 
   private refusalOf(data: Uint8Array): Failure | undefined {
     if (!this.leading) return notLeading();
+    if (this.loop.damage !== undefined) return storeDamaged(this.loop.damage);
     return (
       this.spaceGuard.refusal ?? this.disks.refusal ?? this.proposals.refusalFor(data.length, this.options.observer)
     );
@@ -418,7 +509,19 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.spaceGuard.stop();
     this.elections?.stop();
     this.retention.stop();
+    this.refuseAll(refusal);
+  }
+
+  private refuseAll(refusal: Failure): void {
     this.proposals.refuseAll(refusal);
     this.reads.refuseAll(refusal);
   }
+}
+
+function committedEntryLost(index: LogIndex, directory: string): StartRefused {
+  return new StartRefused(
+    `the committed entry ${index} in ${directory} differs from the leader's: the other members have continued without it, ` +
+      'after "rfs haadmin -acceptLoss" or a rollback of their disks. Nothing was discarded. To follow them, empty the name ' +
+      'directory of this node, except for its cluster-secret. To keep its version, stop all members and run "rfs restore --in-place" here',
+  );
 }

@@ -1,7 +1,8 @@
 import { assert } from '@rfs/base/assert';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Journal } from '../journal/index.js';
-import { encodeMembership, type PeerId, type SnapshotMeta } from '../raft/index.js';
+import { hasEntry } from '../journal/index.js';
+import { encodeMembership, type PeerId, type RaftCore, type SnapshotMeta } from '../raft/index.js';
 import type { ApplyLoop } from './apply-loop.js';
 import type { SnapshotRequirement, StateTransfer } from './types.js';
 
@@ -27,6 +28,8 @@ export class SnapshotInstaller {
   private mark: SnapshotMeta | null = null;
   private ticket = Number.POSITIVE_INFINITY;
   private stopped = false;
+  /** True from the start of a transfer until its state is installed or abandoned. */
+  isBusy = false;
 
   constructor(transfer: StateTransfer | undefined, journal: Journal, loop: ApplyLoop, target: SnapshotTarget) {
     this.transfer = transfer;
@@ -39,10 +42,11 @@ export class SnapshotInstaller {
    * Starts fetching a snapshot at or after `mark` from the leader `from`, which has compacted this member's next entry.
    */
   begin(mark: SnapshotMeta, from: PeerId): void {
-    if (this.transfer === undefined) {
+    if (this.transfer === undefined || this.isBusy) {
       this.target.restored(null);
       return;
     }
+    this.isBusy = true;
     const { loop, target } = this;
     const requirement: SnapshotRequirement = {
       // A snapshot that ends below the locally committed entries is unusable; in that case there must be a new leader.
@@ -58,6 +62,40 @@ export class SnapshotInstaller {
       },
     };
     this.transfer.fetch(requirement, from, (got) => this.fetched(got));
+  }
+
+  /**
+   * Replaces a damaged state by that of the member `from`. The journal stays as it is, so this member keeps voting and
+   * acknowledging entries. After a failed transfer, `isBusy` is false again and the old state is still in place.
+   */
+  repair(core: RaftCore, from: PeerId): void {
+    const { transfer, loop, target, journal } = this;
+    assert(transfer !== undefined && !this.isBusy, 'a repair cannot begin now');
+    this.isBusy = true;
+    loop.hold();
+    const requirement: SnapshotRequirement = {
+      minIndex: Math.max(1, core.appliedIndex) as LogIndex,
+      accept: (got) => got.index <= core.applicable() && hasEntry(journal, got),
+    };
+    const resume = (index: LogIndex): void => {
+      this.isBusy = false;
+      core.applied(index);
+      loop.restart(index);
+      loop.raise(core.applicable());
+    };
+    transfer.fetch(requirement, from, (got) => {
+      if (this.stopped) return;
+      if (got instanceof Error) target.failed(got);
+      else if (got === null) {
+        this.isBusy = false;
+        loop.release();
+      } else {
+        transfer.install((error) => {
+          if (error !== null) target.failed(error);
+          else if (!this.stopped) resume(got.index);
+        });
+      }
+    });
   }
 
   /** The journal is durable up to `ticket`. */
@@ -76,6 +114,7 @@ export class SnapshotInstaller {
     if (this.stopped) return;
     if (got instanceof Error) this.target.failed(got);
     else if (got === null) {
+      this.isBusy = false;
       this.loop.release();
       this.target.restored(null);
     } else {
@@ -94,6 +133,7 @@ export class SnapshotInstaller {
     }
     const mark = this.mark!;
     this.mark = null;
+    this.isBusy = false;
     this.loop.restart(mark.index);
     this.target.restored(mark);
   }

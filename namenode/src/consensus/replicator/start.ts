@@ -1,6 +1,6 @@
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { type Journal, JournalCorruption } from '../journal/index.js';
+import { hasEntry, type Journal, JournalCorruption } from '../journal/index.js';
 import {
   decodeMembership,
   EntryKind,
@@ -12,7 +12,7 @@ import {
 } from '../raft/index.js';
 import { decodeRoster, type Roster } from './members/roster.js';
 import type { ReplicatorOptions } from './options.js';
-import type { Defer } from './types.js';
+import type { Applier, Defer } from './types.js';
 
 /** The Raft id of the member that creates a cluster. Members that join get other ids. */
 export const FIRST_MEMBER_ID = 1;
@@ -37,6 +37,13 @@ export function isSoleVoterIn({ memberships, owner }: Pick<Journal, 'memberships
   return membership?.outgoing.length === 0 && membership.voters.join() === `${owner}`;
 }
 
+/** True if the newest membership has a voting namenode from which the journal's owner could fetch a state. */
+export function hasOtherNamenodeIn(journal: Pick<Journal, 'memberships' | 'owner'>): boolean {
+  const newest = journal.memberships.at(-1);
+  const others = newest === undefined ? [] : decodeMembership(newest.data).voters.filter((id) => id !== journal.owner);
+  return rosterIn(journal)?.members.some(({ id, role }) => role === 'namenode' && others.includes(id)) === true;
+}
+
 /**
  * Checks that the journal continues from the state machine's applied index, and that an empty journal is allowed.
  * Throws StartRefused or JournalCorruption.
@@ -45,13 +52,22 @@ export function checkStart(journal: Journal, options: ReplicatorOptions): void {
   const { directory, alone, joins } = options;
   const applied = options.applier.appliedIndex;
   if (isBlank(journal)) {
+    if (applied > 0 && !alone)
+      throw new JournalCorruption(directory, 0, `it is empty, but the state holds entry ${applied}`);
     if (applied > 0) throw entriesLost(applied, directory, 'is empty');
     if (!alone && joins !== true)
       throw new StartRefused(`${directory} is empty and other members are configured: bootstrap one of them first`);
     return;
   }
-  if (applied > journal.lastIndex) throw entriesLost(applied, directory, `ends with ${journal.lastIndex}`);
-  if (applied < journal.firstIndex - 1) throw entriesLost(applied, directory, `starts with ${journal.firstIndex}`);
+  const { loss } = journal;
+  if (applied > Math.max(journal.lastIndex, typeof loss === 'object' ? loss.lastIndex : 0)) {
+    // A sole voter continues from its state only if a broken write explains the gap.
+    if (journal.memberships.length === 0 || (isSoleVoterIn(journal) && loss === undefined))
+      throw entriesLost(applied, directory, `ends with ${journal.lastIndex}`);
+    journal.setLoss('unknown');
+  }
+  if (applied < journal.firstIndex - 1 && options.applier.unusable === undefined)
+    throw entriesLost(applied, directory, `starts with ${journal.firstIndex}`);
   if (journal.memberships.length === 0 && joins === true && applied === 0) return;
   if (journal.memberships.length === 0)
     throw new StartRefused(
@@ -60,11 +76,16 @@ export function checkStart(journal: Journal, options: ReplicatorOptions): void {
   journal.verify((applied + 1) as LogIndex);
 }
 
+/** True if the journal has the last entry of the applier's state. */
+export function hasState(journal: Journal, { appliedIndex: index, appliedTerm: term }: Applier): boolean {
+  return term === undefined || hasEntry(journal, { index, term });
+}
+
 function entriesLost(applied: number, directory: string, found: string): StartRefused {
   return new StartRefused(
     `the state holds entry ${applied}, but the journal in ${directory} ${found}: entries that were on disk are lost. ` +
       'If other members of the group are running, empty the name directory of this node, keep its cluster-secret, and start ' +
-      'it again',
+      'it again. Otherwise use "rfs restore FILE"',
   );
 }
 
@@ -79,6 +100,13 @@ export function bootstrap(journal: Journal, options: ReplicatorOptions): void {
     { index: 2 as LogIndex, term: FIRST_TERM, kind: EntryKind.membership, data: membership },
   ];
   journal.append(entries, { term: FIRST_TERM, vote: journal.owner, commit: 2 as LogIndex });
+}
+
+/** Restarts the log of a sole voter after its state, which contains the entries of the broken write. Returns the ticket. */
+export function resetToState(journal: Journal, { appliedIndex: index, appliedTerm }: Applier): number {
+  const term = appliedTerm as Term;
+  if (term > journal.hardState.term) journal.append([], { ...journal.hardState, term });
+  return journal.resetTo({ index, term, membership: journal.memberships.at(-1)!.data });
 }
 
 /**
@@ -104,7 +132,7 @@ function readAhead(journal: Journal, defer: Defer): void {
  * in the log yet.
  */
 export function coreOf(journal: Journal, options: ReplicatorOptions, joined?: Membership): RaftCore {
-  const { peers } = options;
+  const { peers, applier } = options;
   const electionTicks = peers?.electionTicks ?? 10;
   const logged = journal.memberships.map(({ index, data }) => ({ index, membership: decodeMembership(data) }));
   return new RaftCore({
@@ -112,7 +140,8 @@ export function coreOf(journal: Journal, options: ReplicatorOptions, joined?: Me
     hardState: journal.hardState,
     memberships: joined === undefined ? logged : [{ index: 0 as LogIndex, membership: joined }],
     log: journal,
-    applied: options.applier.appliedIndex,
+    applied: Math.max(journal.firstIndex - 1, hasState(journal, applier) ? applier.appliedIndex : 0) as LogIndex,
+    loss: isSoleVoterIn(journal) ? undefined : journal.loss,
     random: options.random.fork('raft'),
     electionTicks,
     leaseTicks: peers?.leaseTicks ?? electionTicks,

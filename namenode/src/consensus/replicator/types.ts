@@ -1,15 +1,20 @@
 import type { Failure } from '@rfs/base/failure';
-import type { LogIndex } from '@rfs/base/ids';
+import type { LogIndex, Term } from '@rfs/base/ids';
+import type { StoreCorruption } from '@rfs/base/store';
 import type { Journal } from '../journal/index.js';
 import type { LogEntry, PeerId, SnapshotMeta } from '../raft/index.js';
 
 /** The subset of the journal that an applier may query at startup. */
-export type OpenedJournal = Pick<Journal, 'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships'>;
+export type OpenedJournal = Pick<Journal, 'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships' | 'loss'>;
 
 /** The state machine behind the log. */
 export interface Applier {
   /** Index of the last entry whose effects are in the state, also after a restart. */
   readonly appliedIndex: LogIndex;
+  /** The term of that entry, if the state is on the same machine as the journal and must never be ahead of it. */
+  readonly appliedTerm?: Term;
+  /** Set, at the latest by `opened`, if no entry can be applied until the state has been replaced. */
+  readonly unusable?: StoreCorruption | undefined;
   /** True if so much applied data is waiting to be flushed to disk that the next batches should wait. */
   readonly congested: boolean;
   /** The disk of the state is full. What is applied stays in memory until there is space. */
@@ -21,8 +26,8 @@ export interface Applier {
   opened?(committed: LogIndex, journal: OpenedJournal): void;
   /**
    * Applies committed entries of all kinds, in order and without gaps, as one transaction. The result of entry i is
-   * stored in `results[i]`. If this method throws, the node stops. The method may return after any entry, and then
-   * shortens `results`. If it applies no entry, `congested` must be true.
+   * stored in `results[i]`. If this method throws, the node stops, but StoreCorruption stops only the applying. The
+   * method may return after any entry, and then shortens `results`. If it applies no entry, `congested` must be true.
    */
   applyBatch(entries: readonly LogEntry[], results: unknown[]): void;
 }

@@ -20,7 +20,7 @@ export interface StateEngine {
    * snapshot.
    */
   copy(directory: string, done: (error: Error | null) => void): void;
-  /** Returns the index of the snapshot in `directory`, which an engine of the same kind has made. */
+  /** Verifies all rows of the snapshot in `directory`, which an engine of the same kind has made, and returns its index. */
   inspect(directory: string, done: (result: StateIndex | Error) => void): void;
   /**
    * Replaces the current state, for all its readers, by the snapshot in `directory`. From now on the directory belongs

@@ -1,6 +1,7 @@
 import { Blake3 } from '@rfs/base/checksum';
 import type { Clock, Disk, DiskFile, Random } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
+import { StoreCorruption } from '@rfs/base/store';
 import type { Membership } from '../raft/index.js';
 import { CHUNK_BYTES, type SnapshotOffer, type StateEngine, type StateIndex } from './contract.js';
 
@@ -19,6 +20,10 @@ export interface SnapshotSourceOptions {
    * needs them to continue.
    */
   readonly pinAbove: (index: LogIndex) => () => void;
+  /** False while this member's state must not spread to others. */
+  readonly isTrusted: () => boolean;
+  /** Called when a copy of this member's state has failed its verification. */
+  readonly onDamage: (damage: StoreCorruption) => void;
 }
 
 /** A snapshot on this node's disk. The log keeps the entries that follow it. */
@@ -51,6 +56,7 @@ export function createSnapshot(
   const end = (result: LocalSnapshot | Error): void => {
     release();
     if (result instanceof Error) engine.discard(path);
+    if (result instanceof StoreCorruption) options.onDamage(result);
     done(result);
   };
   const take = (found: StateIndex | Error): void => {

@@ -125,10 +125,11 @@ export class SnapshotFetcher implements StateTransfer {
 
   private begin(from: PeerId, offer: SnapshotOffer): void {
     const { disk, directory, engine, log } = this.options;
-    const name = stateName(offer.mark.index, offer.id);
+    let name = stateName(offer.mark.index, offer.id);
+    // A second repair may fetch the snapshot from which the present state was installed.
+    for (let id = offer.id + 1; disk.exists(`${directory}/${name}`); id++) name = stateName(offer.mark.index, id);
     const path = `${directory}/${name}`;
     try {
-      engine.discard(path);
       disk.makeDirectory(path);
       const file = disk.open(`${path}/${engine.fileName}`);
       this.download = { from, offer, path, name, file, hasher: new Blake3(), offset: 0, ...NOTHING };
@@ -206,16 +207,18 @@ export class SnapshotFetcher implements StateTransfer {
   /** Verifies the fully received snapshot, and then records it as installed, so that the next start uses it. */
   private complete(): void {
     const { offer, file, hasher, path, name } = this.download!;
-    const { disk, directory } = this.options;
+    const { disk, directory, engine } = this.options;
     if (Buffer.compare(hasher.digest(), offer.digest) !== 0) {
       this.abort(new Error('its digest is wrong'));
       return;
     }
     const { mark } = offer;
+    const verify = (): void =>
+      engine.inspect(path, (found) => this.andThen(prepare)(found instanceof Error ? found : null));
     const prepare = (): void => prepareInstalled(disk, directory, { mark, name }, this.andThen(decide));
     const decide = (): void => {
       if (this.request!.requirement.accept(mark)) commitInstalled(disk, directory, decided);
-      else this.abort(new Error(`it ends with entry ${mark.index}, which this node already has`));
+      else this.abort(new Error(`it ends with entry ${mark.index}, from which this node cannot continue`));
     };
     const decided = (error: Error | null): void => {
       if (this.closed) return;
@@ -228,7 +231,7 @@ export class SnapshotFetcher implements StateTransfer {
       this.andThen(() =>
         disk.syncDirectory(
           path,
-          this.andThen(() => disk.syncDirectory(directory, this.andThen(prepare))),
+          this.andThen(() => disk.syncDirectory(directory, this.andThen(verify))),
         ),
       ),
     );

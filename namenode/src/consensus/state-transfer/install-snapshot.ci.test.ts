@@ -81,6 +81,8 @@ class Pair {
     disk.syncDirectorySync('/');
     this.engine = new TextEngine(disk);
     this.source = new SnapshotSource({
+      isTrusted: () => true,
+      onDamage: assert.ifError,
       disk: this.sourceDisk,
       directory: '/source/copies',
       engine: this.sourceEngine,

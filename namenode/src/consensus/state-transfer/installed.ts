@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import type { Disk } from '@rfs/base/env';
-import { NewerRelease } from '@rfs/base/failure';
+import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { decodeMembership, encodeMembership, type SnapshotMeta } from '../raft/index.js';
 
@@ -57,7 +57,9 @@ export function readInstalled(disk: Disk, directory: string): InstalledState | u
     return decode(bytes, path);
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
-    throw new Error(`${path} is damaged: ${error.message}`);
+    throw new StartRefused(
+      `${path} is damaged: ${error.message}. If other members are running, empty this name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
+    );
   }
 }
 

@@ -53,6 +53,10 @@ export class SnapshotSource {
 
   /** Returns a snapshot that contains at least `index`. An existing snapshot is used if it is recent. */
   offer(index: LogIndex, done: OfferDone): void {
+    if (!this.options.isTrusted()) {
+      done(failure('RetriableException', 'The namespace of this member is damaged or disputed'));
+      return;
+    }
     const nowMs = this.options.clock.monotonicMs();
     const newest = this.snapshots[this.snapshots.length - 1];
     if (newest !== undefined && newest.offer.mark.index >= index && nowMs - newest.madeMs < FRESH_MS) {
@@ -79,9 +83,14 @@ export class SnapshotSource {
   close(): void {
     this.closed = true;
     this.timer?.cancel();
+    this.revoke();
+    this.respond(new Error('the namenode is stopping'));
+  }
+
+  /** Removes all snapshots, which ends their transfers. */
+  revoke(): void {
     for (const copy of this.snapshots) this.drop(copy);
     this.snapshots = [];
-    this.respond(new Error('the namenode is stopping'));
   }
 
   private make(): void {
@@ -90,8 +99,10 @@ export class SnapshotSource {
     createSnapshot(this.options, isWanted, (result) => {
       this.making = false;
       if (result instanceof Error) this.respond(result);
-      else if (this.closed) this.drop(result);
-      else {
+      else if (this.closed || !this.options.isTrusted()) {
+        this.drop(result);
+        this.respond(new Error('the copy must not be used'));
+      } else {
         this.snapshots.push({ ...result, usedMs: result.madeMs, isRead: false });
         this.timer ??= this.options.clock.setTimer(SWEEP_MS, this.sweep);
         this.respond(result.offer);

@@ -107,6 +107,7 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
     requestPeer: (address, path, init, login) =>
       fetch(`http://${address}${path}${typeof login === 'object' ? `&user.name=${login.identity.user}` : ''}`, init),
     logger: { error: assert.fail },
+    checkState: () => undefined,
     feed: {
       oldest: () => undefined,
       newest: (_caller, done) => done(0),

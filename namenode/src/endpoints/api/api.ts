@@ -92,7 +92,7 @@ export function openAdminApi(options: AdminApiOptions) {
       });
       const recordAction = (user: string, text: string): void =>
         activity.timeline.recordAction(clock.nowMs(), user, text);
-      addApi(scope, routes, { callers, others, nameservices, recordAction });
+      addApi(scope, routes, { callers, others, nameservices, checkState: options.checkState, recordAction });
       new ChangeStreams(options).addTo(scope);
       for (const each of extensions) each.plugin?.(scope);
     };

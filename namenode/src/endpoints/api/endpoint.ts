@@ -1,7 +1,9 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { StoreCorruption } from '@rfs/base/store';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { CSRF_HEADER, loginOf, missingCsrfHeader, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { storeUnavailable } from '../../runtime/index.js';
 import { type Nameservices, requestedPartOf } from '../nameservices.js';
 import { type CallerOptions, callerOf } from './callers.js';
 import { joinParts, servePart } from './federated-reads.js';
@@ -12,6 +14,7 @@ import { readQuery, validate } from './validation.js';
 export interface ApiOptions {
   readonly callers: CallerOptions;
   readonly others: PeerEndpoints;
+  readonly checkState: () => Failure | undefined;
   readonly nameservices: Nameservices | undefined;
   readonly recordAction: (user: string, text: string) => void;
 }
@@ -19,6 +22,7 @@ export interface ApiOptions {
 /** Serves the routes, with the same callers, rules and form of refusals as WebHDFS. */
 export function addApi(scope: FastifyInstance, routes: readonly Route[], options: ApiOptions): void {
   scope.setErrorHandler((error: Error & { readonly statusCode?: number }, _request, reply) => {
+    if (error instanceof StoreCorruption) return refuse(reply, storeUnavailable(error));
     // The server's own handler deals with internal errors.
     if ((error.statusCode ?? 500) >= 500) throw error;
     return refuse(reply, failure('IllegalArgumentException', error.message));
@@ -47,7 +51,7 @@ async function responseTo(
   request: FastifyRequest,
   reply: FastifyReply,
   route: Route,
-  { callers, others, nameservices, recordAction }: ApiOptions,
+  { callers, others, nameservices, checkState, recordAction }: ApiOptions,
 ): Promise<unknown> {
   if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
   const caller = await callerOf(request, callers);
@@ -78,12 +82,14 @@ async function responseTo(
     if (!isFailure(response)) await others.broadcast(request);
     return response;
   }
-  if (route.by !== 'here' && !others.leadsHere) {
+  // The routes with parts read the namespace without the router.
+  const by = route.parts !== undefined && checkState() !== undefined ? 'leader' : route.by;
+  if (by !== 'here' && !others.leadsHere) {
     const handed = await others.requestFromLeader(request);
     if (handed !== undefined) {
       return reply.code(handed.status).type('application/json; charset=utf-8').send(handed.body);
     }
-    if (route.by === 'leader') return noLeader();
+    if (by === 'leader') return noLeader();
   }
   if (route.warn === undefined || !(apiRequest.body as { readonly dryRun?: boolean }).dryRun) return run();
   const warnings = await route.warn(apiRequest);

@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { type ProcessActivity, RecentAverage } from '@rfs/base/metrics';
+import { unlessDamaged } from '@rfs/base/store';
 import { isUpgradeFinalized } from '../../admin/index.js';
 import { type BlockManager, type Datanode, StorageType } from '../../blocks/index.js';
 import { countTokens, countZones, retainedSpace, runningTrial, type StateMachine } from '../../namespace/index.js';
@@ -66,7 +67,8 @@ export class MachineView implements NamenodeView {
   snapshot(): NamenodeSnapshot {
     const { machine, blocks, clock, staleIntervalMs, ...fixed } = this.options;
     const monotonicMs = clock.monotonicMs();
-    const root = machine.tree.root();
+    // The status of a damaged namenode must stay readable.
+    const root = unlessDamaged(() => machine.tree.root());
     const { snapshots } = machine.tree;
     const { syncSeconds, ...journal } = fixed.journal();
     return {
@@ -85,7 +87,7 @@ export class MachineView implements NamenodeView {
       deletesFromMs: fixed.deletesFromMs,
       process: fixed.process,
       corruptFiles: fixed.corruptFiles,
-      isUpgradeFinalized: isUpgradeFinalized(machine),
+      isUpgradeFinalized: unlessDamaged(() => isUpgradeFinalized(machine)) ?? false,
       lastTransitionMs: fixed.lastTransitionMs(),
       filesystem: machine.identity,
       safeMode: blocks.safeMode.on ? blocks.safeModeTip(monotonicMs) : undefined,
@@ -98,8 +100,8 @@ export class MachineView implements NamenodeView {
       directories: root === undefined ? 0 : root.directoryCount + 1,
       deleteRetentionMs: machine.limits.deleteRetentionMs,
       minFreeRatio: fixed.minFreeRatio,
-      trial: runningTrial(machine.tree.store),
-      retainedBytes: retainedSpace(machine.tree).spaceBytes,
+      trial: unlessDamaged(() => runningTrial(machine.tree.store)),
+      retainedBytes: unlessDamaged(() => retainedSpace(machine.tree).spaceBytes) ?? 0,
       openFiles: machine.leases.fileCount,
       writers: machine.leases.holderCount,
       // PERF: these two read the store, and the console asks for a snapshot every two seconds.

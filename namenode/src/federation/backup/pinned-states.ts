@@ -43,7 +43,7 @@ export class PinnedStates {
     this.openReader = openReader;
   }
 
-  /** PinnedStates a state that includes all previously acknowledged changes. Replaces any earlier state of the same backup. */
+  /** Pins a state that includes all previously acknowledged changes. Replaces any earlier state of the same backup. */
   pin(backupId: number, done: (state: BackedUpState | Failure) => void): void {
     const { group, pinnedStates } = this;
     if (!pinnedStates.has(backupId) && pinnedStates.size >= MAX_PINNED_STATES) {

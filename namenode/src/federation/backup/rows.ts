@@ -2,31 +2,33 @@ import { ByteReader, ByteWriter, MalformedBytes, ReusedBytes } from '@rfs/base/b
 import type { StoreReader } from '@rfs/base/store';
 import type { BackupPageProto } from '../../generated/backup.js';
 import { Table } from '../../namespace/index.js';
-
-const FIRST_KEY = Uint8Array.of(0);
-/** No key of a store starts with END_BYTE or is longer than MAX_KEY_BYTES. */
-const END_BYTE = 0xff;
-const MAX_KEY_BYTES = 511;
+import { addToDigest, END_KEY, FIRST_KEY, MAX_KEY_BYTES, rowChecksum } from '../../store/index.js';
 
 /**
  * Encodes rows, starting at the key `from`, until the page reaches `pageBytes`. The page does not share the store's
- * memory.
+ * memory. `digest` covers all rows that were read.
  */
-export function encodePage(store: StoreReader, from: Uint8Array | undefined, pageBytes: number): BackupPageProto {
+export function encodePage(
+  store: StoreReader,
+  from: Uint8Array | undefined,
+  pageBytes: number,
+): BackupPageProto & { readonly digest: number } {
+  let digest = 0;
   const writer = new ByteWriter(pageBytes);
   let next: Uint8Array | undefined;
-  store.range(from ?? FIRST_KEY, Uint8Array.of(END_BYTE), (key, value) => {
+  store.range(from ?? FIRST_KEY, END_KEY, (key, value) => {
     if (writer.offset >= pageBytes) {
       next = Uint8Array.from(key);
       return false;
     }
+    digest = addToDigest(digest, rowChecksum(key, value));
     // Omit the master keys, with which a reader of the backup could compute the passwords of its tokens.
     if (key[0] === Table.MASTER_KEYS) return true;
     writer.delimited(key);
     writer.delimited(value);
     return true;
   });
-  return { rows: new Uint8Array(writer.written()), next };
+  return { rows: new Uint8Array(writer.written()), next, digest };
 }
 
 /** Counts the rows in a page. Throws MalformedBytes if any row is not valid for a store. */
@@ -34,7 +36,7 @@ export function countRows(page: Uint8Array): number {
   let count = 0;
   for (const reader = new ByteReader(page); reader.remaining > 0; count++) {
     const keyBytes = reader.varint32();
-    if (keyBytes < 1 || keyBytes > MAX_KEY_BYTES || page[reader.offset] === END_BYTE)
+    if (keyBytes < 1 || keyBytes > MAX_KEY_BYTES || page[reader.offset] === END_KEY[0])
       throw new MalformedBytes('a row has an invalid key');
     reader.skip(keyBytes);
     reader.skip(reader.varint32());

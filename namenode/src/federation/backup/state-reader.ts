@@ -1,8 +1,11 @@
 import type { Failure } from '@rfs/base/failure';
 import type { StoreSnapshot } from '@rfs/base/store';
+import { MissScope, RowMiss } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BackedUpState, BackupPageProto } from '../../generated/backup.js';
 import { openStored, type StoredNamespace } from '../../namespace/index.js';
+import { storeUnavailable } from '../../runtime/index.js';
+import { addToDigest, digestMismatch, recordedDigest, textOf } from '../../store/index.js';
 import { encodePage } from './rows.js';
 
 /** The metadata that a nameservice's store records about its own state. */
@@ -11,7 +14,7 @@ export type StoredState = Omit<BackedUpState, 'lastMemberId'>;
 /** Reads the store of this namenode for one backup, while the log continues to be applied. */
 export interface StateReader {
   /**
-   * PinnedStates the currently applied state, from which all later pages are read. Repeated calls are faster than the first.
+   * Pins the currently applied state, from which all later pages are read. Repeated calls are faster than the first.
    */
   pin(done: (state: StoredState | Failure) => void): void;
   /** @param from the `next` key of the previous page; undefined for the first page */
@@ -29,6 +32,8 @@ export class SnapshotReader implements StateReader {
   private readonly open: () => StoreSnapshot | undefined;
   private readonly pageBytes: number;
   private snapshot: StoreSnapshot | undefined;
+  /** The digest of the rows before each page, by the page's first key. A page may be requested again. */
+  private readonly digests = new Map<string, number>();
 
   /** @param open returns undefined if the store is no longer available */
   constructor(open: () => StoreSnapshot | undefined, pageBytes: number) {
@@ -44,12 +49,25 @@ export class SnapshotReader implements StateReader {
   }
 
   page(from: Uint8Array | undefined, done: (page: BackupPageProto | Failure) => void): void {
-    done(this.snapshot === undefined ? NO_STATE : encodePage(this.snapshot, from, this.pageBytes));
+    const { snapshot } = this;
+    const page = snapshot === undefined ? NO_STATE : new MissScope().orMiss(() => this.read(snapshot, from));
+    done(page instanceof RowMiss ? storeUnavailable(page) : page);
+  }
+
+  /** The last page is returned only if all pages add up to the store's digest. */
+  private read(snapshot: StoreSnapshot, from: Uint8Array | undefined): BackupPageProto | Failure {
+    const before = from === undefined ? 0 : this.digests.get(textOf(from));
+    if (before === undefined) return failure('IOException', 'No page of this backup begins with that key');
+    const { rows, next, digest } = encodePage(snapshot, from, this.pageBytes);
+    if (next !== undefined) this.digests.set(textOf(next), addToDigest(before, digest));
+    else if (addToDigest(before, digest) !== recordedDigest(snapshot)) throw digestMismatch();
+    return { rows, next };
   }
 
   close(): void {
     this.snapshot?.close();
     this.snapshot = undefined;
+    this.digests.clear();
   }
 }
 

@@ -8,10 +8,10 @@ import { INDEXES_PER_STORAGE, type StorageRef } from '../../namespace/index.js';
 
 /**
  * The positions, in the request, of the blocks that this nameservice has, including blocks being imported. The block
- * map must be complete.
+ * map must be complete. A nameservice whose namespace may be wrong claims all blocks.
  */
-export function blocksHere({ pool }: BlockManager, { ids }: FindBlocksRequestProto): number[] {
-  return [...ids.keys()].filter((at) => pool.has(ids[at] as BlockId));
+export function blocksHere({ pool, suspendsDeletions }: BlockManager, { ids }: FindBlocksRequestProto): number[] {
+  return [...ids.keys()].filter((at) => suspendsDeletions || pool.has(ids[at] as BlockId));
 }
 
 /**

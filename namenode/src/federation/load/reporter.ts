@@ -30,7 +30,11 @@ export interface NamenodeHost {
   busyMs(): number;
   term(): number;
   /** On the leader: whether a member is a voter, and whether it responds. */
-  standingOf(memberId: number): { readonly votes: boolean; readonly isResponsive: boolean };
+  standingOf(memberId: number): {
+    readonly votes: boolean;
+    readonly isResponsive: boolean;
+    readonly problem?: string | undefined;
+  };
   /** On the leader: removes a non-voting member. */
   release(name: string, done: (refusal: Failure | undefined) => void): void;
 }
@@ -150,12 +154,21 @@ export class LoadReporter {
     const before = this.deadSince;
     this.deadSince = new Map();
     return group.members.map(({ id, name, role, isReader = false, replaces }) => {
-      const { votes, isResponsive } = host.standingOf(id);
+      const { votes, isResponsive, problem } = host.standingOf(id);
       const key = `${host.term()}/${id}`;
       const sinceMs = before.get(key) ?? nowMs;
       if (!isResponsive) this.deadSince.set(key, sinceMs);
       const deadMs = isResponsive ? undefined : Math.round(nowMs - sinceMs);
-      return { name, isJournal: role === 'journal', isLeader: id === group.self, votes, isReader, replaces, deadMs };
+      return {
+        name,
+        isJournal: role === 'journal',
+        isLeader: id === group.self,
+        votes,
+        isReader,
+        replaces,
+        deadMs,
+        problem,
+      };
     });
   }
 }

@@ -1,6 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
+import { unlessDamaged } from '@rfs/base/store';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import { InodeKind } from '../inodes/inode.js';
 import { openStored } from '../reads/stored-namespace.js';
@@ -63,7 +64,7 @@ export class BlockScan {
     const table = from[0] as number;
     let left = maxRows;
     let next = table === Table.ENTRIES ? Uint8Array.of(Table.BLOCKS) : undefined;
-    this.store.range(from, Uint8Array.of(table + 1), (key, value) => {
+    const visit = (key: Uint8Array, value: Uint8Array): boolean => {
       if (left-- === 0) {
         next = Uint8Array.from(key);
         return false;
@@ -72,7 +73,9 @@ export class BlockScan {
       if (table === Table.ENTRIES) this.readEntry(key);
       else blocks.push(this.readBlock(key));
       return true;
-    });
+    };
+    // A namenode that cannot be repaired still serves the files whose rows are intact.
+    this.store.range(from, Uint8Array.of(table + 1), visit, false, true);
     this.from = next;
     return blocks;
   }
@@ -96,7 +99,7 @@ export class BlockScan {
     const shared = tree.federation?.shared.get(directory);
     if (shared !== undefined) return !tree.federation?.isForeign(shared, nameInKey(key));
     if (directory !== this.parent) {
-      this.parentInTree = tree.byIdOrRetained(directory)?.kind === InodeKind.DIRECTORY;
+      this.parentInTree = unlessDamaged(() => tree.byIdOrRetained(directory))?.kind === InodeKind.DIRECTORY;
       this.parent = directory;
     }
     return this.parentInTree;

@@ -51,7 +51,7 @@ export class Prefetcher {
     if (inode !== undefined && replaced?.kind === InodeKind.DIRECTORY) tree.child(replaced, inode.name);
     this.misses.readEach(others, (other) => this.readOperand(other));
     const hasSubtree = inode?.kind === InodeKind.DIRECTORY && inode.childCount > 0;
-    return tree.snapshots.idle && !scans && !(hasSubtree && unlinks);
+    return (tree.snapshots.idle || subject === undefined) && !scans && !(hasSubtree && unlinks);
   }
 
   private readOperand(operand: Operand | undefined): Inode | undefined {

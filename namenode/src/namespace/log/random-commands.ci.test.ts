@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { RowMiss } from '@rfs/base/store';
 import fc from 'fast-check';
-import { MemoryStore, openLmdbStore } from '../../store/index.js';
+import { computeDigest, MemoryStore, openLmdbStore } from '../../store/index.js';
 import { Harness } from '../harness.fixture.js';
-import { CommandKind, type Directory, InodeKind, RESIDENT_ROWS, stateHash } from '../index.js';
+import { CommandKind, type Directory, InodeKind, RESIDENT_ROWS } from '../index.js';
 import { nameInKey, Table } from '../rows/keys.js';
 import {
   deepTreeCommand,
@@ -80,7 +80,7 @@ function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): v
         const other = otherReplica(first.harness, cut);
         assert.deepEqual(other.responses.slice(-commands.length), first.responses);
         assert.deepEqual(other.harness.told, first.harness.told);
-        if (stateHash(other.harness.store) === stateHash(first.harness.store)) continue;
+        if (computeDigest(other.harness.store) === computeDigest(first.harness.store)) continue;
         assert.deepEqual(other.harness.rows(), first.harness.rows());
         assert.fail('the states differ in their numbers');
       }
@@ -145,7 +145,7 @@ test('a miss at any read of a batch leaves no trace, also in the retry cache', (
   assert.ok(misses > log.length, `${misses} misses`);
   assert.deepEqual(responses.slice(-commands.length), first.responses);
   assert.deepEqual(other.told, first.harness.told);
-  assert.equal(stateHash(store), stateHash(first.harness.store));
+  assert.equal(computeDigest(store), computeDigest(first.harness.store));
   assert.equal(other.machine.retryEntries, first.harness.machine.retryEntries);
 });
 
@@ -173,5 +173,5 @@ test('one large batch of random commands on large rows gives LMDB the same state
     assert.ok(store.backlogBytes < 32 << 20);
     await promisify(store.whenDurable).call(store);
   }
-  assert.equal(stateHash(store), stateHash(first.store));
+  assert.equal(computeDigest(store), computeDigest(first.store));
 });

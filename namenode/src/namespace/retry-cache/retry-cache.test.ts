@@ -3,9 +3,9 @@ import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
 import fc from 'fast-check';
 import type { LoggedBlock } from '../../generated/command.js';
-import { MemoryStore } from '../../store/index.js';
+import { computeDigest, MemoryStore } from '../../store/index.js';
 import { Harness } from '../harness.fixture.js';
-import { CommandKind, type FileStatus, stateHash } from '../index.js';
+import { CommandKind, type FileStatus } from '../index.js';
 import type { File } from '../inodes/inode.js';
 import type { AllocatedBlock } from '../ops/files/add-block.js';
 import { Keys } from '../rows/keys.js';
@@ -161,7 +161,7 @@ describe('the retry cache', () => {
     );
     const again = new Harness();
     for (let at = 0; at < harness.log.length; at += 37) again.apply(harness.log.slice(at, at + 37));
-    assert.equal(stateHash(again.store), stateHash(harness.store));
+    assert.equal(computeDigest(again.store), computeDigest(harness.store));
   });
 
   test('its index finds every stored call, also when calls have the same hash', () => {

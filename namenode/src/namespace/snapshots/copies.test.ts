@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
-import { MemoryStore } from '../../store/index.js';
+import { computeDigest, MemoryStore } from '../../store/index.js';
 import { scanned } from '../block-scan/scan.fixture.js';
 import { callerOf, Harness } from '../harness.fixture.js';
-import { CommandKind, type FileStatus, getFileInfo, openFileRow, stateHash, treeAt } from '../index.js';
+import { CommandKind, type FileStatus, getFileInfo, openFileRow, treeAt } from '../index.js';
 import { Keys, Table } from '../rows/keys.js';
 import { type BlockRow, BlockState } from '../rows/records.js';
 import { blocksIn, copyOf, run, type Step, step } from './copies.fixture.js';
@@ -122,13 +122,13 @@ describe('snapshots compared with complete copies', () => {
         for (const path of ['/a', '/b', '/a/b', '/c'] as const) {
           for (const name of ['s', 't', 'u'] as const) run(harness, { op: 'unsnapshot', path, name });
         }
-        const hash = stateHash(harness.store);
+        const hash = computeDigest(harness.store);
         const again = new Harness({ maxCachedDirectories: 1, defectFound }, new MemoryStore());
         for (let at = 0; at < harness.log.length; at += size) {
           again.apply(harness.log.slice(at, at + size));
           if (at % 3 === 0) again.restart();
         }
-        if (stateHash(again.store) !== hash) assert.deepEqual(again.rows(), harness.rows());
+        if (computeDigest(again.store) !== hash) assert.deepEqual(again.rows(), harness.rows());
         assert.deepEqual(again.told, harness.told);
         while (harness.run('root', CommandKind.PURGE, { limit: 3 }) !== 0);
         assert.deepEqual([...rowsOf(harness, Table.VERSIONS), ...rowsOf(harness, Table.VERSIONS_BY_SNAPSHOT)], []);

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
 import type { ClientMethod, ResponseOf } from '@rfs/protocol/service';
-import { InodeKind, stateHash } from '../../namespace/index.js';
+import { InodeKind } from '../../namespace/index.js';
+import { computeDigest } from '../../store/index.js';
 import { type Answer, TestGroup, type TestNode } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
@@ -100,7 +101,7 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 4); seed++) {
     assert.deepEqual(describe(askAll, '/'), describe(askOne, '/'));
     assert.equal(federation.table.shared.size, 1);
     for (const { nodes } of federation.groups) {
-      assert.equal(new Set(nodes.map(({ machine }) => stateHash(machine.snapshot()))).size, 1);
+      assert.equal(new Set(nodes.map(({ machine }) => computeDigest(machine.snapshot()))).size, 1);
     }
     const open = federation.groups.map((group) => group.node(1).machine.leases.fileCount);
     assert.deepEqual(open, [single.node(1).machine.leases.fileCount, 0, 0]);

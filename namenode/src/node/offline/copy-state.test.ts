@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stateHash } from '../../namespace/index.js';
-import { headOf, MemoryEngine } from '../../store/index.js';
+import { computeDigest, headOf, MemoryEngine, VerifiedStore } from '../../store/index.js';
 import { copyState } from './copy-state.js';
 import { remoteSource, remoteTarget } from './state-ends.js';
 
@@ -10,12 +9,11 @@ const ROWS = 5000;
 
 async function storeWith(prefix: string): Promise<MemoryEngine> {
   const engine = new MemoryEngine();
-  const rows = Array.from({ length: ROWS }, (_, at) => ({
-    key: Buffer.from(`${prefix}${at}`),
-    value: Buffer.from('v'),
-  }));
+  new VerifiedStore(engine.rows).write((writer) => {
+    for (let at = 0; at < ROWS; at++) writer.put(Buffer.from(`${prefix}${at}`), Buffer.from('v'));
+  });
   const undo = { key: Uint8Array.of(0xff, 1), value: Uint8Array.of(1) };
-  await engine.commit(undefined, Buffer.from(headOf({ ...POSITION, undoEnd: 1 }).text), [...rows, undo]);
+  await engine.commit(undefined, Buffer.from(headOf({ ...POSITION, undoEnd: 1 }).text), [undo]);
   return engine;
 }
 
@@ -27,8 +25,9 @@ test('an interrupted migration leaves a store that nobody uses, and the next one
   const [first, second, target] = [await storeWith('a'), await storeWith('b'), new MemoryEngine()];
   await assert.rejects(copy(first, target, () => assert.fail('killed')));
   await assert.rejects(remoteSource(target), /has not finished/);
-  assert.deepEqual(await copy(second, target), { index: 7, rows: ROWS, hash: stateHash(second.rows) });
-  assert.equal(stateHash(target.rows), stateHash(second.rows));
+  assert.deepEqual(await copy(second, target), { index: 7, rows: ROWS, hash: new VerifiedStore(second.rows).digest });
+  assert.equal(computeDigest(target.rows), computeDigest(second.rows));
+  assert.ok(new VerifiedStore(target.rows).scrub(ROWS));
   assert.equal(target.rows.get(Uint8Array.of(0xff, 1)), undefined);
   assert.deepEqual((await remoteSource(target)).position, headOf({ ...POSITION, undoEnd: 0 }));
 });
@@ -41,6 +40,12 @@ test('a namenode that still writes to the old store ends the migration', async (
   const source = await storeWith('a');
   const write = () => void source.commit(source.head, Buffer.from('later'), []);
   await assert.rejects(copy(source, new MemoryEngine(), write), /Stop all namenodes/);
+});
+
+test('an old store that has lost a row is not copied', async () => {
+  const source = await storeWith('a');
+  source.rows.write((writer) => writer.delete(Buffer.from('a1')));
+  await assert.rejects(copy(source, new MemoryEngine()), /rows are missing or outdated/);
 });
 
 test('a new store that loses a row is not finished', async () => {

@@ -4,8 +4,7 @@ import { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
 import { hasEntry, Journal } from '../../consensus/journal/index.js';
 import { rosterIn } from '../../consensus/replicator/index.js';
-import { StateHash } from '../../namespace/index.js';
-import { openLmdbStore, type Row } from '../../store/index.js';
+import { addToDigest, digestMismatch, openLmdbStore, type Row, rowChecksum } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
 import { type NameDirectories, openUsedNameDirectories } from '../storage/directories/name-directories.js';
 import { engineSettings, storeDriverOf } from '../storage/remote-state.js';
@@ -115,21 +114,22 @@ export async function withJournal<T>(
 /** Copies all rows, reads them back, and finishes the target only if the hashes are equal. */
 export async function copyState(source: Source, target: Target, progress: MigrationProgress): Promise<Migrated> {
   const scan = async (phase: 'copied' | 'checked', page: ReadPage, take?: (rows: readonly Row[]) => Promise<void>) => {
-    const hash = new StateHash();
+    let hash = 0;
     let rows = 0;
     for await (const some of pagesOf(page)) {
-      for (const { key, value } of some) hash.add(key, value);
+      for (const { key, value } of some) hash = addToDigest(hash, rowChecksum(key, value));
       await take?.(some);
       rows += some.length;
       progress(phase, rows);
     }
-    return { rows, hash: hash.value };
+    return { rows, hash };
   };
   const copied = await scan('copied', source.page, (rows) =>
     target.write((put) => {
       for (const { key, value } of rows) put(key, value);
     }),
   );
+  if (copied.hash !== source.digest) throw new StartRefused(digestMismatch().message);
   const checked = await scan('checked', target.page);
   if (checked.hash !== copied.hash) {
     throw new Error(

@@ -8,7 +8,7 @@ import type { Journal } from '../../consensus/journal/index.js';
 import { isSoleVoterIn } from '../../consensus/replicator/index.js';
 import { stateDirectory } from '../../consensus/state-transfer/index.js';
 import { IGNORED_EVENTS, openStored, StateMachine, type StoredNamespace } from '../../namespace/index.js';
-import { openLmdbStore, removeLmdbStore } from '../../store/index.js';
+import { computeDigest, digestMismatch, openLmdbStore, removeLmdbStore } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
 import type { NameDirectories } from '../storage/directories/name-directories.js';
 import { settled } from '../storage/storage.js';
@@ -36,7 +36,7 @@ export async function openFinalState(
     if (store === undefined || journal.lastIndex > source.position.index) {
       store = await openCopy(source, env, directories.first, lifecycle);
       await replay(journal, store);
-    }
+    } else if (computeDigest(store) !== source.digest) throw new StartRefused(digestMismatch().message);
     const namespace = openStored(store);
     if (namespace === undefined)
       throw new StartRefused(`${directories.first} does not contain an rfs file system. Check the configuration`);

@@ -7,6 +7,7 @@ import type { OfflineEnv } from '../env.js';
 import { nodeConfigOf } from '../node-config.js';
 import { openSecret, secretPath } from '../secret.js';
 import { JOURNAL } from '../storage/directories/files.js';
+import { HistoryFile } from '../storage/history-file.js';
 
 /** A stopped namenode that has become the only member of its group. */
 export interface SoleMember extends ForcedCluster {
@@ -32,7 +33,7 @@ export interface NewLog {
  */
 export async function becomeSoleMember(
   config: Config,
-  { clock, random }: OfflineEnv,
+  { clock, random, log }: OfflineEnv,
   { disk, directory, checkpoint, safeMode }: NewLog,
 ): Promise<SoleMember> {
   const { node, additional } = nodeConfigOf(config);
@@ -44,6 +45,8 @@ export async function becomeSoleMember(
       result instanceof Error ? reject(result) : resolve(result),
     );
   });
+  // The operator has chosen this state, whatever the other members thought of it.
+  new HistoryFile(directory, log).update({ rejectedBy: undefined, mismatches: [] });
   const path = secretPath(config, directory);
   const is = disk.exists(path) ? 'kept' : additional === undefined ? 'new' : 'missing';
   if (is === 'new') openSecret(config, directory, true);

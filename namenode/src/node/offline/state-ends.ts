@@ -5,7 +5,11 @@ import type { Store } from '@rfs/base/store';
 import { forgetInstalled, stateDirectory } from '../../consensus/state-transfer/index.js';
 import { appliedIn, openStored } from '../../namespace/index.js';
 import {
+  addToDigest,
   bytesOf,
+  DIGEST_KEY,
+  digestRow,
+  FIRST_KEY,
   type Head,
   headOf,
   MIGRATING_HEAD,
@@ -14,10 +18,14 @@ import {
   parseHead,
   type RemoteEngine,
   type Row,
+  readChecksum,
   readHead,
+  recordedDigest,
   removeLmdbStore,
   textOf,
+  verifiedValue,
   type Write,
+  withChecksum,
 } from '../../store/index.js';
 import { unmarkRemote } from '../storage/state-directory.js';
 import { settled } from '../storage/storage.js';
@@ -30,6 +38,8 @@ export type ReadPage = (from: Uint8Array) => Promise<readonly Row[]>;
 
 export interface Source {
   readonly position: Position;
+  /** The digest that the store has recorded for its rows. */
+  readonly digest: number;
   readonly page: ReadPage;
 }
 
@@ -68,7 +78,7 @@ function localPages(store: Store): ReadPage {
 
 export function localSource(store: Store): Source {
   const position = { ...appliedIn(store), clusterId: openStored(store)?.groupId ?? '', checksum: 0 };
-  return { position, page: localPages(store) };
+  return { position, digest: recordedDigest(store), page: localPages(store) };
 }
 
 /** A new LMDB store in the name directory, which in the end replaces the one that is there. */
@@ -106,9 +116,19 @@ function remotePages(engine: RemoteEngine, expectedHead: () => string | undefine
   };
 }
 
+/** The rows of `page` without their checksums and the digest. Rejects with StoreCorruption. */
+function verifiedPages(page: ReadPage): ReadPage {
+  return async (from) => {
+    const rows = await page(Buffer.compare(from, FIRST_KEY) < 0 ? FIRST_KEY : from);
+    return rows.map(({ key, value }) => ({ key, value: verifiedValue(key, value) }));
+  };
+}
+
 export async function remoteSource(engine: RemoteEngine): Promise<Source> {
   const head = parseHead(await readHead(engine));
-  return { position: head, page: remotePages(engine, () => head.text) };
+  const [row] = await remotePages(engine, () => head.text, FIRST_KEY)(DIGEST_KEY);
+  const digest = row === undefined ? 0 : readChecksum(verifiedValue(row.key, row.value));
+  return { position: head, digest, page: verifiedPages(remotePages(engine, () => head.text)) };
 }
 
 /** Throws StartRefused if `remoteTarget` must not overwrite the store. Changes nothing, and returns the head. */
@@ -141,14 +161,18 @@ export async function remoteTarget(engine: RemoteEngine, replaces = false): Prom
       throw changedConcurrently();
     head = next;
   };
-  const page = remotePages(engine, () => head);
+  const page = verifiedPages(remotePages(engine, () => head));
+  let digest = 0;
   await commit([]);
   for await (const rows of pagesOf(remotePages(engine, () => head, END_OF_ALL)))
     await commit(rows.map(({ key }) => ({ key, value: null })));
   const write: Target['write'] = (fill) => {
     const rows: Row[] = [];
-    fill((key, value) => rows.push({ key: Buffer.from(key), value: Buffer.from(value) }));
+    fill((key, value) => rows.push({ key: Buffer.from(key), value: withChecksum(key, value) }));
+    for (const { value } of rows) digest = addToDigest(digest, readChecksum(value));
     return commit(rows);
   };
-  return { page, write, finish: (position) => commit([], headOf({ ...position, undoEnd: 0 }).text) };
+  const finish: Target['finish'] = (position) =>
+    commit([{ key: DIGEST_KEY, value: digestRow(digest) }], headOf({ ...position, undoEnd: 0 }).text);
+  return { page, write, finish };
 }

@@ -5,16 +5,22 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { removeEntries, writePrivateFile } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
+import type { LogIndex, Term } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
+import type { StoredCheckpoint } from '../../consensus/replicator/index.js';
+import { readInstalled, stateDirectory } from '../../consensus/state-transfer/index.js';
 import type { RemoteEngine } from '../../store/index.js';
-import { isInUse, MIGRATING_HEAD, parseHead, readHead } from '../../store/index.js';
+import { isInUse, MIGRATING_HEAD, openLmdbStore, parseHead, readHead } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
-import { RESTORING, removeDurably } from '../storage/directories/files.js';
+import { JOURNAL, RESTORING, removeDurably } from '../storage/directories/files.js';
 import { lockNameDirectories } from '../storage/directories/name-directories.js';
+import { settled } from '../storage/storage.js';
+import { checkStore } from '../storage/store-check.js';
 import { connectToStore } from './copy-state.js';
+import { localSource } from './state-ends.js';
 
 /** The entries of a name directory that a restore replaces. The cluster secret and the logs stay. */
-export const STATE_FILES = /^(?:journal|store|state-|installed-state|copies|remote-store|out-of-date)/;
+export const STATE_FILES = /^(?:journal|store|state-|installed-state|copies|integrity|remote-store|out-of-date)/;
 
 /** Runs `work`, and then closes what it has opened. Throws StartRefused on a journal node. */
 export async function whileStopped<Result>(
@@ -71,4 +77,16 @@ export function discardRestoredState(config: Config, env: OfflineEnv): Promise<v
 export async function emptyDirectories(directories: readonly string[]): Promise<void> {
   for (const directory of directories) writePrivateFile(join(directory, RESTORING), '');
   for (const directory of directories) await removeEntries(directory, STATE_FILES);
+}
+
+/** The verified store of a name directory whose journal was removed; undefined in any other case. Throws StartRefused. */
+export async function storeWithoutJournal(env: OfflineEnv, directory: string): Promise<StoredCheckpoint | undefined> {
+  const path = join(directory, stateDirectory(readInstalled(env.disk, directory)));
+  if (env.disk.list(join(directory, JOURNAL)).length > 0 || !env.disk.exists(path)) return undefined;
+  const damage = await checkStore(env, path);
+  if (damage !== undefined) throw new StartRefused(`${path}: ${damage.message}`);
+  const store = openLmdbStore(path);
+  const { clusterId, index, term } = localSource(store).position;
+  await settled((done) => store.close(done));
+  return index === 0 ? undefined : { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
 }

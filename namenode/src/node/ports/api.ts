@@ -18,6 +18,7 @@ export function adminApiOf(namenode: Namenode, { view, requestPeer, nameservices
     ...clusterOptions(namenode),
     ...treeOptions(namenode),
     misses: core.machine.misses,
+    checkState: core.checkState,
     feed: feedOf(namenode),
     view,
     requestPeer,

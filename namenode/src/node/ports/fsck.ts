@@ -14,7 +14,7 @@ import type { Namenode } from './namenode.js';
 export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
   const { config, env, core, running } = namenode;
   const dataProcess = openDataProcess(config, env, formatAddress(namenode.rpc), lifecycle);
-  const { machine, blocks } = core;
+  const { machine, blocks, checkState } = core;
   const { service } = running.services;
   const { scheduler } = running.services.runtime;
   const { poolId } = running.services.clients;
@@ -28,7 +28,16 @@ export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
     }
   };
   return new Fsck(
-    { machine, blocks, scheduler, clock: env.clock, poolId, audit: running.audit, config: serviceConfig(config) },
+    {
+      machine,
+      blocks,
+      scheduler,
+      clock: env.clock,
+      poolId,
+      checkState,
+      audit: running.audit,
+      config: serviceConfig(config),
+    },
     running.callers,
     service,
     {

@@ -8,6 +8,7 @@ import { internalContext } from '../../clients/index.js';
 import { describeGroup } from '../../consensus/peers/index.js';
 import type { AdminApi } from '../../endpoints/index.js';
 import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp } from '../../endpoints/index.js';
+import { whenReadable } from '../core.js';
 import type { FeatureStatus, NamenodeFeature, ServingNamenode, StartedFeature } from '../feature.js';
 import { httpAddress } from './addresses.js';
 import { adminApiOf } from './api.js';
@@ -123,7 +124,7 @@ function servingNamenode(
     api,
     state: {
       location: () => state.location,
-      whenDurable: (done) => state.store.whenDurable(done),
+      whenDurable: (done) => whenReadable(core, done),
       backups: federation.backups,
       directories: () => core.directories.working,
       auditDenial: (operation, denial) => running.callers.gate?.auditDenial(operation, denial),

@@ -121,6 +121,7 @@ export async function openRpcServer(
     groupId: core.clusterId,
     rpc: server,
     fetched: core.fetched,
+    integrity: core.integrity,
     directories: core.directories,
     blocks,
     namespace: machine,

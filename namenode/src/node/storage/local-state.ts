@@ -1,26 +1,49 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
-import type { LogIndex } from '@rfs/base/ids';
-import { hasEntry } from '../../consensus/journal/index.js';
-import { type Applier, type OpenedJournal, rosterIn } from '../../consensus/replicator/index.js';
+import type { LogIndex, Term } from '@rfs/base/ids';
+import { StoreCorruption } from '@rfs/base/store';
+import { usableMemory } from '@rfs/base/system';
+import type { IntegrityMonitor } from '../../consensus/integrity/index.js';
+import { hasEntry, inspectJournal } from '../../consensus/journal/index.js';
+import { type Applier, hasOtherNamenodeIn, type OpenedJournal, rosterIn } from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
-import { type ExchangeableStore, LMDB_FILE, openLmdbStore, warmUp } from '../../store/index.js';
+import {
+  type ExchangeableStore,
+  LMDB_FILE,
+  makeLmdbStore,
+  openLmdbStore,
+  PageCorruption,
+  warmUp,
+} from '../../store/index.js';
 import { Checkpointer } from './directories/checkpointer.js';
+import { PrefetchingLog } from './prefetching-log.js';
 import type { NamenodeState, StateDeps } from './state.js';
 import { openStateDirectory } from './state-directory.js';
 import { lmdbEngine } from './state-engine.js';
 import { settled } from './storage.js';
+import { checkStore, setAside, startCheckBytes } from './store-check.js';
 
 /**
  * The most data that may wait in memory for the store's writer. Beyond it the disk is too slow, and applying pauses
  * (backpressure).
  */
 const MAX_BACKLOG_BYTES = 64 << 20;
+/** A flush rewrites each changed page of the tree, so rare flushes save most writes to the disk. */
+const FLUSH_INTERVAL_MS = 30_000;
+/** The empty store with which a member runs until it has replaced a damaged one. It counts as a stale state. */
+const PLACEHOLDER = 'state-placeholder';
 
 /** The state machine in the form that the replicator uses. `onBatch` is called after each batch. */
 function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () => void): Applier {
+  let unusable: StoreCorruption | undefined;
   return {
+    get unusable() {
+      return unusable;
+    },
+    get appliedTerm(): Term {
+      return machine.appliedTerm as Term;
+    },
     get appliedIndex(): LogIndex {
       return machine.appliedIndex as LogIndex;
     },
@@ -30,7 +53,13 @@ function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () 
     get isDiskFull(): boolean {
       return store.isDiskFull;
     },
-    opened: (_committed, journal) => checkBelongsTo(journal, machine, store.directory),
+    opened: (_committed, journal) => {
+      checkBelongsTo(journal, machine, store.directory);
+      if (!hasOtherNamenodeIn(journal)) return;
+      if (machine.appliedIndex < journal.firstIndex - 1)
+        store.report(new StoreCorruption('it is older than the journal'));
+      unusable = store.damage;
+    },
     applyBatch: (entries, results) => {
       machine.applyBatch(entries, results);
       onBatch();
@@ -44,9 +73,9 @@ function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () 
  */
 function checkBelongsTo(journal: OpenedJournal, machine: StateMachine, directory: string): void {
   const { appliedIndex: index, appliedTerm: term, groupId } = machine;
-  if (index === 0 || index < journal.firstIndex - 1 || index > journal.lastIndex) return;
+  const hasGap = index < journal.firstIndex - 1 || index > journal.lastIndex || journal.loss !== undefined;
   const ours = rosterIn(journal)?.clusterId;
-  if (hasEntry(journal, { index, term }) && (!ours || ours === groupId)) return;
+  if (index === 0 || ((hasGap || hasEntry(journal, { index, term })) && (!ours || ours === groupId))) return;
   throw new StartRefused(
     `the store in ${directory} (cluster ${groupId}, log entry ${index} of term ${term}) does not belong to the journal beside it. ` +
       'Empty the name directory if other members of the group are running. Otherwise use a backup: rfs restore',
@@ -68,27 +97,85 @@ function beginWarmUp(path: string, { env, lifecycle }: StateDeps): void {
   });
 }
 
+async function openStore(directory: string, { config, env, openMachine, lifecycle }: StateDeps) {
+  const store = openLmdbStore(directory, {
+    clock: env.clock,
+    flushIntervalMs: config.get(options.flushIntervalMs) ?? FLUSH_INTERVAL_MS,
+    flushBytes: config.get(options.flushBytes),
+  });
+  const close = () => settled((done) => store.close(done));
+  try {
+    const machine = openMachine(store);
+    lifecycle.add('store', close);
+    return { store, machine };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/**
+ * Opens the store after a check. A member that another namenode can repair does not touch a damaged store. A sole
+ * namenode rebuilds it if the journal has all entries. Otherwise it uses what is intact, or throws StartRefused.
+ */
+async function openChecked(directory: string, deps: StateDeps): ReturnType<typeof openStore> {
+  const { env, directories, history } = deps;
+  const remedy = (): 'fetch' | 'replay' | undefined => {
+    const journal = inspectJournal(directories.disk, directories.journal);
+    if (journal === undefined) return undefined;
+    if (hasOtherNamenodeIn(journal)) return 'fetch';
+    return journal.log.firstIndex === 1 && journal.log.lastIndex > 0 && journal.loss === undefined
+      ? 'replay'
+      : undefined;
+  };
+  const maxBytes = startCheckBytes(history.current);
+  const isThorough = maxBytes === Number.POSITIVE_INFINITY;
+  if (isThorough) env.log.info('verifying the whole store after damage or repeated crashes', { directory });
+  try {
+    const damage = await checkStore(env, directory, maxBytes);
+    if (damage instanceof PageCorruption || (damage !== undefined && remedy() !== undefined)) throw damage;
+    if (isThorough) history.update({ unexplainedCrashes: 0 });
+    const opened = await openStore(directory, deps);
+    opened.store.report(damage);
+    return opened;
+  } catch (error) {
+    if (!(error instanceof StoreCorruption)) throw error;
+    const chosen = remedy();
+    if (chosen === undefined) throw new StartRefused(`${directory}: ${error.message}`);
+    if (chosen === 'replay') {
+      env.log.error('the store is damaged, and is rebuilt from the journal', { finding: error.finding });
+      await setAside(env, directories.first, [basename(directory)]);
+      await makeLmdbStore(env.disk, directory);
+      return openStore(directory, deps);
+    }
+    const opened = await openStore(join(directories.first, PLACEHOLDER), deps);
+    opened.store.report(error);
+    return opened;
+  }
+}
+
 /** Opens the namespace in LMDB, in the node's own directory. */
 export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
   const { config, env, listener, directories } = deps;
-  const storeDirectory = await openStateDirectory(env.disk, directories.first, env);
+  let storeDirectory = await openStateDirectory(env.disk, directories.first, env);
   beginWarmUp(join(storeDirectory, LMDB_FILE), deps);
-  const store = await deps.lifecycle.open(
-    'store',
-    () =>
-      openLmdbStore(storeDirectory, {
-        clock: env.clock,
-        flushIntervalMs: config.get(options.flushIntervalMs),
-        flushBytes: config.get(options.flushBytes),
-      }),
-    (opened) => settled((done) => opened.close(done)),
-  );
-  const machine = deps.openMachine(store);
+  const { store, machine } = await openChecked(storeDirectory, deps);
+  let integrity: IntegrityMonitor;
+  const replaced = (done: () => void): void => {
+    const old = basename(storeDirectory);
+    storeDirectory = store.directory;
+    listener.replaced(() => {
+      if (!integrity.needsRepair) return done();
+      void setAside(env, directories.first, [old])
+        .catch((error) => env.log.warn('the damaged store could not be kept', { error }))
+        .then(done);
+    });
+  };
   const dueAfter = {
     entries: config.get(options.checkpointEntries),
     bytes: config.get(options.maximumJournalBytes) / 4,
   };
-  const checkpointer = new Checkpointer({ directories, store, dueAfter, clock: env.clock, log: env.log });
+  const checkpointer = new Checkpointer({ directories, store, dueAfter, isTrusted: () => integrity.isTrusted, ...env });
   deps.lifecycle.add('checkpoints', () => checkpointer.close());
   return {
     store,
@@ -96,15 +183,17 @@ export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
     get location() {
       return store.directory;
     },
-    reusableBytes: () => store.reusableBytes,
+    reusableBytes: () => store.space.reusableBytes,
     replication: {
       applier: applierOf(machine, store, listener.applied),
-      engine: lmdbEngine(store, directories, machine, listener.replaced, env.defer, env.log),
+      engine: lmdbEngine(store, directories, machine, replaced, env),
     },
     checkpointIndex: () => checkpointer.checkpointIndex,
-    attach: ({ replicator }) => {
-      checkpointer.start(replicator);
-      return replicator;
+    sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory() }),
+    attach: (member) => {
+      integrity = member.integrity;
+      checkpointer.start(member.replicator);
+      return new PrefetchingLog(member.replicator, machine);
     },
   };
 }

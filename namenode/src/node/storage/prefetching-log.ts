@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
 import type { ProposalSink, Replicator } from '../../consensus/replicator/index.js';
 import { Prefetcher, type StateMachine } from '../../namespace/index.js';
 import { type ReplicatedLog, storeUnavailable, withRows } from '../../runtime/index.js';
@@ -7,19 +8,22 @@ import type { RemoteStore } from '../../store/index.js';
 /**
  * Proposes a command only when its rows are in the cache. A command that is committed and then cannot get its rows
  * blocks all later entries, and with them all reads. So while the store is unavailable, such commands are refused
- * before they are proposed.
+ * before they are proposed. The same holds for a command that may need a damaged row of any store.
  */
 export class PrefetchingLog implements ReplicatedLog {
   readonly loop: ReplicatedLog['loop'];
   private readonly replicator: Replicator;
-  private readonly store: RemoteStore;
+  private readonly machine: StateMachine;
+  private readonly store: RemoteStore | undefined;
   private readonly prefetcher: Prefetcher;
 
-  constructor(replicator: Replicator, machine: StateMachine, store: RemoteStore) {
+  /** @param store undefined with a local store */
+  constructor(replicator: Replicator, machine: StateMachine, store?: RemoteStore) {
+    this.machine = machine;
     this.loop = replicator.loop;
     this.replicator = replicator;
     this.store = store;
-    this.prefetcher = new Prefetcher(machine.tree, store.misses);
+    this.prefetcher = new Prefetcher(machine.tree, machine.misses);
   }
 
   get leading(): boolean {
@@ -27,16 +31,21 @@ export class PrefetchingLog implements ReplicatedLog {
   }
 
   propose(data: Uint8Array, sink: ProposalSink): void {
-    const { replicator, store } = this;
+    const { replicator, machine, store } = this;
+    if (store === undefined && machine.damage === undefined) {
+      replicator.propose(data, sink);
+      return;
+    }
     const { term } = replicator;
     const fail = (refusal: Failure): void => sink.refused(refusal);
     const prefetch = (): void => {
       const isComplete = this.prefetcher.read(data);
-      const mayStall = store.error !== undefined && (!isComplete || store.isHalfFull);
+      const mayStall = store?.error !== undefined && (!isComplete || store.isHalfFull);
       // The values that the leader put into a command are valid only in that leader's term.
       if (mayStall || replicator.term !== term) fail(storeUnavailable());
+      else if (!isComplete && machine.damage !== undefined) fail(failure('IOException', machine.damage.message));
       else replicator.propose(data, sink);
     };
-    withRows(store.misses, prefetch, { fail });
+    withRows(machine.misses, prefetch, { fail });
   }
 }

@@ -35,6 +35,7 @@ function coldFollower(cacheBytes: number, depth = DEPTH) {
     const store = replicas.open(false, { cacheBytes, resident: RESIDENT_ROWS });
     const { machine } = new Harness({}, store);
     const applier = new RemoteApplier({
+      onExchange: () => undefined,
       store,
       machine,
       listener: { applied: () => undefined, replaced: (done) => done() },

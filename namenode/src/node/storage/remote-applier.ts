@@ -2,7 +2,7 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import { RowMiss } from '@rfs/base/store';
+import { RowMiss, StoreCorruption } from '@rfs/base/store';
 import { hasEntry } from '../../consensus/journal/index.js';
 import type { LogEntry } from '../../consensus/raft/index.js';
 import {
@@ -15,6 +15,7 @@ import {
 } from '../../consensus/replicator/index.js';
 import { COMMAND_ENTRY, Prefetcher, PreparedState, type StateMachine } from '../../namespace/index.js';
 import type { RemoteStore } from '../../store/index.js';
+import { VerifiedStore } from '../../store/index.js';
 import type { StateListener } from './state.js';
 
 /**
@@ -29,6 +30,8 @@ export interface RemoteApplierDeps {
   readonly store: RemoteStore;
   readonly machine: StateMachine;
   readonly listener: StateListener;
+  /** Called as soon as `store` has jumped to another checkpoint. */
+  readonly onExchange: () => void;
   /** No other member is configured. */
   readonly isAlone: boolean;
   readonly clock: Clock;
@@ -185,6 +188,7 @@ export class RemoteApplier implements Applier {
     const { misses } = store.counters;
     if (this.isCold) this.prefetch(entries);
     const miss = store.misses.orMiss(() => machine.applyBatch(entries, results), 'WAIT_BRIEFLY', this.attempts);
+    if (miss instanceof StoreCorruption) throw miss;
     this.isCold = store.counters.misses > misses;
     this.attempts = miss instanceof RowMiss ? this.attempts + 1 : 0;
     if (miss instanceof RowMiss) {
@@ -247,20 +251,22 @@ export class RemoteApplier implements Applier {
     const prepare = (): boolean => {
       if (prepared === undefined) {
         other = store.reopen();
-        prepared = new PreparedState(other, machine);
+        prepared = new PreparedState(new VerifiedStore(other), machine);
       }
       return prepared.step();
     };
     const step = (): void => {
       if (this.isClosed) return;
       const isReady = store.misses.orMiss(prepare);
-      if (isReady instanceof RowMiss) clock.setTimer(PAUSE_MS, () => this.jump(minIndex));
+      if (isReady instanceof StoreCorruption) fatal(isReady);
+      else if (isReady instanceof RowMiss) clock.setTimer(PAUSE_MS, () => this.jump(minIndex));
       else if (!isReady) defer(step);
       else if (other.checkpoints.applied.index < minIndex) fatal(tooOld(other.checkpoints.applied.index, minIndex + 1));
       else {
         // The store and the in-memory state are swapped in one event-loop iteration, so that no read sees a mix of two
         // states.
         store.exchange(other);
+        this.deps.onExchange();
         machine.reload(prepared as PreparedState);
         log.info('resumed from the newest checkpoint of the remote store', { index: machine.appliedIndex });
         listener.replaced(() => {

@@ -3,7 +3,15 @@ import { StartRefused } from '@rfs/base/failure';
 import { memoryShare } from '@rfs/base/system';
 import { RESIDENT_ROWS } from '../../namespace/index.js';
 import type { EngineSettings, StoreDriver } from '../../store/index.js';
-import { type Connection, RemoteStore, startHeartbeat, ThreadConnection } from '../../store/index.js';
+import {
+  type Connection,
+  DIGEST_KEY,
+  FIRST_KEY,
+  RemoteStore,
+  startHeartbeat,
+  ThreadConnection,
+  VerifiedStore,
+} from '../../store/index.js';
 import type { NamenodeEnv, OfflineEnv } from '../env.js';
 import { nodeConfigOf } from '../node-config.js';
 import { PrefetchingLog } from './prefetching-log.js';
@@ -21,6 +29,7 @@ const UNDO_ROWS = 4096;
  * `rfs.store.timeout` is never written.
  */
 const MAX_BATCH_BYTES = 1 << 20;
+const CHECKPOINT_MS = 300;
 /** An idle namenode does not poll the store's head more often than this. */
 const MIN_INTERVAL_MS = 20;
 
@@ -59,14 +68,34 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
   await awaitStore(connection, env);
   const store = await lifecycle.open(
     'store',
-    () => new RemoteStore({ connection, clock, defer, fatal, ...limits, resident: RESIDENT_ROWS }),
+    () =>
+      new RemoteStore({
+        connection,
+        clock,
+        defer,
+        fatal,
+        ...limits,
+        resident: [[DIGEST_KEY, FIRST_KEY], ...RESIDENT_ROWS],
+      }),
     (opened) => settled((done) => opened.close(done)),
   );
-  const machine = deps.openMachine(store, MAX_BATCH_BYTES);
-  const applier = new RemoteApplier({ store, machine, listener, isAlone: deps.isAlone, clock, defer, log, fatal });
+  const verified = new VerifiedStore(store);
+  const onExchange = () => verified.restartScrub();
+  const machine = deps.openMachine(verified, MAX_BATCH_BYTES);
+  const applier = new RemoteApplier({
+    store,
+    machine,
+    listener,
+    onExchange,
+    isAlone: deps.isAlone,
+    clock,
+    defer,
+    log,
+    fatal,
+  });
   lifecycle.add('applier', () => applier.close());
   return {
-    store,
+    store: verified,
     machine,
     remote: store,
     location,
@@ -75,7 +104,7 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
     isVerified: () => applier.isVerified,
     attach: ({ replicator, group }) => {
       markRemote(deps.directories.first);
-      const intervalMs = Math.max(MIN_INTERVAL_MS, config.get(options.flushIntervalMs));
+      const intervalMs = Math.max(MIN_INTERVAL_MS, config.get(options.flushIntervalMs) ?? CHECKPOINT_MS);
       applier.start(replicator, () => group.roster.clusterId, { intervalMs, undoRows: UNDO_ROWS });
       const leaderHead = () => (replicator.leading ? store.checkpoints.newest.text : undefined);
       lifecycle.add('heartbeat in the store', startHeartbeat(connection, clock, leaderHead));

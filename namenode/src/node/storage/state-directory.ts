@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Disk } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
+import { JournalCorruption } from '../../consensus/journal/index.js';
 import {
-  forgetInstalled,
   readInstalled,
   recoverInstalledSnapshot,
   staleStates,
@@ -39,7 +39,7 @@ export async function openStateDirectory(disk: Disk, directory: string, env: Off
         'that store, use rfs namenode --store URL --migrate-store local',
     );
   }
-  let installed = readInstalled(disk, directory);
+  const installed = readInstalled(disk, directory);
   if (installed !== undefined) {
     const { mark } = installed;
     const { clock, random } = env;
@@ -47,10 +47,8 @@ export async function openStateDirectory(disk: Disk, directory: string, env: Off
     const goesOn = await new Promise<boolean>((resolve, reject) => {
       recoverInstalledSnapshot(mark, options, (result) => (result instanceof Error ? reject(result) : resolve(result)));
     });
-    if (!goesOn) {
-      forgetInstalled(disk, directory);
-      installed = undefined;
-    }
+    if (!goesOn)
+      throw new JournalCorruption(options.directory, 0, `it is empty, but the state holds entry ${mark.index}`);
   }
   for (const stale of staleStates(disk, directory, installed)) removeLmdbStore(stale);
   const path = join(directory, stateDirectory(installed));

@@ -1,11 +1,10 @@
 import { basename, dirname, join } from 'node:path';
-import type { LogIndex, Term } from '@rfs/base/ids';
-import type { Logger } from '@rfs/base/log';
-import type { Defer } from '../../consensus/replicator/index.js';
 import { removedName, type StateEngine } from '../../consensus/state-transfer/index.js';
-import { appliedIn, PreparedState, type StateMachine } from '../../namespace/index.js';
+import { PreparedState, type StateMachine } from '../../namespace/index.js';
 import { discardLmdbStore, type ExchangeableStore, LMDB_FILE, openLmdbStore } from '../../store/index.js';
+import type { NamenodeEnv } from '../env.js';
 import { inRedundantDirectories, type RedundantDirectories } from './directories/redundant-disk.js';
+import { inspectStore } from './store-check.js';
 
 /** The LMDB store under the namespace, as the code that installs snapshots uses it. */
 export function lmdbEngine(
@@ -13,9 +12,9 @@ export function lmdbEngine(
   directories: RedundantDirectories,
   machine: StateMachine,
   replaced: (done: () => void) => void,
-  defer: Defer,
-  log: Pick<Logger, 'warn'>,
+  env: NamenodeEnv,
 ): StateEngine {
+  const { defer, log } = env;
   let removed = 0;
   const discard = (directory: string): void => {
     const aside = join(dirname(directory), removedName(++removed));
@@ -27,9 +26,7 @@ export function lmdbEngine(
     fileName: LMDB_FILE,
     copy: (directory, done) => store.hotCopy(directory, done),
     inspect: (directory, done) => {
-      const copy = openLmdbStore(directory);
-      const { index, term } = appliedIn(copy);
-      copy.close((error) => done(error ?? { index: index as LogIndex, term: term as Term }));
+      void inspectStore(env, directory).then(done, done);
     },
     adopt: (directory, done) => {
       const other = openLmdbStore(directory);

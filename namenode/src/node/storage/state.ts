@@ -1,9 +1,10 @@
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
+import type { HistoryStore, MonitoredState } from '../../consensus/integrity/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
-import type { RemoteStore, StoreLocation } from '../../store/index.js';
+import type { RemoteStore, StoreLocation, VerifiedStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
 import type { RaftMember, RaftMemberDeps } from '../group.js';
 import type { NameDirectories } from './directories/name-directories.js';
@@ -23,6 +24,7 @@ export interface StateDeps {
   readonly config: Config;
   readonly env: NamenodeEnv;
   readonly directories: NameDirectories;
+  readonly history: HistoryStore;
   /** No other member is configured. */
   readonly isAlone: boolean;
   readonly openMachine: (store: Store, maxBatchBytes?: number) => StateMachine;
@@ -32,14 +34,15 @@ export interface StateDeps {
 
 /** The namespace in its store, and all that depends on whether the store is local or remote. */
 export interface NamenodeState {
-  readonly store: Store;
+  readonly store: VerifiedStore;
   readonly machine: StateMachine;
-  /** `store`, if it is a remote store. */
+  /** The engine of `store`, if it is a remote store. */
   readonly remote?: RemoteStore;
   /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
   readonly location: StoreLocation;
   /** The free space inside the file of a local store. */
   readonly reusableBytes?: () => number;
+  readonly sizes?: MonitoredState['sizes'];
   readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;

@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import { isFailure } from '@rfs/base/failure';
 import type { Child } from '@rfs/base/threads';
 import { startThread } from '@rfs/base/threads';
 import { failure } from '@rfs/protocol/exceptions';
@@ -18,9 +19,12 @@ const THREAD = new URL('./backup-thread.js', import.meta.url);
 /** Reads the durable state of the store in a worker thread. The event loop only forwards the pages. */
 export class ThreadReader implements StateReader {
   private readonly whenDurable: (done: (error: Error | null) => void) => void;
+  private readonly onUnreadable: () => void;
   private readonly thread: Child<ReaderThread>;
 
-  constructor(location: StoreLocation, whenDurable: ThreadReader['whenDurable']) {
+  /** @param onUnreadable called if a page cannot be read, because the namenode does not learn of damage that the thread finds */
+  constructor(location: StoreLocation, whenDurable: ThreadReader['whenDurable'], onUnreadable: () => void) {
+    this.onUnreadable = onUnreadable;
     this.whenDurable = whenDurable;
     this.thread = startThread(THREAD, {}, { workerData: location });
   }
@@ -35,7 +39,10 @@ export class ThreadReader implements StateReader {
   page(from: Uint8Array | undefined, done: (page: BackupPageProto | Failure) => void): void {
     void this.thread.channel
       .call('page', from && Uint8Array.from(from))
-      .catch(unreadable)
+      .then((page) => {
+        if (isFailure(page)) this.onUnreadable();
+        return page;
+      }, unreadable)
       .then(done);
   }
 

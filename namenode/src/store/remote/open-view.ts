@@ -1,6 +1,7 @@
 import { silentLogger } from '@rfs/base/log';
 import type { StoreSnapshot } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
+import { verifiedSnapshot } from '../integrity/verified-store.js';
 import type { RemoteLocation } from './engine.js';
 import { RemoteStore } from './remote-store.js';
 import { ThreadConnection } from './thread-connection.js';
@@ -32,7 +33,7 @@ export class RemoteViews {
       resident: [],
       fatal,
     });
-    return { get: store.get.bind(store), range: store.range.bind(store), close: () => undefined };
+    return verifiedSnapshot({ get: store.get.bind(store), range: store.range.bind(store), close: () => undefined });
   }
 
   close(): void {

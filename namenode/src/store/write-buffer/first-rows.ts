@@ -62,7 +62,8 @@ export function keyAfter(key: Uint8Array): Uint8Array {
   return next;
 }
 
-function compareKey(bytes: Uint8Array, at: number, length: number, key: Uint8Array): number {
+/** Compares the `length` bytes from `at` on with a key. PERF: for short keys, this is faster than `Buffer.compare`. */
+export function compareKey(bytes: Uint8Array, at: number, length: number, key: Uint8Array): number {
   const shared = Math.min(length, key.length);
   for (let i = 0; i < shared; i++) {
     const difference = bytes[at + i]! - key[i]!;

@@ -39,6 +39,7 @@ export class OrderedRows {
     const first = this.buffer.first(from, to, this.reverse, this.limit);
     this.rows = first.sorted();
     this.hasMore = first.isCut;
+    this.buffer.slowsReads ||= first.isCut;
     this.at = 0;
     this.next = this.rows[0];
   }

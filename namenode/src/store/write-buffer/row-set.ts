@@ -8,6 +8,7 @@ const FIRST_BYTES = 2 << 20;
 const FIRST_SLOTS = 64 << 10;
 /** A set that has grown beyond this size releases the additional memory. */
 const KEPT_BYTES = 32 << 20;
+const MIN_COMPACTED_BYTES = 1 << 20;
 
 /** The size of a row's three numbers before its key: the instruction, the database, the length of the key. */
 const HEAD_BYTES = 12;
@@ -26,7 +27,7 @@ const COPIED_BY_LOOP = 16;
  * key, or says that the key was deleted. The rows are stored one after another in the form of the instructions for
  * lmdb's writer ({@link Instruction}). So the writer only needs the address of the first row. A row is identified by
  * its position. Values are in separate memory, and rows point to them. Overwritten values stay there until the set is
- * cleared. A hash table with open addressing finds the rows. So there are no objects that the garbage collector has to
+ * compacted. A hash table with open addressing finds the rows. So there are no objects that the garbage collector has to
  * visit.
  */
 export class RowSet {
@@ -35,6 +36,8 @@ export class RowSet {
   end = FIRST_ROW;
   /** The position of the next value. */
   valuesEnd = 0;
+  /** At least the size of the values to which no row points. */
+  private overwrittenBytes = 0;
   private bytes = new Uint8Array(FIRST_BYTES);
   private words = new Int32Array(this.bytes.buffer);
   private numbers = new Float64Array(this.bytes.buffer);
@@ -108,6 +111,7 @@ export class RowSet {
     this.size = 0;
     this.end = FIRST_ROW;
     this.valuesEnd = 0;
+    this.overwrittenBytes = 0;
     this.slots.fill(0);
     this.prefixIndex.clear();
     if (this.bytes.length > KEPT_BYTES) this.useBytes(new Uint8Array(FIRST_BYTES));
@@ -148,14 +152,40 @@ export class RowSet {
     for (let row = FIRST_ROW; row < this.end; row = this.after(row)) this.words[row >> 2]! &= INSTRUCTION_BITS;
   }
 
-  /** Replaces this set's rows with a copy of those of `other`. */
+  /** Replaces the rows of this empty set with a copy of those of `other`. The copy is only for reads. */
   copyFrom(other: RowSet): void {
-    this.clear();
-    const none = new UndoLog();
-    for (const row of other.all()) {
-      const key = other.key(row);
-      this.set(key, hashOf(key, 0, key.length), other.value(row), none);
+    if (other.size === 0) return;
+    this.size = other.size;
+    this.end = other.end;
+    this.valuesEnd = other.valuesEnd;
+    this.slots = other.slots.slice();
+    this.useBytes(other.bytes.slice(0, other.end));
+    this.values = other.values.slice(0, other.valuesEnd);
+    // The rows still point into the original, and reads use only their distance from its start.
+    this.valuesAddress = other.valuesAddress;
+  }
+
+  /**
+   * Drops the overwritten values if they take most of the memory. Each batch rewrites the same few large rows, which
+   * would otherwise cause a flush every few thousand batches. Must not be called during a transaction.
+   */
+  compactIfSparse(): void {
+    if (this.overwrittenBytes < Math.max(MIN_COMPACTED_BYTES, this.usedBytes / 2)) return;
+    const { words, numbers, values } = this;
+    const dense = new Uint8Array(values.length);
+    const address = addressOf(dense);
+    let end = 0;
+    for (let row = FIRST_ROW; row < this.end; row = this.after(row)) {
+      const pointer = this.pointerOf(row);
+      const from = this.valueAt(pointer);
+      const length = words[pointer * 2 - 1]!;
+      dense.set(values.subarray(from, from + length), end);
+      numbers[pointer] = address + end;
+      end += length;
     }
+    this.useValues(dense);
+    this.valuesEnd = end;
+    this.overwrittenBytes = 0;
   }
 
   key(row: number): Buffer {
@@ -207,6 +237,7 @@ export class RowSet {
 
   private record(row: number, before: UndoLog): void {
     const pointer = this.pointerOf(row);
+    this.overwrittenBytes += this.words[pointer * 2 - 1]!;
     before.record(row, this.words[row >> 2]!, this.words[pointer * 2 - 1]!, this.valueAt(pointer));
   }
 

@@ -8,6 +8,8 @@ import { RowSet, UndoLog } from './row-set.js';
  * being flushed. Reads see the changes of a transaction at once, and the changes are rolled back when it throws.
  */
 export class WriteBuffer {
+  /** True if a range read has had to sort many rows since the last flush began, as each step of a purge does. */
+  slowsReads = false;
   private active = new RowSet();
   private flushing = new RowSet();
   private readonly undo = new UndoLog();
@@ -68,6 +70,7 @@ export class WriteBuffer {
   /** The transaction has succeeded, so its changes stay. */
   commit(): void {
     this.undo.clear();
+    this.active.compactIfSparse();
   }
 
   /** The transaction has failed, so its changes are undone. */
@@ -80,6 +83,7 @@ export class WriteBuffer {
   beginFlush(): RowSet {
     assert(this.flushing.size === 0, 'a flush before the rows of the previous one are durable');
     const { active } = this;
+    this.slowsReads = false;
     this.active = this.flushing;
     this.flushing = active;
     return active;

@@ -225,6 +225,9 @@ const group: Rights<typeof groupProtocol.methods> = {
   join: { knownVersion: 1, member: { id: 0, name: 'x', role: 1, rpc: '127.0.0.1:1', http: '127.0.0.1:1' } },
   remove: { member: 'x' },
   transfer: { member: '' },
+  verify: {},
+  repair: {},
+  acceptLoss: {},
 };
 
 const refreshUserMappings: Rights<typeof protocols.refreshUserMappings.methods> = {

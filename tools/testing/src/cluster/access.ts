@@ -40,6 +40,7 @@ export interface MemberStatus {
   readonly votes: boolean;
   readonly firstIndex?: number;
   readonly lag?: number;
+  readonly integrity?: { readonly condition: string; readonly problem?: string; readonly comparedIndex?: number };
 }
 
 /** The members of a cluster’s group; empty while no namenode answers. */

@@ -35,7 +35,8 @@ const FORMATS: Readonly<Record<string, Format>> = {
         .filter((name) => name.startsWith('edits-'))
         .sort()
         .at(-1) as string;
-      setUint32(join(journal, newest), 'RFSJ'.length);
+      // If only the version changed, the checksum would show that as damage.
+      for (const at of [4, 8]) setUint32(join(journal, newest), at);
     },
     command: (directory) => ['namenode', ...namenode(directory)],
   },

@@ -4,8 +4,8 @@ import type { LogIndex } from '@rfs/base/ids';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { Journal } from '@rfs/namenode/consensus/journal';
 import type { LogEntry } from '@rfs/namenode/consensus/raft';
-import { appliedIn, IGNORED_EVENTS, StateMachine, stateHash } from '@rfs/namenode/namespace';
-import { MemoryStore, openLmdbStore } from '@rfs/namenode/store';
+import { appliedIn, IGNORED_EVENTS, StateMachine } from '@rfs/namenode/namespace';
+import { computeDigest, MemoryStore, openLmdbStore } from '@rfs/namenode/store';
 
 const BATCH = 1000;
 const ignore = (): void => undefined;
@@ -39,7 +39,9 @@ export async function wrongRows(nameDirectory: string, whole: readonly LogEntry[
     const machine = new StateMachine(memory, IGNORED_EVENTS);
     for (let at = 0; at < index; at += BATCH) machine.applyBatch(log.slice(at, Math.min(at + BATCH, index)), []);
     if (machine.appliedIndex !== index) return `the log has ${log.length} entries, the store holds ${index}`;
-    return stateHash(store) === stateHash(memory) ? undefined : `the rows differ from those of the log at ${index}`;
+    return computeDigest(store) === computeDigest(memory)
+      ? undefined
+      : `the rows differ from those of the log at ${index}`;
   } finally {
     await new Promise<void>((resolve) => store.close(() => resolve()));
   }

@@ -79,7 +79,7 @@ export const replicatorOptions = {
   durableIntervalMs: option({
     key: 'rfs.journal.compaction.interval',
     type: duration('ms', 1),
-    default: '5s',
+    default: '60s',
     help: 'Interval between log compactions, in which a namenode flushes its store so that old journal entries can be deleted.',
   }),
   maximumJournalBytes: option({
@@ -102,13 +102,18 @@ export const replicatorOptions = {
     default: '10ms',
     help: 'Time slice of a long task, after which it yields to requests.',
   }),
-  flushIntervalMs: option({
+  scrubIntervalMs: option({
+    key: 'rfs.namenode.scrub.interval',
+    type: duration('ms', 1000),
+    default: '6h',
+    help: 'Time between two scrubs, in which a member verifies its whole journal and store with 3 % of one core.',
+  }),
+  flushIntervalMs: optional({
     key: 'rfs.namenode.store.flush-interval',
     type: duration('ms'),
-    default: '300ms',
     help:
       'How long applied changes stay in the write buffer before they are flushed to the store. They are already ' +
-      'durable in the journal. During an export or a backup, they stay 20 times as long.',
+      'durable in the journal. The default is 30s, and 300ms with rfs.store.',
   }),
   flushBytes: option({
     key: 'rfs.namenode.store.flush-bytes',

@@ -37,6 +37,8 @@ export interface Namenode {
   /** The number of log entries that the member has not applied yet. */
   readonly lag: number | null;
   readonly fetchedPercent: number | null;
+  readonly condition: string | null;
+  readonly verifiedMs: number | null;
 }
 
 export interface Overview {

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { Namenode } from '../api/index.js';
-import { countText } from './format.js';
+import { countText, timeText } from './format.js';
 import { nodePage } from './state.js';
 
 interface MemberListProps {
@@ -15,12 +15,15 @@ export function MemberList({ members, leader, actions }: MemberListProps) {
   return (
     <ul class="members">
       {members.map((member) => (
-        <li key={member.id} class={member.state === 'unreachable' ? 'level-danger' : undefined}>
+        <li key={member.id} class={member.state === 'unreachable' || isUnhealthy(member) ? 'level-danger' : undefined}>
           <strong>
             <a href={nodePage(member.name)}>{member.name}</a>
           </strong>
           <span>{roleText(member, leader)}</span>
-          <span class="muted">{member.url === null ? member.rpc : new URL(member.url).host}</span>
+          <span class="muted">
+            {member.url === null ? member.rpc : new URL(member.url).host}
+            {member.verifiedMs !== null && `, verified ${timeText(member.verifiedMs)}`}
+          </span>
           {actions !== undefined && <span class="member-actions">{actions(member)}</span>}
         </li>
       ))}
@@ -28,9 +31,17 @@ export function MemberList({ members, leader, actions }: MemberListProps) {
   );
 }
 
+function isUnhealthy({ condition }: Pick<Namenode, 'condition'>): boolean {
+  return condition !== null && condition !== 'healthy';
+}
+
 /** A short description of a member's role. */
-export function roleText({ name, role, state, votes, lag, fetchedPercent }: Namenode, leader: string | null): string {
+export function roleText(
+  { name, role, state, votes, lag, fetchedPercent, condition }: Namenode,
+  leader: string | null,
+): string {
   if (state === 'unreachable') return 'does not respond';
+  if (isUnhealthy({ condition })) return name === leader ? `leads, ${condition}` : `${condition}`;
   if (name === leader) return 'leads';
   if (leader === null) return 'waiting for a leader';
   if (fetchedPercent !== null) return `fetching a snapshot, ${Math.round(fetchedPercent)} %`;

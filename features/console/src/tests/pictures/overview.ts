@@ -104,6 +104,8 @@ function member(name: string, index: number): Namenode {
     url: `http://10.0.0.${index + 1}:9870`,
     lag: index === 2 ? 12 : 0,
     fetchedPercent: null,
+    condition: 'healthy',
+    verifiedMs: null,
   };
 }
 

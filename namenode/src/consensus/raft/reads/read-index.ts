@@ -1,4 +1,4 @@
-import type { LogIndex } from '@rfs/base/ids';
+import type { LogIndex, Term } from '@rfs/base/ids';
 import { quorumIndex } from '../membership/quorum.js';
 import type { RaftState } from '../state.js';
 import type { PeerId } from '../types.js';
@@ -49,6 +49,7 @@ export function sendHeartbeats(member: RaftState): void {
   for (const [to, progress] of member.progress) {
     progress.measure(log.lastIndex, member.now);
     const commit = Math.min(log.committed, progress.match) as LogIndex;
-    member.send({ type: 'heartbeat', from: self, to, term, commit, readContext });
+    const commitTerm = log.term(commit) ?? (0 as Term);
+    member.send({ type: 'heartbeat', from: self, to, term, commit, commitTerm, readContext });
   }
 }

@@ -226,6 +226,10 @@ function messageText(message: Message): string {
   switch (message.type) {
     case 'requestVote':
       return `${head}${message.pre ? ' pre' : ''}${message.transfer ? ' transfer' : ''} last ${place(message.lastIndex, message.lastTerm)}`;
+    case 'recovery':
+      return head;
+    case 'recoveryReply':
+      return `${head} last ${place(message.lastIndex, message.lastTerm)}`;
     case 'requestVoteReply':
       return `${head}${message.pre ? ' pre' : ''} ${message.granted ? 'granted' : 'denied'}`;
     case 'appendEntries': {

@@ -59,7 +59,11 @@ export function forceNewCluster(
   let lastTicket = Number.POSITIVE_INFINITY;
   const finish: Done = (outcome) => journal.close(() => done(outcome));
   const observer: JournalObserver = {
-    durable: (ticket) => ticket >= lastTicket && finish(result),
+    durable: (ticket) => {
+      if (ticket < lastTicket) return;
+      journal.setLoss(undefined);
+      finish(result);
+    },
     full: finish,
     failed: finish,
     wrote: () => undefined,

@@ -50,7 +50,8 @@ export class GroupView implements Group {
 
   /** Why this member cannot do its work, as a text for operators; undefined while it can. */
   get fault(): string | undefined {
-    const { spaceGuard, disks } = this.replicator;
+    const { spaceGuard, disks, isWithdrawn } = this.replicator;
+    if (isWithdrawn) return 'The namespace of this member is damaged or disputed';
     return spaceGuard.isFull ? `The disk of the ${spaceGuard.fullDisk} is full` : disks.fault;
   }
 

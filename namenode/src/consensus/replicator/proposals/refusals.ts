@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import type { StoreCorruption } from '@rfs/base/store';
 import { failure, retriable } from '@rfs/protocol/exceptions';
 
 export function notLeading(): Failure {
@@ -40,4 +41,9 @@ export function notChangeable(reason: string): Failure {
 export function journalTooLarge(maxBytes: number): Failure {
   const what = `The journal has reached its limit of ${maxBytes} bytes, and a lagging namenode still needs all of its entries`;
   return retriable(failure('SafeModeException', `${what}; start that namenode, or remove it (rfs haadmin -remove)`));
+}
+
+/** A committed entry needs a damaged row, so neither that entry nor a later one can be applied. */
+export function storeDamaged({ message }: StoreCorruption): Failure {
+  return failure('IOException', message);
 }

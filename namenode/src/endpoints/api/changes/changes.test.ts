@@ -25,6 +25,7 @@ async function openEvents(
   const listeners: (() => void)[] = [];
   let [reads, turns, maxTurns] = [0, 0, 0];
   const streams = new ChangeStreams({
+    checkState: () => undefined,
     misses: new MissScope(),
     // Each event takes one millisecond.
     clock: {

@@ -29,6 +29,8 @@ export interface ChangeFeed {
 
 export interface ChangesOptions {
   readonly misses: MissScope;
+  /** Why this namenode must not serve from its own state; undefined if it may. */
+  readonly checkState: () => Failure | undefined;
   readonly clock: Clock;
   readonly defer: (action: () => void) => void;
   readonly logger: Pick<Logger, 'error'>;
@@ -111,8 +113,10 @@ export class ChangeStreams {
     if (!follows || wanted.from === 'now') newest = await new Promise((done) => feed.newest(caller, done));
     if (isFailure(newest)) return newest;
     if (count !== this.nameserviceCount) return failure('RetriableException', 'A nameservice has just been added');
+    const unusable = this.options.checkState();
+    if (unusable !== undefined) return unusable;
     const oldest = this.options.misses.orMiss(() => feed.oldest());
-    if (oldest instanceof RowMiss) return storeUnavailable();
+    if (oldest instanceof RowMiss) return storeUnavailable(oldest);
     if (oldest === undefined) return failure('RetriableException', 'There is no filesystem yet');
     const from = wanted.from === 'now' ? (newest ?? 0) + 1 : Math.max(1, wanted.from[0] ?? oldest);
     if (from < oldest) return missing(from, oldest);
@@ -190,6 +194,7 @@ export class ChangeStreams {
     this.ready.add(stream);
     const step = (): boolean => {
       this.ready.delete(stream);
+      if (this.options.checkState() !== undefined) stream.abort();
       // A stream that has more to send goes to the end of the queue.
       if (stream.go(this.options.clock.monotonicMs() + SLICE_MS)) this.wake(stream);
       return true;
@@ -209,7 +214,10 @@ export class ChangeStreams {
     feed.newest(this.lastCaller, (newest) => {
       this.isChecking = false;
       if (isFailure(newest)) return;
-      for (const stream of this.streams.values()) stream.beat();
+      for (const stream of this.streams.values()) {
+        if (this.options.checkState() === undefined) stream.beat();
+        else stream.abort();
+      }
     });
   };
 }

@@ -36,6 +36,10 @@ const member = Type.Object({
   url: text,
   lag: orNull(count),
   fetchedPercent: orNull(count),
+  /** Such as "healthy" or "damaged"; null if the member has not reported recently. */
+  condition: orNull(text),
+  /** The end of the member's last scrub that found nothing. */
+  verifiedMs: orNull(count),
 });
 
 /** The state of the cluster, starting with the status messages. */

@@ -22,6 +22,7 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
   'member-missing': advice(
     'Start the namenode or journal node with its original name directory. Its log shows why it exited.',
   ),
+  'member-integrity': advice('To follow the condition of each member:', 'rfs haadmin -status'),
   'two-members': advice(
     "rfs does not use HDFS's journal nodes. Start a third namenode, or list a journal node of rfs in rfs.raft.peers:",
     'rfs journalnode',

@@ -32,6 +32,13 @@ export function nameserviceFindings(neighbours: Neighbours | undefined): Summary
   const missing = others.reduce((sum, { facts }) => sum + (facts?.missingBlocks ?? 0), 0);
   const dead = others.flatMap(({ facts }) => facts?.members.filter(({ deadMs }) => deadMs !== undefined) ?? []);
   return [
+    ...others.flatMap(({ name, facts }) =>
+      (facts?.members ?? []).flatMap(({ problem }): Summary[] =>
+        problem === undefined
+          ? []
+          : [{ kind: 'member-integrity', level: 'warning', text: `Nameservice ${name}: ${problem}` }],
+      ),
+    ),
     ...about(
       'silent',
       'danger',

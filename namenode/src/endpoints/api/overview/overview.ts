@@ -1,4 +1,5 @@
 import { RFS_VERSION } from '@rfs/base/metrics';
+import { conditionName } from '../../../consensus/integrity/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
 import { checkpointLag } from '../../../store/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
@@ -115,7 +116,7 @@ function nameOf({ members }: DescribeGroupResponseProto, id: number): string | u
 }
 
 function memberOf(
-  { member, voter, matchIndex, reachable }: DescribeGroupResponseProto['members'][number],
+  { member, voter, matchIndex, reachable, integrity }: DescribeGroupResponseProto['members'][number],
   group: DescribeGroupResponseProto,
   scheme: string,
 ): Member {
@@ -132,6 +133,8 @@ function memberOf(
     url: `${scheme}://${member.http}`,
     lag: matchIndex === undefined ? null : Math.max(0, group.lastIndex - matchIndex),
     fetchedPercent: self ? (group.fetchedPercent ?? null) : null,
+    condition: integrity === undefined ? null : conditionName(integrity.condition),
+    verifiedMs: integrity?.verifiedMs ?? null,
   };
 }
 

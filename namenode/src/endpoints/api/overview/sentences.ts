@@ -1,6 +1,7 @@
 import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
 import { binaryPrefix } from '@rfs/base/java-text';
+import { isUndisputed } from '../../../consensus/integrity/index.js';
 import type { Neighbours } from '../../../federation/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
@@ -57,6 +58,7 @@ export const RANK: Readonly<Record<Level, number>> = { danger: 0, warning: 1, he
 export function findingsOf(condition: Condition): Finding[] {
   const checks = [
     leadership,
+    memberIntegrity,
     ownFault,
     otherFaults,
     nameDirectories,
@@ -104,13 +106,13 @@ export function blocksAreKnown({ snapshot, group, neighbours }: Condition): bool
 export function toleranceOf(condition: Condition): Overview['tolerance'] {
   const { snapshot, group, neighbours } = condition;
   const others = otherFacts(neighbours);
-  const own = group.members.map(({ member, voter, reachable }) => ({
+  const own = group.members.map(({ member, voter, reachable, integrity }) => ({
     votes: voter,
-    isResponsive: member.id === group.self || reachable === true,
+    isHealthy: (member.id === group.self || reachable === true) && integrity?.problem === undefined,
     isJournal: member.role === MemberRole.JOURNAL,
   }));
   const groups = others.map((facts) =>
-    facts?.members.map((each) => ({ ...each, isResponsive: each.deadMs === undefined })),
+    facts?.members.map((each) => ({ ...each, isHealthy: each.deadMs === undefined && each.problem === undefined })),
   );
   const isEachKnown = group.leading && !groups.includes(undefined);
   const least = (here: number | undefined, field: 'toleratedDatanodes' | 'toleratedRacks') =>
@@ -139,6 +141,7 @@ function safety(condition: Condition): Finding | undefined {
   const isSafeElsewhere = others.every((facts) => facts?.areBlocksKnown && facts.missingBlocks === 0);
   const isLost = stats.missingBlocks > 0 || stats.disputedBlocks + stats.parityMismatches > 0 || !isSafeElsewhere;
   if (!group.leading || isLost || (safeMode !== undefined && !safeModeByHand)) return undefined;
+  if (memberIntegrity(condition).some(({ level }) => level === 'danger')) return undefined;
   if (datanodes.length === 0) {
     const next = openPage('See how to start a datanode', 'datanodes');
     return finding(
@@ -176,6 +179,8 @@ function safety(condition: Condition): Finding | undefined {
     const text = 'All data is available, but the failure of one datanode can make some of it unreadable.';
     return finding('no-redundancy', 'warning', text, openPage('See the datanodes', 'datanodes'));
   }
+  const members = [...group.members.map(({ integrity }) => integrity), ...others.flatMap((facts) => facts?.members)];
+  if (members.some((member) => member?.problem !== undefined)) return undefined;
   const isEmpty = stats.blocks === 0 && others.every((facts) => facts?.blocks === 0);
   return finding(
     'safe',
@@ -214,6 +219,22 @@ function isQuorumLost(group: Condition['group']): boolean {
   return !group.leading && absent > 0 && 2 * absent >= group.members.filter(({ voter }) => voter).length;
 }
 
+/** A problem is a danger if it concerns the state that clients get, or if the group has no leader. */
+function memberIntegrity({ group }: Condition): Finding[] {
+  return group.members.flatMap(({ member, integrity }) => {
+    if (integrity?.problem === undefined) return [];
+    const isDanger = !group.leading || (member.id === group.self && !isUndisputed(integrity));
+    const [text = '', ...steps] = integrity.problem.split(/(?<=\.) /);
+    const found = finding(
+      'member-integrity',
+      isDanger ? 'danger' : 'warning',
+      text,
+      openPage('See the namenodes', 'admin'),
+    );
+    return { ...found, advice: { text: steps.join(' '), commands: ['rfs haadmin -status'] } };
+  });
+}
+
 function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
   if (fault === undefined) return [];
   const text = `The namenode ${hostAndPort} is unhealthy: ${fault}.`;
@@ -221,7 +242,10 @@ function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
 }
 
 function otherFaults({ group: { members, self }, faultOf }: Condition): Finding[] {
-  const running = members.filter(({ member, reachable }) => member.id !== self && reachable === true);
+  const running = members.filter(
+    ({ member, reachable, integrity }) =>
+      member.id !== self && reachable === true && (!integrity || isUndisputed(integrity)),
+  );
   const faults = running.flatMap(({ member }) => faultOf(member.name) ?? []);
   if (faults.length === 0) return [];
   return [finding('member-unhealthy', 'warning', faults.join(' '), openPage('See the namenodes', 'admin'))];

@@ -4,12 +4,12 @@ import { counted } from './words.js';
 
 type Tolerance = Omit<Overview['tolerance'], 'text'>;
 
-/** How many of the responding voters of a Raft group may fail while a majority and a namenode remain. */
+/** How many of the healthy voters of a Raft group may fail while a majority and a namenode remain. */
 export function toleratedMembers(
-  members: readonly { votes: boolean; isResponsive: boolean; isJournal: boolean }[],
+  members: readonly { votes: boolean; isHealthy: boolean; isJournal: boolean }[],
 ): number {
   const voters = members.filter(({ votes }) => votes);
-  const running = voters.filter(({ isResponsive }) => isResponsive);
+  const running = voters.filter(({ isHealthy }) => isHealthy);
   const namenodes = running.filter(({ isJournal }) => !isJournal);
   return Math.max(0, Math.min(running.length - ((voters.length >> 1) + 1), namenodes.length - 1));
 }

@@ -3,6 +3,7 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { superuserRefusal } from '@rfs/protocol/exceptions';
 import { Type } from '@sinclair/typebox';
 import { MAX_LISTED_FILES, type StopVerdict } from '../../../admin/index.js';
+import { conditionName } from '../../../consensus/integrity/index.js';
 import { type DescribeGroupResponseProto, MemberRole, type MemberStateProto } from '../../../generated/raft.js';
 import { stopVerdict } from '../contract/admin.js';
 import type { PeerEndpoints } from '../peer-endpoints.js';
@@ -84,6 +85,7 @@ export function checkMemberStop(
   const faultOf = (each: MemberStateProto): string | undefined => {
     const state = health[members.indexOf(each)];
     const isLeader = each.member.id === self;
+    if (each.integrity?.problem !== undefined) return `is not healthy (${conditionName(each.integrity.condition)})`;
     if (!state?.ready || !(isLeader || each.reachable)) return 'is down or not ready';
     if (!isLeader && committedIndex - (each.matchIndex ?? 0) > MAX_LAG_ENTRIES) return 'is catching up';
     return state.safeMode && !isLeaderInSafeMode ? 'is still in safe mode' : undefined;

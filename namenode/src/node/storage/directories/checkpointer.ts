@@ -1,9 +1,10 @@
 import { basename, join } from 'node:path';
-import type { Clock, Timer } from '@rfs/base/env';
+import type { Clock, Disk, Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Replicator } from '../../../consensus/replicator/index.js';
 import { type ExchangeableStore, LMDB_FILE } from '../../../store/index.js';
 import { settled } from '../storage.js';
+import { inspectStore } from '../store-check.js';
 import { moveOver, removeDirectory, sync } from './copy.js';
 import type { RedundantDirectories } from './redundant-disk.js';
 
@@ -18,6 +19,9 @@ export interface CheckpointerDeps {
   readonly store: ExchangeableStore;
   /** A checkpoint is due after this many log entries, or when the journal has grown by this many bytes. */
   readonly dueAfter: { readonly entries: number; readonly bytes: number };
+  /** False while the store must not replace the older copies. */
+  readonly isTrusted: () => boolean;
+  readonly disk: Disk;
   readonly clock: Clock;
   readonly log: Pick<Logger, 'info'>;
 }
@@ -67,11 +71,13 @@ export class Checkpointer {
     this.journalBytes = Math.min(this.journalBytes, journalBytes);
     const hasGrown = index > this.index && journalBytes - this.journalBytes >= dueAfter.bytes;
     if (index - this.index < dueAfter.entries && !hasGrown) return;
+    if (!this.deps.isTrusted()) return;
     const source = store.directory;
     for (const directory of directories.redundant) {
       const error = await this.copy(source, directory).catch((cause: Error) => cause);
-      // A snapshot from another member has replaced the store in all directories, or the store's own disk is full.
-      if (store.directory !== source || store.isDiskFull) return;
+      store.report(error);
+      // A snapshot from another member has replaced the store in all directories, or the fault is the store's own.
+      if (store.directory !== source || store.isDiskFull || store.damage !== undefined) return;
       if (error !== undefined) directories.fail(directory, error);
     }
     this.index = index;
@@ -86,6 +92,7 @@ export class Checkpointer {
     try {
       await settled((done) => store.hotCopy(staging, done));
       await sync(join(staging, LMDB_FILE));
+      await inspectStore(this.deps, staging);
       if (store.directory === source)
         await moveOver(join(staging, LMDB_FILE), join(directory, basename(source), LMDB_FILE));
     } finally {

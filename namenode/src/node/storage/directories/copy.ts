@@ -1,4 +1,4 @@
-import { copyFile, mkdir, open, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { unlessAbsent } from '@rfs/base/disk';
 
@@ -36,4 +36,11 @@ export async function replaceDirectory(from: string, names: readonly string[], t
   await unlessAbsent(rename(to, old), undefined);
   await moveOver(made, to);
   await removeDirectory(old);
+}
+
+/** The total size of the files below a directory. */
+export async function directoryBytes(path: string): Promise<number> {
+  let bytes = 0;
+  for (const name of await readdir(path, { recursive: true })) bytes += (await stat(join(path, name))).size;
+  return bytes;
 }

@@ -21,6 +21,12 @@ export const NODE_FILES = {
   monitoring: 'monitoring.json',
 } as const;
 
+/** The IntegrityHistory, in the first name directory. */
+export const HISTORY = 'integrity';
+
+/** The directory with the last store or journal that was replaced because of damage. rfs never reads it. */
+export const DAMAGED = 'damaged';
+
 /** Marks a name directory that has missed changes, until it is restored. */
 export const OUT_OF_DATE = 'out-of-date';
 

@@ -1,6 +1,9 @@
 import { join } from 'node:path';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
+import { StoreCorruption } from '@rfs/base/store';
+import { historyAtStart } from '../../../consensus/integrity/index.js';
 import { hasEntry, inspectJournal, type JournalCopy, JournalCorruption } from '../../../consensus/journal/index.js';
+import { isSoleVoterIn } from '../../../consensus/replicator/index.js';
 import {
   commitInstalled,
   forgetInstalled,
@@ -10,11 +13,12 @@ import {
   type StateIndex,
   stateDirectory,
 } from '../../../consensus/state-transfer/index.js';
-import { appliedIn } from '../../../namespace/index.js';
-import { LMDB_FILE, openLmdbStore } from '../../../store/index.js';
+import { LMDB_FILE } from '../../../store/index.js';
 import type { OfflineEnv } from '../../env.js';
+import { HistoryFile } from '../history-file.js';
 import { openStateDirectory } from '../state-directory.js';
 import { settled } from '../storage.js';
+import { inspectStore, startCheckBytes } from '../store-check.js';
 import { replaceDirectory } from './copy.js';
 import { checkUpToDate, copyNodeFiles, JOURNAL, OUT_OF_DATE, removeDurably } from './files.js';
 
@@ -48,18 +52,25 @@ export async function restoreDirectories(
 ): Promise<number> {
   const { disk, log } = env;
   const all: Found[] = [];
+  const before = new HistoryFile(directories[0] as string, log).current;
+  const checkBytes = startCheckBytes({ ...before, ...historyAtStart(before, 0) });
   for (const directory of directories) {
     // The store comes first: opening it may finish the installation of a snapshot, which resets the journal.
-    const store = hasStore ? await inspectStore(directory, env).catch(unlessNewer) : undefined;
+    const store = hasStore ? await storeIn(directory, env, checkBytes).catch(unlessNewer) : undefined;
     all.push({ directory, store, journal: inspect(directory, env) });
   }
   const source = newestJournal(all);
-  checkNothingIsNewer(all, source);
+  // A member of a group fetches the entries that its journals have lost.
+  const isInGroup = source !== undefined && !isSoleVoterIn(source.journal);
+  if (!isInGroup) checkNothingIsNewer(all, source);
   if (source === undefined) return 0;
   const fits = (store: Found['store']): store is StoreCopy =>
-    isUsable(store) && hasEntry(source.journal.log, store.applied);
+    isUsable(store) &&
+    (hasEntry(source.journal.log, store.applied) || store.applied.index > source.journal.log.lastIndex);
   const best = all.map(({ store }) => store).find(fits);
-  if (hasStore && best === undefined) throw errorIn(all.map(({ store }) => store)) ?? noStore(source);
+  // The start deals with a damaged store that no other directory can replace.
+  if (hasStore && best === undefined && !(all[0]?.store instanceof StoreCorruption))
+    throw errorIn(all.map(({ store }) => store)) ?? noStore(source);
 
   const [first] = all as [Found];
   if (!isUsable(first.journal)) copyNodeFiles(disk, source.directory, first.directory);
@@ -96,13 +107,9 @@ function inspect(directory: string, { disk }: OfflineEnv): Found['journal'] {
   }
 }
 
-async function inspectStore(directory: string, env: OfflineEnv): Promise<StoreCopy> {
-  const store = openLmdbStore(await openStateDirectory(env.disk, directory, env));
-  try {
-    return { directory, installed: readInstalled(env.disk, directory), applied: appliedIn(store) };
-  } finally {
-    await settled((done) => store.close(done));
-  }
+async function storeIn(directory: string, env: OfflineEnv, checkBytes: number): Promise<StoreCopy> {
+  const applied = await inspectStore(env, await openStateDirectory(env.disk, directory, env), checkBytes);
+  return { directory, installed: readInstalled(env.disk, directory), applied };
 }
 
 /** The directory whose journal has the latest write; undefined when all are empty. */
@@ -111,7 +118,10 @@ function newestJournal(all: readonly Found[]): Source | undefined {
     .filter((found): found is Source => isUsable(found.journal))
     .sort(
       ({ journal: a }, { journal: b }) =>
-        b.sequence - a.sequence || b.endBytes - a.endBytes || a.log.firstIndex - b.log.firstIndex,
+        b.sequence - a.sequence ||
+        b.endBytes - a.endBytes ||
+        Number(a.loss !== undefined) - Number(b.loss !== undefined) ||
+        a.log.firstIndex - b.log.firstIndex,
     );
   if (newest === undefined) {
     const error = errorIn(all.map(({ journal }) => journal));

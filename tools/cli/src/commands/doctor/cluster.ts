@@ -115,7 +115,9 @@ export async function checkCluster(
     ...policiesOf(overview),
     ...retentionOf(overview),
     ...differentStores(answers),
-    ...(overview.leader === null ? [NO_LEADER] : await requestFromLeader(Boolean(overview.safeMode))),
+    ...(overview.leader === null || overview.state.sentences.some(({ kind }) => kind === 'no-leader')
+      ? [NO_LEADER]
+      : await requestFromLeader(Boolean(overview.safeMode))),
   ];
 }
 

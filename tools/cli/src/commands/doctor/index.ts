@@ -23,7 +23,7 @@ import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
 import { checkNames, systemNetwork } from './names.js';
 import { checkRaftGroups } from './raft-groups.js';
-import { checkReleases } from './releases.js';
+import { checkMembers } from './releases.js';
 import { checkReplicaTrash } from './replica-trash.js';
 import { checkS3, S3_OPTIONS } from './s3.js';
 import { checkSettings } from './settings.js';
@@ -86,7 +86,7 @@ export const doctor: Command = {
           ...(isInSafeMode
             ? [unknown('The write and block checks were skipped because of safe mode.')]
             : await checkWrites()),
-          ...(await checkReleases(new Admin(generic, context), groupAt, systemClock)),
+          ...(await checkMembers(new Admin(generic, context), groupAt, systemClock)),
           ...(await checkFederation(new Admin(generic, context), systemClock)),
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
           ...(await checkErasureCoding(new Admin(generic, context), config, systemClock)),

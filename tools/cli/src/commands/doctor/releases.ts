@@ -2,15 +2,16 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { advice, type Finding, fine, unknown } from '../../contract/index.js';
 import type { Admin } from '../dfsadmin/index.js';
-import { type GroupAdmin, type RunningDaemons, readStatus, releasesOf } from '../haadmin/index.js';
+import { type GroupAdmin, type GroupStatus, type RunningDaemons, readStatus, releasesOf } from '../haadmin/index.js';
+import { integrityFindings } from './integrity.js';
 
 const TIMEOUT_MS = 6000;
 
 /**
- * Asks the members of all nameservices for their releases, and closes `admin`.
+ * Asks the members of all nameservices for their releases and their last verification, and closes `admin`.
  * @param groupAt connects to the group of the member with this RPC address, or without one to that of the settings
  */
-export async function checkReleases(
+export async function checkMembers(
   admin: Admin,
   groupAt: (rpc?: string) => GroupAdmin,
   clock: Clock,
@@ -28,8 +29,10 @@ export async function checkReleases(
         ? [statusAt()]
         : nameservices.map(({ members }) => Promise.any(members.map(({ rpc }) => statusAt(rpc))).catch(noResponse)),
     );
+    const members = groups.flatMap((group) => group.members);
     return [
-      releaseFinding({ members: groups.flatMap(({ members }) => members), datanodes: groups[0]?.datanodes ?? [] }),
+      releaseFinding({ members, datanodes: groups[0]?.datanodes ?? [] }),
+      ...integrityFindings(members, clock.nowMs()),
     ];
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
@@ -41,7 +44,7 @@ export async function checkReleases(
 }
 
 /** A nameservice that does not respond has a finding of checkFederation. */
-function noResponse({ errors }: AggregateError): RunningDaemons {
+function noResponse({ errors }: AggregateError): Pick<GroupStatus, 'members' | 'datanodes'> {
   for (const error of errors) if (!(error instanceof FailureError)) throw error;
   return { members: [], datanodes: [] };
 }

@@ -6,6 +6,7 @@ import { HAServiceStateProto as State } from '@rfs/protocol/messages';
 import type { Terminal } from '../../terminal/index.js';
 import type { GroupAdmin, GroupDescription } from './connection.js';
 import { readStatus, statusText } from './status.js';
+import { verifyMembers } from './verify.js';
 
 /** One command of `rfs haadmin`. */
 export interface Subcommand {
@@ -104,11 +105,39 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   '-status': {
     usage: '[--json]',
-    help: 'Shows all members with their state, vote, term, indexes and lag',
+    help: 'Shows all members with their state, vote, term, indexes, lag and condition',
     arity: [0, 0],
     run: async (_words, admin, terminal, json) => {
       const status = await readStatus(admin);
       terminal.out(json ? `${JSON.stringify(status)}\n` : statusText(status));
+      return 0;
+    },
+  },
+  '-verify': {
+    usage: '[<member>]',
+    help: 'Scrubs the journal and the store of one member or of all, and waits for the result. Fails unless they are healthy',
+    arity: [0, 1],
+    run: ([member], admin, terminal, json) => verifyMembers(admin, member, terminal, json),
+  },
+  '-repair': {
+    usage: '<member>',
+    help: "Replaces the namespace of a namenode by a copy of another one's. This settles a dispute between two namenodes",
+    arity: [1, 1],
+    run: async ([member = ''], admin, terminal) => {
+      await admin.group(await admin.addressOf(member), 'repair', {});
+      terminal.out(
+        `${member} will fetch the namespace from another namenode. rfs haadmin -status shows the progress\n`,
+      );
+      return 0;
+    },
+  },
+  '-acceptLoss': {
+    usage: '<member>',
+    help: 'Lets a member with a broken last write continue without the missing members. Changes that only they have are lost',
+    arity: [1, 1],
+    run: async ([member = ''], admin, terminal) => {
+      await admin.group(await admin.addressOf(member), 'acceptLoss', {});
+      terminal.out(`${member} no longer waits for the missing members\n`);
       return 0;
     },
   },

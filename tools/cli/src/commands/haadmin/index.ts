@@ -97,3 +97,5 @@ function help(name: string | undefined, terminal: Terminal): number {
 function usageOf(name: string, { usage }: Subcommand): string {
   return `Usage: haadmin [-ns <nameserviceId>] [${`${name} ${usage}`.trimEnd()}]\n`;
 }
+
+export { type GroupStatus, type MemberStatus, verifiedText } from './status.js';

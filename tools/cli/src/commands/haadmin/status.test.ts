@@ -35,7 +35,7 @@ test('a member counts as unreachable when a different node answers at its addres
 
 test('the table has the release of each member, and a summary only if the releases are mixed', async () => {
   const same = statusText(await statusWith({ 1: { datanodes: [{ release: '1.9.0', names: ['a:1'] }] } }));
-  assert.match(same, /host:3 +1\.9\.0\n$/);
+  assert.match(same, /host:3 +1\.9\.0 +- +-\n$/);
   const datanodes = [
     { release: 'Apache 3.4.1', names: ['a:1'] },
     { release: '1.10.0', names: ['b:1', 'c:1', 'd:1', 'e:1'] },

@@ -1,4 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
+import { systemClock } from '@rfs/base/system';
+import { conditionName } from '@rfs/namenode/consensus/integrity';
+import type { MemberIntegrityProto } from '@rfs/namenode/generated/raft';
 import { tableLines } from '../../text/index.js';
 import type { GroupAdmin, GroupDescription } from './connection.js';
 import { releasesOf } from './releases.js';
@@ -24,6 +27,8 @@ export interface MemberStatus {
   readonly lag: number | undefined;
   /** The progress of fetching a Raft snapshot from another member, in percent; undefined unless a fetch is running. */
   readonly fetchedPercent: number | undefined;
+  /** Undefined for a member that does not respond. */
+  readonly integrity?: (Omit<MemberIntegrityProto, 'condition'> & { readonly condition: string }) | undefined;
 }
 
 export interface GroupStatus {
@@ -50,6 +55,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
       const { member } = listed;
       const own = await describeOne(admin, member.rpc, member.id);
       const role = member.role === ROLE_JOURNAL ? 'journal' : 'namenode';
+      const integrity = own?.members.find((each) => each.member.id === member.id)?.integrity;
       const matched = listed.matchIndex;
       return {
         id: member.id,
@@ -67,6 +73,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
         appliedIndex: own?.appliedIndex,
         lag: matched === undefined ? undefined : Math.max(0, group.lastIndex - matched),
         fetchedPercent: own?.fetchedPercent,
+        integrity: integrity && { ...integrity, condition: conditionName(integrity.condition) },
       };
     }),
   );
@@ -76,7 +83,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
 }
 
 /** The status as a table for people. */
-export function statusText(status: GroupStatus): string {
+export function statusText(status: GroupStatus, nowMs = systemClock.nowMs()): string {
   const { clusterId, leader, term, members, version, nextVersion } = status;
   const head = [
     'ID',
@@ -91,6 +98,8 @@ export function statusText(status: GroupStatus): string {
     'LAG',
     'RPC',
     'RELEASE',
+    'CONDITION',
+    'VERIFIED',
   ];
   const rows = members.map((each) => [
     each.id,
@@ -105,7 +114,12 @@ export function statusText(status: GroupStatus): string {
     each.lag,
     each.rpc,
     each.release,
+    each.integrity?.condition,
+    each.integrity && verifiedText(each.integrity, nowMs),
   ]);
+  const problems = members.flatMap(({ integrity }) =>
+    integrity?.problem === undefined ? [] : ['', integrity.problem],
+  );
   const title = `Cluster ${clusterId}, term ${term}, leader ${leader ?? 'nobody'}`;
   const releases = releasesOf(status);
   const mixed =
@@ -120,7 +134,14 @@ export function statusText(status: GroupStatus): string {
           `The upgrade is not finished: the log stays at version ${version} and advances to version ${nextVersion.version} when all`,
           `members run the new release. Waiting for ${nextVersion.waitsFor.join(', ')}.`,
         ];
-  return `${[title, '', ...tableLines([head, ...rows]), ...mixed, ...upgrade].join('\n')}\n`;
+  return `${[title, '', ...tableLines([head, ...rows]), ...problems, ...mixed, ...upgrade].join('\n')}\n`;
+}
+
+/** When a member's last scrub has ended, such as "5 min ago". */
+export function verifiedText({ verifiedMs }: Pick<MemberIntegrityProto, 'verifiedMs'>, nowMs: number): string {
+  if (verifiedMs === undefined) return 'never';
+  const minutes = Math.max(0, Math.floor((nowMs - verifiedMs) / 60_000));
+  return minutes < 120 ? `${minutes} min ago` : `${Math.floor(minutes / 60)} h ago`;
 }
 
 function stateText({ state, fetchedPercent }: MemberStatus): string {

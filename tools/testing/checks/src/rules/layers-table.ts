@@ -92,7 +92,15 @@ export const PURE_MAY_IMPORT: readonly string[] = [
 /** The upper layers of the namenode, from the top down. `node` is above them all. */
 const NAMENODE_LAYERS = ['endpoints', 'federation', 'routing', 'admin', 'active', 'datanodes', 'clients', 'runtime'];
 /** What each of these layers may import besides the layers below it. */
-const NAMENODE_CORE = ['generated', 'blocks', 'namespace', 'consensus/peers', 'consensus/replicator', 'store'];
+const NAMENODE_CORE = [
+  'generated',
+  'blocks',
+  'namespace',
+  'consensus/integrity',
+  'consensus/peers',
+  'consensus/replicator',
+  'store',
+];
 
 /**
  * For directories of a package: which other directories of the package each may import. A directory that is not listed may import

@@ -36,6 +36,7 @@ import {
   trustHints,
   trustOldTable,
 } from './federations.js';
+import { ignoreLostWrite, neverWithdraw, skipComparison, trustRows } from './integrity.js';
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
 import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
 import {
@@ -85,6 +86,14 @@ const DAMAGE: Partial<SimOptions> = {
   focus: ['damage replicas'],
 };
 
+const SILENT_DAMAGE: Partial<SimOptions> = {
+  voters: 3,
+  journalNodes: 0,
+  losesDisks: true,
+  beginsAlone: false,
+  datanodes: 0,
+};
+
 const FEDERATION: Partial<SimOptions> = {
   nameservices: 2,
   datanodes: 0,
@@ -96,6 +105,30 @@ const FEDERATION: Partial<SimOptions> = {
 
 /** The bugs are planted from outside, between the parts of the product. The product itself has no switches for them. */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'integrity: a damaged row is used',
+    events: 100_000,
+    options: { ...SILENT_DAMAGE, focus: ['flip a stored bit'] },
+    bugHooks: { inside: trustRows },
+  },
+  {
+    name: 'integrity: states are not compared',
+    events: 30_000,
+    options: { ...SILENT_DAMAGE, focus: ['diverge'] },
+    bugHooks: { inside: skipComparison },
+  },
+  {
+    name: 'integrity: a damaged leader keeps leading',
+    events: 100_000,
+    options: { ...SILENT_DAMAGE, focus: ['flip a stored bit'] },
+    bugHooks: { inside: neverWithdraw },
+  },
+  {
+    name: 'integrity: a member votes although it has lost a write',
+    events: 150_000,
+    options: { ...SILENT_DAMAGE, focus: ['damage the last write', 'isolate'] },
+    bugHooks: { inside: ignoreLostWrite },
+  },
   {
     name: 'a member forgets its vote in a restart',
     events: 40_000,

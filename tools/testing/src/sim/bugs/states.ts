@@ -1,6 +1,7 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { EntryKind, type LogEntry } from '@rfs/namenode/consensus/raft';
 import { CommandKind, type CommandMessage } from '@rfs/namenode/namespace';
+import { VerifiedStore } from '@rfs/namenode/store';
 import { RfsPublishModeProto } from '@rfs/protocol/messages';
 import type { ImageStore } from '../members/image-store.js';
 import { copyOnWriteOf, feedOf } from '../members/inside.js';
@@ -73,7 +74,7 @@ export function forgetRetries(copy: ImageStore): ImageStore {
     keys.push(Uint8Array.from(key));
     return true;
   });
-  copy.write((writer) => {
+  new VerifiedStore(copy).write((writer) => {
     for (const key of keys) writer.delete(key);
   });
   return copy;

@@ -15,14 +15,14 @@ import {
   splitPath,
 } from '@rfs/namenode/namespace';
 import { run, type Task, wait } from '@rfs/namenode/runtime';
-import { MemoryStore } from '@rfs/namenode/store';
+import { MemoryStore, VerifiedStore } from '@rfs/namenode/store';
 import { pick } from '../clients/workload.js';
 import { checkNoDefect } from '../federation/links.js';
 import { recoverAmong } from '../federation/recovery.js';
 import { ShadowReplica } from '../federation/shadow-replica.js';
 import { everyInodeOf, inodesOf } from '../federation/tree-checker.js';
 import { JOURNAL_DIRECTORY, writeJournal } from '../members/bootstrap.js';
-import { ImageStore } from '../members/image-store.js';
+import { ImageStore, STRAY_KEY } from '../members/image-store.js';
 import type { ModelNode } from '../model/model-files.js';
 import { must } from '../world/failure.js';
 import type { Running, World } from '../world/types.js';
@@ -93,7 +93,7 @@ export class BackupChecker {
     const pages = pieces.flatMap((piece) => decoder.push(piece));
     const backup = decoder.end();
     const replicas = backup.nameservices.map(({ index }, number) => {
-      const [copy, store] = [new ImageStore(), new MemoryStore()];
+      const [copy, store] = [new VerifiedStore(new ImageStore()), new MemoryStore()];
       for (const { rows } of pages.filter(({ nameservice }) => nameservice === number)) {
         visitRows(rows, (key, value) => {
           copy.write((writer) => writer.put(key, value));
@@ -101,7 +101,7 @@ export class BackupChecker {
         });
       }
       must(index >= indexes[number]!, 'backup', () => `group ${number} ends with ${index}, before ${indexes[number]}`);
-      this.groups[number]!.history.adopted(0, index, copy.rowsHash);
+      if (copy.get(STRAY_KEY) === undefined) this.groups[number]!.history.adopted(0, index, copy.engine.rowsHash);
       return this.start(new ShadowReplica(number, store), backup);
     });
     const lasting = fileIdsBelow(this.root.history.root).filter((id) => fileIds.has(id));

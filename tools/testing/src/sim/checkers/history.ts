@@ -180,6 +180,11 @@ export class History {
     return this.model.blocks;
   }
 
+  /** True if this is known to be the right state after the entry `index`. */
+  hasState(index: number, rowsHash: number): boolean {
+    return this.rows[index] === rowsHash;
+  }
+
   /** `member` continues with the state of another member at `index`. */
   adopted(member: number, index: number, rowsHash: number): void {
     const rows = this.rows[index];

@@ -2,11 +2,19 @@ import type { Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Message } from '@rfs/namenode/consensus/raft';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
-import { JOURNAL_DIRECTORY } from '../members/bootstrap.js';
 import type { SimCluster } from '../world/cluster.js';
 import { FAIR } from '../world/network.js';
 import type { SimRemoteStore } from '../world/remote-store.js';
 import type { SimDatanode, SimMember } from '../world/types.js';
+import {
+  damageLastWrite,
+  diverge,
+  flipStoredBit,
+  reviveRow,
+  rollBackJournal,
+  segmentsOf,
+  truncateJournal,
+} from './silent-damage.js';
 
 /** The last bytes of a segment: perhaps no later write has confirmed them yet. */
 const UNPROVEN_BYTES = 6 << 10;
@@ -78,7 +86,10 @@ export class Nemesis {
       { name: 'blame a good replica', weight: 8, strike: () => this.blame(this.pickDatanode()) },
       { name: 'damage replicas', weight: 6, strike: () => this.damage(this.pickDatanode()) },
       { name: 'flip a bit', weight: 3, strike: () => this.flip(this.pick()) },
-      ...(world.remote === undefined ? [] : this.storeFaults(world.remote)),
+      { name: 'damage the last write', weight: 4, strike: () => this.harm(damageLastWrite) },
+      { name: 'truncate the journal', weight: 3, strike: () => this.harm(truncateJournal) },
+      { name: 'roll back the journal', weight: 3, strike: () => this.harm(rollBackJournal) },
+      ...(world.remote === undefined ? this.rowFaults() : this.storeFaults(world.remote)),
     ];
     this.faults = faults
       .filter(({ name }) => !without.includes(name))
@@ -89,6 +100,20 @@ export class Nemesis {
     this.weights = this.faults.reduce((sum, { weight }) => sum + weight, 0);
     world.onMessage = (member, message) => this.overhear(member, message);
     this.next();
+  }
+
+  private rowFaults(): Fault[] {
+    return [
+      { name: 'flip a stored bit', weight: 6, strike: () => this.harm(flipStoredBit) },
+      { name: 'revive a row', weight: 2, strike: () => this.harm(reviveRow) },
+      { name: 'diverge', weight: 3, strike: () => this.harm(diverge) },
+    ];
+  }
+
+  /** Damages one member, if all others are intact and there is another namenode. */
+  private harm(fault: (member: SimMember, random: Random) => void): void {
+    const namenodes = this.world.members.filter(({ isJournalNode }) => !isJournalNode);
+    if (this.mayHarm() && namenodes.length > 1) fault(this.pick(), this.random);
   }
 
   private storeFaults(store: SimRemoteStore): Fault[] {
@@ -336,18 +361,17 @@ export class Nemesis {
     if (this.world.losesDisks && !this.world.isEnding) this.world.operator.remove(member);
   }
 
-  /**
-   * Flips a bit in an old part of the journal. A bit flip in data that no later write confirms is outside the limits.
-   */
+  /** Flips a bit in an old part of the journal. */
   private flip(member: SimMember): void {
     if (!this.mayHarm()) return;
     member.crash();
     const { disk } = member;
-    const paths = disk.list(JOURNAL_DIRECTORY).map((name) => `${JOURNAL_DIRECTORY}/${name}`);
-    const path = paths.sort().at(-1 - this.random.below(2)) ?? paths[0]!;
+    const paths = segmentsOf(disk);
+    const path = paths.at(-1 - this.random.below(2)) ?? paths[0]!;
     const room = disk.open(path).size() - UNPROVEN_BYTES - SEGMENT_HEADER_BYTES;
     if (room > 0) {
       member.corrupted = true;
+      member.hasLostWrites = true;
       disk.damage(path, SEGMENT_HEADER_BYTES + this.random.below(room), 1 << this.random.below(8));
     }
     this.world.crash(member, 100 + this.random.below(3000));

@@ -46,9 +46,9 @@ export class Operator {
    * allowed.
    */
   get isWhole(): boolean {
-    return this.world.members.every(({ corrupted, running }) => {
+    return this.world.members.every(({ isHarmed, running }) => {
       const membership = running?.replicator.membership;
-      return !corrupted && membership !== undefined && this.isComplete(membership);
+      return !isHarmed && membership !== undefined && this.isComplete(membership);
     });
   }
 
@@ -59,10 +59,10 @@ export class Operator {
   get isSettled(): boolean {
     const { members } = this.world;
     if (members.every(({ running }) => running === undefined)) return false;
-    return members.every(({ id, corrupted, running }) => {
+    return members.every(({ id, isHarmed, running }) => {
       const membership = running?.replicator.membership;
       return (
-        id !== 0 && !corrupted && (running === undefined || (membership !== undefined && this.isComplete(membership)))
+        id !== 0 && !isHarmed && (running === undefined || (membership !== undefined && this.isComplete(membership)))
       );
     });
   }
@@ -96,11 +96,7 @@ export class Operator {
   deal(): void {
     const { world } = this;
     const leader = world.leader();
-    if (
-      leader === undefined ||
-      leader.isJournalNode ||
-      world.members.some(({ id, corrupted }) => id === 0 || corrupted)
-    )
+    if (leader === undefined || leader.isJournalNode || world.members.some(({ id, isHarmed }) => id === 0 || isHarmed))
       return;
     const { process, replicator } = leader.running!;
     const { voters, learners, context } = replicator.membership!;
@@ -151,8 +147,23 @@ export class Operator {
       if (history.isSafe && (isEnding || scheduler.nowMs > this.safeUntilMs)) this.setSafeMode(false);
       if (this.world.hasPolicies && !isEnding && this.world.random.below(5) === 0) this.changePolicies();
       for (const member of this.world.members) if (this.isOut(member)) this.lost(member);
+      for (const member of this.world.members) this.settleIntegrity(member);
       this.inspect();
     });
+  }
+
+  /** Gives the commands that a member's status asks for: it knows which members are lost, and which state is wrong. */
+  private settleIntegrity(member: SimMember): void {
+    const { world } = this;
+    if (member.running === undefined) return;
+    const { process, replicator, integrity, store } = member.running;
+    const { recovery } = replicator;
+    const isLost = (id: PeerId): boolean => world.members.every((other) => other.id !== id || world.gone.has(other));
+    if (recovery === undefined) member.hasLostWrites = false;
+    else if (!member.hasLostWrites && recovery.missingVoters.length > 0 && recovery.missingVoters.every(isLost))
+      process.run(() => integrity.acceptLoss());
+    if (integrity.isTrusted || !integrity.own.problem?.includes('-repair')) return;
+    if (integrity.needsRepair || store.isSpoiled) process.run(() => integrity.requestRepair());
   }
 
   /** Returns true when the member was removed from the group and this is committed. */

@@ -1,7 +1,8 @@
 import type { Random } from '@rfs/base/env';
-import type { LogIndex } from '@rfs/base/ids';
+import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Applier } from '@rfs/namenode/consensus/replicator';
 import type { CommittedEntry, StateMachine } from '@rfs/namenode/namespace';
+import type { VerifiedStore } from '@rfs/namenode/store';
 import type { SimMember, World } from '../world/types.js';
 import type { ImageStore } from './image-store.js';
 import { reopen } from './states.js';
@@ -13,7 +14,7 @@ const REOPENED_ONE_IN = 20;
 export function applierOf(
   world: World,
   member: SimMember,
-  store: ImageStore,
+  store: VerifiedStore<ImageStore>,
   machine: StateMachine,
   random: Random,
 ): Applier {
@@ -21,12 +22,16 @@ export function applierOf(
     get appliedIndex(): LogIndex {
       return machine.appliedIndex as LogIndex;
     },
+    get appliedTerm(): Term {
+      return machine.appliedTerm as Term;
+    },
+    unusable: store.damage,
     congested: false,
     applyBatch: (entries, results) => {
-      if (random.below(REOPENED_ONE_IN) === 0) reopen(store, machine);
+      if (random.below(REOPENED_ONE_IN) === 0 && !store.engine.isSpoiled) reopen(store, machine);
       const taken = (world.bugHooks.apply?.(entries, member) ?? entries) as readonly CommittedEntry[];
       machine.applyBatch(taken, results);
-      recordBatch(world, member, entries, results, store);
+      recordBatch(world, member, entries, results, store.engine);
       member.running?.server?.services.applied();
     },
   };
@@ -41,5 +46,7 @@ export function recordBatch(
   store: ImageStore,
 ): void {
   const last = entries.length - 1;
-  for (let i = 0; i <= last; i++) history.applied(id, entries[i]!, results[i], i === last ? store.rowsHash : undefined);
+  if (store.isSpoiled && history.hasState(entries[last]!.index, store.rowsHash)) store.isSpoiled = false;
+  for (let i = 0; i <= last; i++)
+    history.applied(id, entries[i]!, results[i], i === last && !store.isSpoiled ? store.rowsHash : undefined);
 }

@@ -2,6 +2,8 @@ import type { Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/s
 import { MemoryStore } from '@rfs/namenode/store';
 
 const MODULUS = 2 ** 52;
+/** A row that no command reads. It makes a state differ without changing any result. */
+export const STRAY_KEY = Uint8Array.of(0xf0);
 
 /**
  * A store in memory that maintains a hash of its rows, so that replicas can be compared at every index. It can also
@@ -9,6 +11,8 @@ const MODULUS = 2 ** 52;
  */
 export class ImageStore implements Store {
   readonly backlogBytes = 0;
+  /** True if a fault has changed the rows, so that they need not be those of the other members. */
+  isSpoiled = false;
   private rows: MemoryStore;
   private sum: number;
   /** The writer of the current transaction, and the writer that callers get. */
@@ -81,11 +85,12 @@ export class ImageStore implements Store {
   exchange(other: ImageStore): void {
     this.rows = other.rows;
     this.sum = other.sum;
+    this.isSpoiled = other.isSpoiled;
   }
 
   /** A new store with a copy of the current rows. */
   image(): ImageStore {
-    return new ImageStore(this.rows.reopen(), this.sum);
+    return Object.assign(new ImageStore(this.rows.reopen(), this.sum), { isSpoiled: this.isSpoiled });
   }
 
   private leave(key: Uint8Array): void {

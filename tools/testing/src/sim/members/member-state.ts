@@ -2,12 +2,15 @@ import type { Applier, Replicator, StateTransfer } from '@rfs/namenode/consensus
 import type { StateEngine } from '@rfs/namenode/consensus/state-transfer';
 import type { StateMachine } from '@rfs/namenode/namespace';
 import type { ReplicatedLog } from '@rfs/namenode/runtime';
+import type { VerifiedStore } from '@rfs/namenode/store';
 import type { ImageStore } from './image-store.js';
 
 /** What differs between a journal node, a namenode with its own store, and one with a remote store. */
 export interface MemberState {
   /** All rows that the machine sees. */
   readonly store: ImageStore;
+  /** The store as the machine uses it. Absent on a journal node. */
+  readonly verified?: VerifiedStore;
   readonly machine: StateMachine;
   readonly applier: Applier;
   readonly transfer: StateTransfer;

@@ -4,7 +4,9 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
+import { StoreCorruption } from '@rfs/base/store';
 import { BlockManager } from '@rfs/namenode/blocks';
+import { type IntegrityHistory, IntegrityMonitor, NO_HISTORY } from '@rfs/namenode/consensus/integrity';
 import { JournalNodeTransfer, MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { Message, PeerId } from '@rfs/namenode/consensus/raft';
 import {
@@ -25,6 +27,7 @@ import {
   stateDirectory,
 } from '@rfs/namenode/consensus/state-transfer';
 import { appliedIn, groupIdOf, StateMachine } from '@rfs/namenode/namespace';
+import { VerifiedStore } from '@rfs/namenode/store';
 import { BLOCKS, LIMITS, LINKS } from '../settings.js';
 import { must, Violation } from '../world/failure.js';
 import { type ClockFaults, drawWallMs, SimProcess } from '../world/process.js';
@@ -39,10 +42,11 @@ import { remoteState } from './remote-state.js';
 import { NamenodeProcess } from './server.js';
 import { slowRebuild } from './slow-rebuild.js';
 import { SimSnapshotTransport } from './snapshot-transport.js';
-import { discardState, RowsEngine, readState } from './states.js';
+import { damageOf, discardState, RowsEngine, readState } from './states.js';
 
 /** A node that is in no group asks this often to join one. */
 const JOIN_MS = 200;
+const SCRUB_MS = 30_000;
 /** How many directories replicas keep in memory. The numbers differ, because this must not affect any result. */
 const CACHED_DIRECTORIES = [1 << 16, 1, 3];
 /** Errors of a disk that is full or broken. */
@@ -66,6 +70,13 @@ export class MemberMachine implements SimMember {
   /** The journal of a journal node that joined late begins after this index: the others had no older entries. */
   private journalBegan = 0;
   corrupted = false;
+  hasLostWrites = false;
+  private readonly history = {
+    current: NO_HISTORY,
+    update(changes: Partial<IntegrityHistory>) {
+      this.current = { ...this.current, ...changes };
+    },
+  };
   readonly pace: DiskPace;
   readonly world: World;
   private readonly random: Random;
@@ -105,6 +116,13 @@ export class MemberMachine implements SimMember {
     );
   }
 
+  get isHarmed(): boolean {
+    const { running } = this;
+    const isSpoiled =
+      this.image.isSpoiled || running?.store.isSpoiled === true || running?.integrity.isTrusted === false;
+    return this.corrupted || this.hasLostWrites || isSpoiled;
+  }
+
   get isOn(): boolean {
     return this.process !== undefined;
   }
@@ -139,6 +157,8 @@ export class MemberMachine implements SimMember {
     this.imageDirectory = '';
     this.journalBegan = 0;
     this.corrupted = false;
+    this.hasLostWrites = false;
+    this.history.current = NO_HISTORY;
   }
 
   rewriteDisk(write: (disk: SimulatedDisk) => void): void {
@@ -230,7 +250,7 @@ export class MemberMachine implements SimMember {
     if (this.isJournalNode) state = this.journalState(openMachine, transport);
     else if (world.remote === undefined) state = this.localState(openMachine, transport, process, disk);
     else state = remoteState(world.remote, { member: this, process, random, transport, openMachine, defer, fatal });
-    const { store, machine, applier, transfer, engine } = state;
+    const { store, verified, machine, applier, transfer, engine } = state;
     const versions = world.upgrade.versionsOf(machine);
     const replicator = Replicator.open({
       disk,
@@ -269,6 +289,8 @@ export class MemberMachine implements SimMember {
         defer,
         membershipAt: (index) => replicator.membershipAt(index),
         pinAbove: (index) => replicator.retention.pinAbove(index),
+        isTrusted: () => integrity.isTrusted,
+        onDamage: (damage) => verified?.report(damage),
       });
     const loaderPace = slowRebuild(process, random.fork('rebuild'));
     const server = this.isJournalNode
@@ -294,9 +316,36 @@ export class MemberMachine implements SimMember {
       silentLogger,
       this.isJournalNode,
     );
-    this.running = { process, replicator, machine, store, membershipManager, source, server };
+    const onTrustChanged = (isTrusted: boolean): void => {
+      must(world.hasSpoiledStore, 'false alarm', () => `${integrity.own.problem}`);
+      blocks.suspendsDeletions = !isTrusted;
+      source?.revoke();
+    };
+    const integrity: IntegrityMonitor = new IntegrityMonitor({
+      replicator,
+      group,
+      state: verified && { store: verified, machine, sizes: engine && (() => ({})), onTrustChanged },
+      history: this.history,
+      broadcast: (report) => {
+        for (const to of world.members)
+          if (to !== this)
+            world.query(
+              this,
+              to,
+              (other) => other.integrity.onReport(report),
+              () => {},
+            );
+      },
+      fetched: () => undefined,
+      canRejoin: true,
+      scrubIntervalMs: SCRUB_MS,
+      clock: process,
+      log: silentLogger,
+    });
+    this.running = { process, replicator, machine, store, verified, integrity, membershipManager, source, server };
     this.id = replicator.self;
-    world.raftChecker.restarted(this.id, insideOf(replicator).journal);
+    if (!this.hasLostWrites) world.raftChecker.restarted(this.id, insideOf(replicator).journal);
+    integrity.start();
     server?.services.start();
     if (replicator.mustJoin) this.askToJoin(process);
     else replicator.start(() => {});
@@ -324,20 +373,24 @@ export class MemberMachine implements SimMember {
     disk: Disk,
   ): MemberState {
     const { world, random } = this;
-    const store = this.image.image();
-    const machine = openMachine(store);
+    const damage = this.image.isSpoiled ? damageOf(this.image) : undefined;
+    const store = damage === undefined ? this.image.image() : new ImageStore();
+    const verified = new VerifiedStore(store);
+    verified.report(damage);
+    const machine = openMachine(verified);
     const adopted = (path: string, done: () => void): void => {
       this.use(path, store.image());
-      world.history.adopted(this.id, machine.appliedIndex, store.rowsHash);
+      if (!store.isSpoiled) world.history.adopted(this.id, machine.appliedIndex, store.rowsHash);
       this.running!.server!.services.stateReplaced(done);
     };
     const copied = world.bugHooks.copied ?? ((copy: ImageStore) => copy);
-    const engine = new RowsEngine({ disk, store, machine, clock, random, copied, adopted });
+    const engine = new RowsEngine({ disk, store: verified, machine, clock, random, copied, adopted });
     return {
       store,
       machine,
+      verified,
       engine,
-      applier: applierOf(world, this, store, machine, random),
+      applier: applierOf(world, this, verified, machine, random),
       transfer: new SnapshotFetcher({ disk, directory: DIRECTORY, engine, transport, clock, log: silentLogger }),
       attach: (replicator) => replicator,
       compact: (replicator) => {
@@ -348,10 +401,14 @@ export class MemberMachine implements SimMember {
   }
 
   /** From now on the state in `directory` is in use; `image` is what power loss leaves of it. */
-  private use(directory: string, image: ImageStore): void {
+  private use(
+    directory: string,
+    image: ImageStore,
+    index = appliedIn(new VerifiedStore(image), this.world.upgrade.releaseOf(this)).index,
+  ): void {
     this.imageDirectory = directory;
     this.image = image;
-    this.imageIndex = appliedIn(image, this.world.upgrade.releaseOf(this)).index;
+    this.imageIndex = index;
   }
 
   /** Runs one event of the program. An exception ends the program, or the whole run if it is unexpected. */
@@ -367,6 +424,7 @@ export class MemberMachine implements SimMember {
       const { name, message } = error as Error;
       if (error instanceof Violation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
+      else if (name === 'StoreCorruption' && this.isHarmed) world.ended(this);
       else if (name === 'JournalCorruption' && this.corrupted) world.operator.lost(this);
       else throw new Violation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
     }
@@ -376,7 +434,9 @@ export class MemberMachine implements SimMember {
     if (error instanceof Violation) throw error;
     const expected = error.name === 'PowerLost' || DISK_FAULTS.includes((error as NodeJS.ErrnoException).code ?? '');
     must(
-      expected || (error.name === 'JournalCorruption' && this.corrupted),
+      expected ||
+        (error.cause instanceof StoreCorruption && this.isHarmed) ||
+        (error.name === 'JournalCorruption' && this.corrupted),
       'fatal',
       () => `${this.id}: ${error.stack}`,
     );
@@ -418,8 +478,9 @@ export class MemberMachine implements SimMember {
     }
   }
 
-  private keepImage({ store }: Running): void {
-    if (!this.isJournalNode && this.world.remote === undefined) this.use(this.imageDirectory, store.image());
+  private keepImage({ store, machine, replicator }: Running): void {
+    if (this.isJournalNode || this.world.remote !== undefined || replicator.loop.damage !== undefined) return;
+    this.use(this.imageDirectory, store.image(), machine.appliedIndex);
   }
 
   private diskOptions(): SimulatedDiskOptions {

@@ -5,6 +5,7 @@ import type { Store } from '@rfs/base/store';
 import { JournalNodeTransfer } from '@rfs/namenode/consensus/peers';
 import { groupIdOf, RESIDENT_ROWS, type StateMachine } from '@rfs/namenode/namespace';
 import { PrefetchingLog, RemoteApplier } from '@rfs/namenode/node';
+import { DIGEST_KEY, FIRST_KEY, VerifiedStore } from '@rfs/namenode/store';
 import { must } from '../world/failure.js';
 import type { SimProcess } from '../world/process.js';
 import type { SimRemoteStore } from '../world/remote-store.js';
@@ -39,9 +40,11 @@ export function remoteState(remote: SimRemoteStore, deps: RemoteStateDeps): Memb
   const connection = world.bugHooks.connection?.(direct) ?? direct;
   const cacheBytes = CACHE_BYTES[random.below(CACHE_BYTES.length)]!;
   const bufferBytes = BUFFER_BYTES[random.below(BUFFER_BYTES.length)]!;
-  const options = { connection, clock, defer, fatal, cacheBytes, bufferBytes, resident: RESIDENT_ROWS };
+  const resident = [[DIGEST_KEY, FIRST_KEY] as const, ...RESIDENT_ROWS];
+  const options = { connection, clock, defer, fatal, cacheBytes, bufferBytes, resident };
   const store = new MirroredStore(options, remote);
-  const machine = deps.openMachine(store);
+  const verified = new VerifiedStore(store);
+  const machine = deps.openMachine(verified);
   const applyBatch = machine.applyBatch.bind(machine);
   machine.applyBatch = (entries, results) => {
     applyBatch(entries, results);
@@ -58,6 +61,7 @@ export function remoteState(remote: SimRemoteStore, deps: RemoteStateDeps): Memb
     store,
     machine,
     listener,
+    onExchange: () => verified.restartScrub(),
     isAlone: false,
     clock,
     defer,
@@ -66,6 +70,7 @@ export function remoteState(remote: SimRemoteStore, deps: RemoteStateDeps): Memb
   });
   return {
     store: store.mirror,
+    verified,
     machine,
     applier,
     transfer: new JournalNodeTransfer(deps.transport, (index, done) => applier.skipTo(index, done)),

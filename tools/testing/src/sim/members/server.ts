@@ -104,6 +104,7 @@ export class NamenodeProcess implements SimServer {
         call: (_member, _method, _request, done) => done(failure('ConnectException', 'there is one nameservice')),
         close: () => {},
       },
+      isStateVerified: () => !replicator.isWithdrawn,
       sendAccessTimes: () => {},
       isSteppingDown: () =>
         (replicator.spaceGuard.isFull || replicator.disks.shouldStepDown) && group.members.length > 1,

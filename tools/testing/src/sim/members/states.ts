@@ -1,9 +1,10 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { Clock, Disk, Random } from '@rfs/base/env';
-import type { LogIndex, Term } from '@rfs/base/ids';
+import { MissScope, type Store, type StoreCorruption } from '@rfs/base/store';
 import type { StateEngine, StateIndex } from '@rfs/namenode/consensus/state-transfer';
 import { appliedIn, PreparedState, type StateMachine } from '@rfs/namenode/namespace';
-import { ImageStore } from './image-store.js';
+import { VerifiedStore } from '@rfs/namenode/store';
+import { ImageStore, STRAY_KEY } from './image-store.js';
 
 const FILE = 'rows';
 /** How long it takes, in ms, until the engine reports that a state has been adopted. */
@@ -13,7 +14,7 @@ const SLOW_COPY_MS = 20_000;
 
 interface EngineDeps {
   readonly disk: Disk;
-  readonly store: ImageStore;
+  readonly store: VerifiedStore<ImageStore>;
   readonly machine: StateMachine;
   readonly clock: Clock;
   readonly random: Random;
@@ -40,7 +41,7 @@ export class RowsEngine implements StateEngine {
     const { disk, store, clock, random, copied } = this.deps;
     disk.makeDirectory(directory);
     const file = disk.open(`${directory}/${FILE}`);
-    const rows = encodeRows(copied(store.image()));
+    const rows = encodeRows(copied(store.engine.image()));
     clock.setTimer(random.below(SLOW_COPY_ONE_IN) === 0 ? random.below(SLOW_COPY_MS) : 0, () => {
       file.write([rows], 0, (error) => {
         file.close();
@@ -50,20 +51,21 @@ export class RowsEngine implements StateEngine {
   }
 
   inspect(directory: string, done: (result: StateIndex | Error) => void): void {
-    const { index, term } = appliedIn(readState(this.deps.disk, directory), this.deps.machine.release);
-    done({ index: index as LogIndex, term: term as Term });
+    const copy = readState(this.deps.disk, directory);
+    done(damageOf(copy) ?? (appliedIn(new VerifiedStore(copy), this.deps.machine.release) as StateIndex));
   }
 
   adopt(directory: string, done: (error: Error | null) => void): void {
     const { disk, store, machine, clock, adopted } = this.deps;
     const other = readState(disk, directory);
-    const prepared = new PreparedState(other, machine);
+    const prepared = new PreparedState(new VerifiedStore(other), machine);
     const prepare = (): void => {
       if (!prepared.step()) {
         clock.setTimer(0, prepare);
         return;
       }
-      store.exchange(other);
+      store.engine.exchange(other);
+      store.onReplaced();
       machine.reload(prepared);
       adopted(directory, () => clock.setTimer(ADOPT_MS, () => done(null)));
     };
@@ -75,8 +77,15 @@ export class RowsEngine implements StateEngine {
   }
 }
 
+/** Verifies a whole store, as the product verifies a file of LMDB. */
+export function damageOf(image: ImageStore): StoreCorruption | undefined {
+  const store = new VerifiedStore(image);
+  new MissScope().orMiss(() => store.scrub(Number.POSITIVE_INFINITY));
+  return store.damage;
+}
+
 /** Makes the state machine read everything from the rows again. */
-export function reopen(store: ImageStore, machine: StateMachine): void {
+export function reopen(store: Store, machine: StateMachine): void {
   const prepared = new PreparedState(store, machine);
   while (!prepared.step());
   machine.reload(prepared);
@@ -105,6 +114,8 @@ export function readState(disk: Disk, directory: string): ImageStore {
       writer.put(key, Uint8Array.from(reader.bytes(reader.uint32())));
     }
   });
+  // A divergence can spread before the members have compared their states. Damage cannot.
+  store.isSpoiled = store.get(STRAY_KEY) !== undefined && damageOf(store) === undefined;
   return store.image();
 }
 

@@ -9,6 +9,7 @@ import { cacheDisorder } from '../checkers/cache-checker.js';
 import { EventChecker } from '../checkers/event-checker.js';
 import { GroupChecker } from '../checkers/group-checker.js';
 import { History } from '../checkers/history.js';
+import { integrityDisorder } from '../checkers/integrity-checker.js';
 import { LeaseChecker } from '../checkers/lease-checker.js';
 import { RaftChecker } from '../checkers/raft-checker.js';
 import { SimClient } from '../clients/client.js';
@@ -82,6 +83,7 @@ export class SimCluster implements World {
   readonly hasPolicies: boolean;
   readonly bounds: Bounds;
   isEnding = false;
+  hasSpoiledStore = false;
   quietMs = 0;
   private checks = 0;
   readonly gone = new Set<SimMember>();
@@ -186,6 +188,7 @@ export class SimCluster implements World {
     const until = scheduler.nowMs + CONVERGE_MS;
     while (!this.isConverged() && scheduler.nowMs < until && scheduler.step());
     must(this.isConverged(), 'liveness', () => this.describeState());
+    this.waitUntilHealthy(() => integrityDisorder(this), 'integrity');
     this.settle();
     for (const { id, running, isJournalNode } of this.members) {
       if (running === undefined || isJournalNode) continue;
@@ -404,7 +407,7 @@ export class SimCluster implements World {
   describeState(): string {
     const members = this.members.map(({ id, running }) => {
       const core = running === undefined ? undefined : insideOf(running.replicator).core;
-      return `${id} ${core === undefined ? 'down' : `${core.role} of ${core.term}, applied ${running!.replicator.appliedIndex}`}`;
+      return `${id} ${core === undefined ? 'down' : `${core.role} of ${core.term}, applied ${running!.replicator.appliedIndex} ${running!.integrity.own.problem ?? ''}`}`;
     });
     const waiting = this.clients.filter((client) => client.waits).length;
     return `after ${CONVERGE_MS} ms without faults: ${members.join('; ')}; ${waiting} clients wait; ${this.history.lastIndex} entries`;

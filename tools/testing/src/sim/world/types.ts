@@ -4,6 +4,7 @@ import type { SimulatedDisk } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
 import type { ReplicaOwners, ReportedVolume, ReportScope } from '@rfs/datanode/reports';
 import type { BlockManager } from '@rfs/namenode/blocks';
+import type { IntegrityMonitor } from '@rfs/namenode/consensus/integrity';
 import type { MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { LogEntry, Message, PeerId } from '@rfs/namenode/consensus/raft';
 import type { DurableIndexReport, LogVersions, Member, Replicator } from '@rfs/namenode/consensus/replicator';
@@ -13,7 +14,7 @@ import type { FederationLinks } from '@rfs/namenode/federation';
 import type { Limits, Release, StateMachine } from '@rfs/namenode/namespace';
 import type { Services } from '@rfs/namenode/node';
 import type { ForwardCallback, LeaderForwarder } from '@rfs/namenode/routing';
-import type { Connection } from '@rfs/namenode/store';
+import type { Connection, VerifiedStore } from '@rfs/namenode/store';
 import type {
   DatanodeCommandProto,
   DatanodeIDProto,
@@ -74,6 +75,8 @@ export interface World {
   readonly kms: SimKms | undefined;
   /** Undefined when each namenode has its own store. */
   readonly remote: SimRemoteStore | undefined;
+  /** False until a fault changes a store. Until then, any doubt about a state is a false alarm. */
+  hasSpoiledStore: boolean;
   /** Clients begin nothing new. */
   isEnding: boolean;
   /** Clients begin nothing new before this time. */
@@ -136,6 +139,10 @@ export interface SimMember {
   running: Running | undefined;
   /** The journal cannot be trusted any more, so the member must come back with a new identity. */
   corrupted: boolean;
+  /** A fault has taken durable writes from the journal, and the member has not recovered yet. */
+  hasLostWrites: boolean;
+  /** True while its journal or its store has any damage. */
+  readonly isHarmed: boolean;
   readonly pace: DiskPace;
   readonly world: World;
   /** Its entry in the group’s list of members. */
@@ -315,6 +322,9 @@ export interface Running {
   readonly replicator: Replicator;
   readonly machine: StateMachine;
   readonly store: ImageStore;
+  /** Undefined for a journal node. */
+  readonly verified: VerifiedStore | undefined;
+  readonly integrity: IntegrityMonitor;
   readonly membershipManager: MembershipManager;
   /** Undefined for a journal node, which has no state. */
   readonly source: SnapshotSource | undefined;

@@ -1,0 +1,31 @@
+import { RowMiss } from './miss.js';
+
+/**
+ * The store does not contain what was written to it. Like any other miss, this is neither a defect nor a result, and
+ * abandons the work that needs the row. Unlike other misses, it lasts until the store is replaced.
+ */
+export class StoreCorruption extends RowMiss {
+  override readonly name = 'StoreCorruption';
+  /** What was found, as a clause for other messages. */
+  readonly finding: string;
+  /** Set if another namenode can serve the call that needed the row. */
+  canFailOver = false;
+
+  constructor(finding: string) {
+    super();
+    this.finding = finding;
+    this.message =
+      `The store of the namespace is damaged: ${finding}. Unless another namenode has an intact copy, restore a ` +
+      'backup with "rfs restore FILE"';
+  }
+}
+
+/** Returns undefined if `read` meets a damaged row. The store has then recorded the damage (`Store.damage`). */
+export function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof StoreCorruption) return undefined;
+    throw error;
+  }
+}

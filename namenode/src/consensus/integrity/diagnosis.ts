@@ -1,0 +1,128 @@
+import type { StoreCorruption } from '@rfs/base/store';
+import { MemberCondition, type MemberIntegrityProto } from '../../generated/raft.js';
+import type { JournalCorruption } from '../journal/index.js';
+import { type IntegrityHistory, RESTART_LIMIT } from './history.js';
+
+/** Why a state that must be replaced has not been replaced yet. */
+export type RepairStatus = 'running' | 'queued' | 'no source' | 'recurred' | 'remote store';
+
+/** The facts from which a member's condition follows. Other members are given by their names. */
+export interface Symptoms {
+  readonly name: string;
+  readonly storeDamage: StoreCorruption | undefined;
+  readonly journalDamage: JournalCorruption | undefined;
+  /** See `IntegrityMonitorDeps.canRejoin`. */
+  readonly canRejoin: boolean;
+  readonly rejectedBy: IntegrityHistory['rejectedBy'];
+  readonly repair: RepairStatus;
+  readonly disputes: readonly string[];
+  /** Defined during a recovery from a lost write. */
+  readonly missingVoters: readonly string[] | undefined;
+  /** The last applied entry of a member that makes no progress. */
+  readonly stalledAt: number | undefined;
+  readonly keepsRestarting: boolean;
+}
+
+export type Diagnosis = Pick<MemberIntegrityProto, 'condition' | 'problem'>;
+
+/** True for a member that has given up its state. */
+export function isUnfit({ condition }: Diagnosis): boolean {
+  return (
+    condition === MemberCondition.DAMAGED ||
+    condition === MemberCondition.DIVERGED ||
+    condition === MemberCondition.REPAIRING
+  );
+}
+
+/** True for a namenode whose state another member may copy. */
+export function isUndisputed(diagnosis: Diagnosis): boolean {
+  return !isUnfit(diagnosis) && diagnosis.condition !== MemberCondition.DISPUTED;
+}
+
+/** A condition as operators see it, such as "journal damaged". */
+export function conditionName(condition: MemberCondition): string {
+  const [name = 'unknown'] = Object.entries(MemberCondition).find(([, number]) => number === condition) ?? [];
+  return name.toLowerCase().replace('_', ' ');
+}
+
+/** The most serious condition of a member, and all its problems. */
+export function diagnose(symptoms: Symptoms): Diagnosis {
+  const found = [...problemsOf(symptoms)];
+  return {
+    condition: found[0]?.[0] ?? MemberCondition.HEALTHY,
+    problem: found.map(([, text]) => text).join(' ') || undefined,
+  };
+}
+
+function* problemsOf(symptoms: Symptoms): Generator<[MemberCondition, string]> {
+  const { name, storeDamage, journalDamage, rejectedBy, repair, disputes, missingVoters, stalledAt } = symptoms;
+  const unlessRepairing = (condition: MemberCondition) =>
+    repair === 'running' ? MemberCondition.REPAIRING : condition;
+  if (storeDamage !== undefined) {
+    yield [
+      unlessRepairing(MemberCondition.DAMAGED),
+      `The store of ${name} is damaged: ${storeDamage.finding}. ${repairText(symptoms)}`,
+    ];
+  } else if (rejectedBy !== undefined) {
+    const cause = rejectedBy === 'majority' ? 'differs from that of the majority' : 'was rejected by an operator';
+    yield [unlessRepairing(MemberCondition.DIVERGED), `The namespace of ${name} ${cause}. ${repairText(symptoms)}`];
+  } else if (disputes.length > 0) {
+    const next =
+      repair === 'remote store'
+        ? 'Restart these namenodes.'
+        : 'Unless a scrub finds the cause, run "rfs haadmin -repair NAME" for the namenode that is wrong.';
+    yield [
+      MemberCondition.DISPUTED,
+      `The namespace of ${name} differs from that of ${disputes.join(' and ')}, and there is no majority. No replicas are deleted. ${next}`,
+    ];
+  } else if (stalledAt !== undefined && missingVoters === undefined) {
+    yield [
+      MemberCondition.STALLED,
+      `${name} makes no progress after log entry ${stalledAt}. Check its log, its disk and its connection to the other members.`,
+    ];
+  }
+  if (missingVoters !== undefined) {
+    const next =
+      missingVoters.length === 0
+        ? 'It is fetching the missing entries.'
+        : `It waits for ${missingVoters.join(' and ')}, which may have the only intact copy. If that copy is lost for good, run "rfs haadmin -acceptLoss ${name}".`;
+    yield [
+      MemberCondition.RECOVERING,
+      `The journal of ${name} has lost a write that it may have acknowledged. ${next}`,
+    ];
+  }
+  if (journalDamage !== undefined) {
+    const next = symptoms.canRejoin
+      ? 'it gets a new journal by itself'
+      : 'stop it, empty its name directory except for cluster-secret, and let it join again';
+    yield [
+      MemberCondition.JOURNAL_DAMAGED,
+      `The journal of ${name} is damaged at byte ${journalDamage.offset} of ${journalDamage.path}. If other members are a ` +
+        `healthy quorum, ${next}. Otherwise run "rfs backup" now, because ${name} may not start again.`,
+    ];
+  }
+  if (symptoms.keepsRestarting) {
+    const { count, windowMs } = RESTART_LIMIT;
+    yield [
+      MemberCondition.RESTARTING,
+      `${name} has crashed ${count} times within ${windowMs / 60_000} minutes. Check its log.`,
+    ];
+  }
+}
+
+function repairText({ name, repair, storeDamage }: Symptoms): string {
+  switch (repair) {
+    case 'running':
+      return 'It is fetching an intact copy.';
+    case 'queued':
+      return 'It will fetch an intact copy.';
+    case 'no source':
+      return 'No running namenode has an undisputed copy, and no replicas are deleted. Start one. Otherwise see docs/guides/emergencies/damaged-member.md, whose last resort is "rfs restore FILE".';
+    case 'recurred':
+      return `That has happened again after a repair, which points to bad memory or a bug. To repair it once more, run "rfs haadmin -repair ${name}".`;
+    case 'remote store':
+      return storeDamage === undefined
+        ? 'Restart it.'
+        : 'No replicas are deleted. Restore the database and restart the namenodes, or use "rfs restore FILE".';
+  }
+}

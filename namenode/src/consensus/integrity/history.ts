@@ -1,0 +1,52 @@
+import type { PeerId } from '../raft/index.js';
+
+/** What a member remembers about its integrity across restarts. Times are in ms since the epoch. */
+export interface IntegrityHistory {
+  /** The end of the last scrub that found nothing. */
+  verifiedMs?: number | undefined;
+  /** When the state was last replaced because it had diverged. */
+  divergedMs?: number | undefined;
+  /** Who has decided that the present state is wrong. */
+  rejectedBy?: 'majority' | 'operator' | undefined;
+  /** See `StateComparison.mismatches`. */
+  mismatches: [PeerId, number][];
+  /** The last starts that followed a crash, since the last clean stop. */
+  crashesMs: number[];
+  /** The number of crashes since the last scrub. Damage may have caused them. */
+  unexplainedCrashes: number;
+  /** True from the discovery of damage until its repair. */
+  isDamaged: boolean;
+  /** False after a clean stop. */
+  isRunning: boolean;
+}
+
+/** The durable place of an IntegrityHistory. */
+export interface HistoryStore {
+  readonly current: Readonly<IntegrityHistory>;
+  update(changes: Partial<IntegrityHistory>): void;
+}
+
+export const NO_HISTORY: Readonly<IntegrityHistory> = {
+  mismatches: [],
+  crashesMs: [],
+  unexplainedCrashes: 0,
+  isDamaged: false,
+  isRunning: false,
+};
+
+/** A member keeps restarting if it has crashed this often within the window. */
+export const RESTART_LIMIT = { count: 3, windowMs: 10 * 60_000 } as const;
+
+/** The changes of the history at a start. */
+export function historyAtStart(before: IntegrityHistory, nowMs: number): Partial<IntegrityHistory> {
+  if (!before.isRunning) return { isRunning: true, crashesMs: [] };
+  return {
+    crashesMs: [...before.crashesMs, nowMs].slice(-RESTART_LIMIT.count),
+    unexplainedCrashes: before.unexplainedCrashes + 1,
+  };
+}
+
+/** See `RESTART_LIMIT`. */
+export function keepsRestarting({ crashesMs }: IntegrityHistory, nowMs: number): boolean {
+  return crashesMs.filter((ms) => Math.abs(nowMs - ms) < RESTART_LIMIT.windowMs).length >= RESTART_LIMIT.count;
+}

@@ -1,0 +1,54 @@
+import { join } from 'node:path';
+import { crc32c } from '@rfs/base/checksum';
+import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Logger } from '@rfs/base/log';
+import {
+  type HistoryStore,
+  historyAtStart,
+  type IntegrityHistory,
+  NO_HISTORY,
+} from '../../consensus/integrity/index.js';
+import type { OfflineEnv } from '../env.js';
+import { HISTORY } from './directories/files.js';
+
+/** A member's IntegrityHistory in its name directory. Losing the file costs only a thorough check at the next start. */
+export class HistoryFile implements HistoryStore {
+  current: Readonly<IntegrityHistory>;
+  private readonly path: string;
+  private readonly log: Pick<Logger, 'warn'>;
+
+  constructor(directory: string, log: Pick<Logger, 'warn'>) {
+    this.path = join(directory, HISTORY);
+    this.log = log;
+    const text = readPrivateText(this.path);
+    const [json = ''] = text?.split('\n') ?? [];
+    this.current = text === withCrc(json) ? JSON.parse(json) : { ...NO_HISTORY, isDamaged: text !== undefined };
+  }
+
+  /** Writes the file if anything has changed. */
+  update(changes: Partial<IntegrityHistory>): void {
+    const before = JSON.stringify(this.current);
+    this.current = { ...this.current, ...changes };
+    const json = JSON.stringify(this.current);
+    if (json === before) return;
+    try {
+      writePrivateFile(this.path, withCrc(json));
+    } catch (error) {
+      // A full disk must not stop the member.
+      this.log.warn('the integrity history could not be saved', { path: this.path, error });
+    }
+  }
+}
+
+function withCrc(json: string): string {
+  return `${json}\n${crc32c(Buffer.from(json))}\n`;
+}
+
+/** Records a start, and a clean stop when `lifecycle` closes. */
+export function openHistory(directory: string, { clock, log }: OfflineEnv, lifecycle: Lifecycle): HistoryFile {
+  const history = new HistoryFile(directory, log);
+  history.update(historyAtStart(history.current, Math.floor(clock.nowMs())));
+  lifecycle.add('integrity history', () => history.update({ isRunning: false }));
+  return history;
+}

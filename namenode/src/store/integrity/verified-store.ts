@@ -1,0 +1,229 @@
+import { AssertionFailure } from '@rfs/base/assert';
+import {
+  type MissScope,
+  type Store,
+  StoreCorruption,
+  type StoreReader,
+  type StoreSnapshot,
+  type StoreWriter,
+} from '@rfs/base/store';
+import {
+  addToDigest,
+  DIGEST_KEY,
+  digestMismatch,
+  digestRow,
+  END_KEY,
+  FIRST_KEY,
+  MAX_KEY_BYTES,
+  recordedDigest,
+} from './digest.js';
+import { CHECKSUM_BYTES, damagedRow, isIntact, readChecksum, verifiedValue, withChecksum } from './row-checksum.js';
+
+/** The reads of an engine, whose values end with their checksums. */
+export interface EngineReader extends StoreReader {
+  /** Called after `get` has found nothing. Throws StoreCorruption if damage may have misled the search. */
+  confirmAbsent?(key: Uint8Array): void;
+  /** A key about `rows` rows after `from`, for an engine that reads narrow ranges faster. */
+  keyAhead?(from: Uint8Array, rows: number): Uint8Array | undefined;
+}
+
+type Visit = Parameters<StoreReader['range']>[2];
+type Report = (error: unknown) => void;
+
+/** Verifies each row that is read from an engine. Ranges omit the row of the digest. */
+class VerifiedReader implements StoreReader {
+  private readonly engine: EngineReader;
+  private readonly report: Report;
+
+  constructor(engine: EngineReader, report: Report) {
+    this.engine = engine;
+    this.report = report;
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    try {
+      const stored = this.engine.get(key);
+      if (stored !== undefined) return verifiedValue(key, stored);
+      this.engine.confirmAbsent?.(key);
+      return undefined;
+    } catch (error) {
+      this.report(error);
+      throw error;
+    }
+  }
+
+  range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false, skipsDamage = false): void {
+    const verify: Visit = (key, stored) => {
+      if (isIntact(key, stored)) return visit(key, stored.subarray(0, stored.length - CHECKSUM_BYTES));
+      if (!skipsDamage) throw damagedRow(key);
+      this.report(damagedRow(key));
+      return true;
+    };
+    try {
+      this.engine.range(from.length <= 1 && !from[0] ? FIRST_KEY : from, to, verify, reverse, skipsDamage);
+    } catch (error) {
+      this.report(error);
+      throw error;
+    }
+  }
+}
+
+/** A snapshot of an engine whose reads throw StoreCorruption instead of returning a damaged row. */
+export function verifiedSnapshot(
+  snapshot: StoreSnapshot & EngineReader,
+  report: Report = () => undefined,
+): StoreSnapshot {
+  const reader = new VerifiedReader(snapshot, report);
+  return { get: reader.get.bind(reader), range: reader.range.bind(reader), close: () => snapshot.close() };
+}
+
+/**
+ * A store that detects damage in its engine. A checksum in each row finds changed bytes when the row is read. The
+ * digest of all rows finds missing and outdated rows when the store is scrubbed.
+ */
+export class VerifiedStore<Engine extends Store & EngineReader = Store> implements Store {
+  /** Rows must not be read or written through this. */
+  readonly engine: Engine;
+  damage: StoreCorruption | undefined;
+  /** Called each time that damage is found, before the error is thrown. It must not use the store. */
+  onDamage: (damage: StoreCorruption) => void = () => undefined;
+  private readonly reader: VerifiedReader;
+  private readonly memory = Buffer.allocUnsafeSlow(64 << 10);
+  private transaction: StoreWriter | undefined;
+  /** The digest with the changes of the running transaction. */
+  private pendingDigest = 0;
+  /** The next key of the running scrub. */
+  private scrubKey: Uint8Array | undefined;
+  /** The digest of the rows below `scrubKey`. Writes keep it current, so a scrub needs no snapshot. */
+  private scrubDigest = 0;
+  private readonly writer: StoreWriter = {
+    get: (key) => this.reader.get(key),
+    range: (from, to, visit, reverse) => this.reader.range(from, to, visit, reverse),
+    put: (key, value) => this.replace(key, withChecksum(key, value, this.memory)),
+    delete: (key) => this.replace(key, undefined),
+  };
+
+  constructor(engine: Engine) {
+    this.engine = engine;
+    this.reader = new VerifiedReader(engine, this.report);
+  }
+
+  get misses(): MissScope | undefined {
+    return this.engine.misses;
+  }
+
+  get backlogBytes(): number {
+    return this.engine.backlogBytes;
+  }
+
+  /** Equal for stores to which the same rows were written. Throws like a read. */
+  get digest(): number {
+    return recordedDigest(this.reader);
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return this.reader.get(key);
+  }
+
+  range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse?: boolean, skipsDamage?: boolean): void {
+    this.reader.range(from, to, visit, reverse, skipsDamage);
+  }
+
+  write<T>(body: (writer: StoreWriter) => T): T {
+    const { scrubDigest } = this;
+    try {
+      return this.engine.write((transaction) => {
+        const before = this.digest;
+        this.transaction = transaction;
+        this.pendingDigest = before;
+        const result = body(this.writer);
+        if (this.pendingDigest !== before) transaction.put(DIGEST_KEY, digestRow(this.pendingDigest));
+        return result;
+      });
+    } catch (error) {
+      this.scrubDigest = scrubDigest;
+      this.report(error);
+      throw error;
+    }
+  }
+
+  snapshot(): StoreSnapshot {
+    return verifiedSnapshot(this.engine.snapshot(), this.report);
+  }
+
+  whenDurable(done: (error: Error | null) => void): void {
+    this.engine.whenDurable((error) => {
+      this.report(error);
+      done(error);
+    });
+  }
+
+  close(done: (error: Error | null) => void): void {
+    this.engine.close(done);
+  }
+
+  /** Records `error` as damage of this store if it is a StoreCorruption. */
+  readonly report: Report = (error) => {
+    if (!(error instanceof StoreCorruption)) return;
+    this.damage ??= error;
+    this.onDamage(error);
+  };
+
+  /** Must be called when the engine's content has been replaced. */
+  onReplaced(): void {
+    this.damage = undefined;
+    this.restartScrub();
+  }
+
+  /** Makes the next call of `scrub` begin with the first row. */
+  restartScrub(): void {
+    this.scrubKey = undefined;
+    this.scrubDigest = 0;
+  }
+
+  /**
+   * Verifies up to `maxRows` more rows. Returns true when all rows were verified and add up to the digest. Throws
+   * StoreCorruption, or another RowMiss, after which the call can be repeated.
+   */
+  scrub(maxRows: number): boolean {
+    const from = this.scrubKey ?? FIRST_KEY;
+    let digest = this.scrubDigest;
+    let left = maxRows;
+    try {
+      let next = this.engine.keyAhead?.(from, maxRows);
+      this.engine.range(from, next ?? END_KEY, (key, stored) => {
+        if (!isIntact(key, stored)) throw damagedRow(key);
+        if (left-- === 0) {
+          next = Uint8Array.from(key);
+          return false;
+        }
+        digest = addToDigest(digest, readChecksum(stored));
+        // A scan does not use the keys in the inner nodes of a tree, but a lookup does.
+        if (this.engine.get(key) === undefined) throw damagedRow(key, 'cannot be found by its key');
+        return true;
+      });
+      if (next === undefined && digest !== this.digest) throw digestMismatch();
+      this.scrubKey = next;
+      this.scrubDigest = next === undefined ? 0 : digest;
+      return next === undefined;
+    } catch (error) {
+      this.report(error);
+      throw error;
+    }
+  }
+
+  /** The old row is not verified. If damage hides it or has changed its checksum, the next scrub finds a wrong digest. */
+  private replace(key: Uint8Array, stored: Uint8Array | undefined): void {
+    const transaction = this.transaction as StoreWriter;
+    // PERF: this does not use `assert`, because the message would be built on every call.
+    if (key.length > MAX_KEY_BYTES || (key.length <= 1 && !key[0]))
+      throw new AssertionFailure(`an invalid key of ${key.length} bytes`);
+    const old = transaction.get(key);
+    const change = (stored === undefined ? 0 : readChecksum(stored)) - (old === undefined ? 0 : readChecksum(old));
+    if (stored === undefined) transaction.delete(key);
+    else transaction.put(key, stored);
+    this.pendingDigest = addToDigest(this.pendingDigest, change);
+    if (this.scrubKey !== undefined && Buffer.compare(key, this.scrubKey) < 0)
+      this.scrubDigest = addToDigest(this.scrubDigest, change);
+  }
+}

@@ -1,0 +1,115 @@
+// Faults that change what a running member has stored, without an error from its disk.
+
+import type { SimulatedDisk } from '@rfs/base/disk';
+import type { Disk, Random } from '@rfs/base/env';
+import type { LogIndex, Term } from '@rfs/base/ids';
+import { readInstalled } from '@rfs/namenode/consensus/state-transfer';
+import { DIGEST_KEY, END_KEY, withChecksum } from '@rfs/namenode/store';
+import { DIRECTORY, JOURNAL_DIRECTORY } from '../members/bootstrap.js';
+import { STRAY_KEY } from '../members/image-store.js';
+import { insideOf, memberOf } from '../members/inside.js';
+import type { Running, SimMember } from '../world/types.js';
+
+const FRAME_MAGIC = 'RFSB';
+const FRAME_HEADER_BYTES = 64;
+
+/** The paths of the journal's segments, oldest first. */
+export function segmentsOf(disk: Disk): string[] {
+  const names = disk.list(JOURNAL_DIRECTORY).filter((name) => name.endsWith('.log'));
+  return names.sort().map((name) => `${JOURNAL_DIRECTORY}/${name}`);
+}
+
+/** Flips a bit in the last frame. The leader, which may have the only other copy, often stops too. */
+export function damageLastWrite(member: SimMember, random: Random): void {
+  const { world } = member;
+  const leader = world.leader();
+  loseWrites(member, (disk, path, frames) =>
+    disk.damage(path, frames.at(-1)! + random.below(FRAME_HEADER_BYTES + 24), 1 << random.below(8)),
+  );
+  world.crash(member, 100 + random.below(1000));
+  if (leader !== undefined && leader !== member && random.below(2) === 0) world.crash(leader, 8000);
+}
+
+/** Cuts the newest segment within any of its frames. */
+export function truncateJournal(member: SimMember, random: Random): void {
+  loseWrites(member, (disk, path, frames) =>
+    disk.open(path).truncateSync(frames[random.below(frames.length)]! + 1 + random.below(FRAME_HEADER_BYTES)),
+  );
+  member.world.crash(member, 100 + random.below(3000));
+}
+
+/**
+ * Removes whole frames, which leaves no evidence on the disk. That is within the fault model only if a leader proves the
+ * loss before the member takes part in an election, so the proof arrives at once.
+ */
+export function rollBackJournal(member: SimMember): void {
+  const { world, id } = member;
+  const leader = world.leader();
+  if (leader === undefined || leader === member || readInstalled(member.disk, DIRECTORY) !== undefined) return;
+  const { replicator } = leader.running!;
+  const commit = Math.min(replicator.committedIndex, replicator.progressOf(id)?.match ?? 0) as LogIndex;
+  const segments = segmentsOf(member.disk);
+  const firstInSegment = Number.parseInt(segments.at(-1)!.slice(-20, -4), 16);
+  const { term, firstIndex } = member.running!.replicator;
+  if (firstIndex >= firstInSegment || commit < firstInSegment || term !== replicator.term) return;
+  loseWrites(member, (disk, path, frames) => disk.open(path).truncateSync(frames[0]!));
+  member.start();
+  const heartbeat = { type: 'heartbeat', from: leader.id, to: id, term, commit, readContext: 0 } as const;
+  member.receive(
+    leader.endpoint,
+    { ...heartbeat, commitTerm: memberOf(insideOf(replicator).core!).log.term(commit) ?? (0 as Term) },
+    replicator.retention.durableIndexReport,
+  );
+}
+
+/** Stops the member, and calls `damage` with its newest segment and the offsets of the frames in it. */
+function loseWrites(member: SimMember, damage: (disk: SimulatedDisk, path: string, frames: number[]) => void): void {
+  member.crash();
+  // Without its first entries, a member would not know its group.
+  if (segmentsOf(member.disk).at(-1)!.endsWith('0000000000000001.log')) return;
+  member.rewriteDisk((disk) => {
+    const path = segmentsOf(disk).at(-1)!;
+    const file = disk.open(path);
+    const bytes = Buffer.alloc(file.size());
+    file.readSync(bytes, 0);
+    const frames = [...bytes.toString('latin1').matchAll(new RegExp(FRAME_MAGIC, 'g'))].map(({ index }) => index);
+    if (frames.length === 0 || frames.at(-1)! + FRAME_HEADER_BYTES + 24 > bytes.length) return;
+    member.hasLostWrites = true;
+    damage(disk, path, frames);
+  });
+}
+
+/** Flips a bit in the value of any row, or of many rows, so that a call meets the damage before the scrub does. */
+export function flipStoredBit(member: SimMember, random: Random): void {
+  spoil(member, ({ store }) => {
+    const rows: [Uint8Array, Uint8Array][] = [];
+    store.range(DIGEST_KEY, END_KEY, (key, value) => rows.push([key, value]) > 0);
+    for (let count = random.below(2) === 0 ? 1 : rows.length / 8; count > 0; count--) {
+      const [key, intact] = rows[random.below(rows.length)]!;
+      const value = Buffer.from(intact);
+      value[random.below(value.length)]! ^= 1 << random.below(8);
+      store.write((writer) => writer.put(key, value));
+    }
+  });
+}
+
+/** Adds an intact row that the digest does not cover, as if the disk had lost its deletion. */
+export function reviveRow(member: SimMember): void {
+  spoil(member, ({ store }) => store.write((writer) => writer.put(STRAY_KEY, withChecksum(STRAY_KEY, STRAY_KEY))));
+}
+
+/** Writes a row that no entry has asked for, as a nondeterministic bug would. */
+export function diverge(member: SimMember): void {
+  spoil(member, ({ verified, replicator }) => {
+    verified!.write((writer) => writer.put(STRAY_KEY, STRAY_KEY));
+    replicator.loop.listener!.onApplied();
+  });
+}
+
+function spoil({ running, world }: SimMember, change: (running: Running) => void): void {
+  // The checks of a federation read the stores of its members.
+  if (running?.verified === undefined || running.machine.appliedIndex === 0 || world.place !== undefined) return;
+  world.hasSpoiledStore = true;
+  running.store.isSpoiled = true;
+  change(running);
+}
