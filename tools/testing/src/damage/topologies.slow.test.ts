@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pause } from '@rfs/base/env';
+import { systemClock } from '@rfs/base/system';
+import { PROGRAM, until } from '../cluster/index.js';
+import { Postgres } from '../formats/postgres.js';
+import { flipBit, flipText, keyInRoot, startMembers, type Victim } from './members.fixture.js';
+
+test('a sole namenode fails only the calls that need a damaged row, and drops a broken last write', async (t) => {
+  const { members, rfs, call, untilHealthy, untilProblem } = await startMembers(t);
+  const [sole] = members as [Victim];
+  await rfs('fs -mkdir /a /z');
+  for (const path of ['/ledger', '/z/intact']) await rfs(`fs -put ${PROGRAM} ${path}`);
+  await sole.stop();
+  flipText(sole.storeFile, keyInRoot('ledger'));
+  const rebuilt = sole.start();
+  await untilHealthy();
+  assert.match(rebuilt.log, /rebuilt from the journal/);
+
+  await sole.stop();
+  flipText(sole.segments.at(-1)!, '/ledger');
+  await sole.start().ended;
+  assert.match(sole.process!.log, /is damaged at byte.*restore --in-place/);
+  rmSync(join(sole.nameDirectory, 'journal'), { recursive: true });
+  await rfs(`restore --in-place --conf ${sole.described.dir}/conf`);
+  sole.start();
+  await untilHealthy();
+  await rfs('dfsadmin -safemode leave');
+  await rfs('fs -mkdir /z/last');
+  await sole.stop();
+  flipText(sole.segments.at(-1)!, '/z/last');
+  const restarted = sole.start();
+  await untilHealthy();
+  assert.match(restarted.log, /dropped the broken last write/);
+  assert.equal(await sole.caller.exists('/z/last'), true, 'the store had the change');
+
+  await sole.stop();
+  flipText(sole.storeFile, keyInRoot('ledger'));
+  sole.start();
+  await untilProblem(sole, /is damaged.*rfs restore/);
+  await rfs('dfsadmin -safemode wait');
+  for (const line of [
+    'fs -cat /ledger',
+    'fs -ls /',
+    'fs -rm -r -skipTrash /z',
+    'events',
+    `meta export / -o ${sole.nameDirectory}.csv`,
+    `backup ${sole.nameDirectory}-backup`,
+  ])
+    assert.match((await call(line)).err, /is damaged.*rfs restore/, line);
+  await assert.rejects(sole.caller.mkdirs('/ledger/below'), /is damaged/);
+  assert.match((await call('fsck /z -delete')).out, /is damaged/);
+  await rfs('fs -mkdir /z/new');
+  assert.equal(await rfs('fs -cat /z/intact'), readFileSync(PROGRAM, 'utf8'));
+  const { code, out } = await call('doctor');
+  assert.ok(code !== 0 && /is damaged/.test(out) && !/All data/.test(out), out);
+});
+
+test('two namenodes with a journal node repair damage, and leave a dispute to the operator', async (t) => {
+  const { rfs, call, byRole, untilHealthy, untilProblem, replicaCount } = await startMembers(t, '--namenodes', '2+1');
+  await rfs(`fs -put ${PROGRAM} /ledger`);
+  const [leader, follower, journalNode] = await byRole();
+  await follower.diverge();
+  await untilProblem(leader, /no majority.*haadmin -repair/);
+  await rfs('fs -rm -skipTrash /ledger');
+  assert.equal(await follower.caller.exists('/ledger'), false);
+  assert.match((await call(`ok-to-stop --namenode ${journalNode.name}`)).out, /disputed/);
+  const exported = await fetch(
+    `http://${follower.described.http}/api/v1/export?path=/&user.name=${userInfo().username}`,
+  );
+  assert.match(await exported.text(), /RetriableException.*disputed/);
+  await rfs(`meta export / -o ${leader.nameDirectory}.csv`);
+  await pause(systemClock, 7000);
+  assert.equal(replicaCount(), 1, 'after two heartbeats');
+  await rfs(`haadmin -repair ${follower.name}`);
+  await untilHealthy();
+  await until('the replica is deleted', () => replicaCount() === 0);
+
+  await follower.stop();
+  truncateSync(follower.storeFile, 10_000);
+  follower.start();
+  await untilHealthy();
+  await journalNode.stop();
+  flipText(journalNode.segments.at(-1)!, '/ledger');
+  journalNode.start();
+  await untilHealthy();
+});
+
+test('a diverged namenode of three is repaired once, and a torn write with a lost member needs the operator', async (t) => {
+  const { rfs, call, byRole, untilHealthy, untilProblem } = await startMembers(t, '--namenodes', '3');
+  const [leader, victim, third] = await byRole();
+  await victim.diverge();
+  await until('it is repaired', () => existsSync(join(victim.nameDirectory, 'damaged')));
+  await untilHealthy();
+  await victim.diverge();
+  await untilProblem(victim, /happened again/);
+  assert.match((await call('doctor')).out, /differs from that of the majority[\s\S]*tolerate now: 0 namenodes/);
+  assert.match((await call(`haadmin -transfer ${victim.name}`)).err, /must be repaired first/);
+  await rfs(`haadmin -repair ${victim.name}`);
+  await untilHealthy();
+
+  const tear = async (path: string, survivors: Victim[]): Promise<void> => {
+    await rfs(`fs -mkdir ${path}`);
+    for (const member of [victim, third, leader]) await member.stop('SIGKILL');
+    for (const member of survivors) {
+      appendFileSync(member.segments.at(-1)!, 'the second sector of a write');
+      member.start();
+    }
+  };
+  await tear('/first', [leader, victim, third]);
+  await untilHealthy();
+  await tear('/second', [victim, third]);
+  for (const member of [victim, third]) {
+    await untilProblem(member, new RegExp(`waits for ${leader.name},`));
+    await rfs(`haadmin -acceptLoss ${member.name}`);
+  }
+  await rfs('fs -mv /first /second');
+  assert.equal(await victim.caller.exists('/second/first'), true);
+});
+
+test('a namenode of an additional nameservice repairs itself', async (t) => {
+  const { members, call, cluster } = await startMembers(t, '--namenodes', '3', '--nameservices', '2');
+  const victim = members.at(-1)!;
+  await victim.stop();
+  flipBit(victim.storeFile, 24);
+  victim.start();
+  const { rpc } = cluster.description.namenodes.at(-1)!;
+  await until('it is healthy', async () => (await call(`haadmin -fs hdfs://${rpc} -verify`)).code === 0);
+  assert.ok(existsSync(join(victim.nameDirectory, 'damaged')));
+});
+
+test('a row that a remote store has lost is found by the scrub, and again after a restart', async (t) => {
+  const postgres = new Postgres();
+  const { members, rfs, call, untilProblem } = await startMembers(t, '-D', `rfs.store=${postgres.url}`).finally(() =>
+    t.after(() => postgres.stop()),
+  );
+  const [sole] = members as [Victim];
+  await rfs('fs -mkdir /ledger');
+  await sole.stop();
+  postgres.execute("DELETE FROM rfs_namespace WHERE position('ledger' IN key) > 0");
+  await sole.start().rpc();
+  assert.match((await call('haadmin -verify')).out, /rows are missing or outdated/);
+  await sole.stop();
+  sole.start();
+  await untilProblem(sole, /rows are missing or outdated/);
+});
