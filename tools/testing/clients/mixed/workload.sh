@@ -81,3 +81,5 @@ UP_PID=$up_pid node "$project/tools/testing/dist/mixed/main.js" "$seed" "$rounds
 tail -n 1 steps
 ok "seed $seed: all bytes, checksums, parity and quotas were right, and all space was freed"
 same "$(grep -rhE 'AssertionError|"level":"fatal"' "$CLUSTER/logs" | head -n 3)" "" "no daemon has logged a bug"
+same "$(grep -rhE '"level":"error".*(this member is not healthy|(store|journal) is damaged)|kept the damaged files' "$CLUSTER/logs" | head -n 3)" "" \
+  "no namenode has reported damage or a divergence"
