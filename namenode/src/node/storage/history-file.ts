@@ -45,10 +45,15 @@ function withCrc(json: string): string {
   return `${json}\n${crc32c(Buffer.from(json))}\n`;
 }
 
-/** Records a start, and a clean stop when `lifecycle` closes. */
+/**
+ * Records a start before the store is opened, which damage can turn into a crash, and a clean stop when `lifecycle`
+ * closes. A start that is refused before any other update leaves the history as it was.
+ */
 export function openHistory(directory: string, { clock, log }: OfflineEnv, lifecycle: Lifecycle): HistoryFile {
   const history = new HistoryFile(directory, log);
-  history.update(historyAtStart(history.current, Math.floor(clock.nowMs())));
-  lifecycle.add('integrity history', () => history.update({ isRunning: false }));
+  const before = history.current;
+  history.update(historyAtStart(before, Math.floor(clock.nowMs())));
+  const atStart = history.current;
+  lifecycle.add('integrity history', () => history.update(history.current === atStart ? before : { isRunning: false }));
   return history;
 }
