@@ -99,6 +99,27 @@ export function storeSuite(name: string, engine: Engine): void {
       await close(store);
     });
 
+    test('a visitor may overwrite the bounds of its range', async () => {
+      const { store } = engine.fresh();
+      store.write((writer) => {
+        for (const key of ['a', 'b', 'c', 'd']) writer.put(bytes(key), bytes(key));
+      });
+      await new Promise((resolve) => store.whenDurable(resolve));
+      for (const reverse of [false, true]) {
+        const [from, to] = [bytes('b'), bytes('d')];
+        let visited = '';
+        const visit = (key: Uint8Array): boolean => {
+          visited += textOf(key);
+          from.set(bytes('a'));
+          to.set(bytes('z'));
+          return true;
+        };
+        store.range(from, to, visit, reverse);
+        assert.equal(visited, reverse ? 'cb' : 'bc');
+      }
+      await close(store);
+    });
+
     test('compares keys as unsigned bytes, also long ones and zeros; values may be empty or large', async () => {
       const { store } = engine.fresh();
       const keys = [

@@ -13,7 +13,7 @@ export interface StoreReader {
   /**
    * Visits the rows from `from` (included) to `to` (excluded) in order, or backwards with `reverse`, until `visit`
    * returns false. Key and value are valid only during the visit, because the next row overwrites them. The visitor may
-   * read from the store but not write.
+   * read from the store and reuse the memory of the bounds, but must not write.
    * @param skipsDamage omits damaged rows instead of throwing. The caller must then check `Store.damage`
    */
   range(

@@ -60,7 +60,9 @@ class VerifiedReader implements StoreReader {
       return true;
     };
     try {
-      this.engine.range(from.length <= 1 && !from[0] ? FIRST_KEY : from, to, verify, reverse, skipsDamage);
+      // The bounds are copied, because the visitor may build the keys of its own reads in their memory.
+      const start = from.length <= 1 && !from[0] ? FIRST_KEY : Buffer.from(from);
+      this.engine.range(start, Buffer.from(to), verify, reverse, skipsDamage);
     } catch (error) {
       this.report(error);
       throw error;
