@@ -100,7 +100,8 @@ export async function openGroup(
   const { clock, random, defer, log, user } = env;
   const { engine, directories, versions, history, state } = base;
   const { disk, first: directory } = directories;
-  const clusterId = (): string => group.roster.clusterId || base.stateClusterId();
+  // Until the replicator starts, only the journal has the id if the store was never flushed or is damaged.
+  const clusterId = (): string => group.roster.clusterId || base.stateClusterId() || replicator.storedRoster.clusterId;
   checkStaysSecure(config, directory);
   const secret = openSecret(config, directory, base.bootstraps && nodeConfig.additional === undefined);
   const callerFor = (component: string): MemberCaller => ({
