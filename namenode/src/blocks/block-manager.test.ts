@@ -328,6 +328,17 @@ test('an RWR replica of a complete block is corrupt, an RBW replica is ignored',
   assert.deepEqual(cluster.where(B), [0, 1]);
 });
 
+test('a block is missing as soon as its pending replicas are reported as too short', () => {
+  const cluster = new TestCluster().start(2).lead();
+  cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));
+  cluster.blocks.events.blockCompleted(B, GS, 100);
+  cluster.settle();
+  assert.equal(cluster.blocks.missingBlocks, 0);
+  for (const i of [0, 1]) cluster.fullReport(i, [{ id: B, stamp: GS, lengthBytes: 0, state: ReplicaState.RWR }]);
+  cluster.settle();
+  assert.equal(cluster.blocks.missingBlocks, 1);
+});
+
 test('only the leader counts blocks that are being written to datanodes, until they are reported or given up', () => {
   const cluster = new TestCluster().start(1).lead();
   const block = (i: number) => (100 + i) as BlockId;

@@ -291,9 +291,12 @@ export class ReportProcessor {
     lengthBytes: number,
     epoch: number,
   ): void {
-    const { open, replicas, history, map, nowMs } = this.context;
+    const { open, replicas, history, map, pending, nowMs } = this.context;
     history.record(map.idOf(slot), 'ODD', storage.datanode, nowMs);
     open.get(slot)?.forget(storage, blockIndex);
+    // A power loss has cut the awaited replica. While it counted as pending, the block would not be listed as missing.
+    const isNews = ref < 0 || (map.flagsAt(slot, ref) & CORRUPT) === 0;
+    if (isNews && stamp === map.stampOf(slot)) pending.arrived(slot, storage.datanode);
     if (ref < 0) this.add(slot, storage, blockIndex, CORRUPT | MISMATCHED, epoch);
     else replicas.touch(slot, ref, storage, CORRUPT | MISMATCHED, epoch);
     replicas.setMismatch(slot, map.find(slot, storage.index, blockIndex), stamp, lengthBytes);
