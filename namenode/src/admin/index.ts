@@ -27,6 +27,7 @@ export type { LossLine } from './fsck/losses.js';
 export { SharedCorruptList } from './fsck/shared-corrupt-list.js';
 export type { FsckParts } from './fsck/whole-tree.js';
 export { findProblems, type HealthReport, PROBLEM_KINDS, type ProblemKind, type ProblemQuery } from './health.js';
+export { lostStorageCalls } from './lost-storages.js';
 export { MetaFiles, metaSaveCalls } from './metasave/metasave.js';
 export { jsonLines, OWNERS_CHANGED } from './parts.js';
 export { checkDatanodeStop, MAX_LISTED_FILES, type StopVerdict } from './stop-check.js';

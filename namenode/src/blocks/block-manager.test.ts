@@ -201,7 +201,7 @@ test('a replica left behind by pipeline recovery is recognized by its old stamp 
   cluster.settle();
   assert.deepEqual(cluster.where(B), [1, 2]);
   const command = cluster.heartbeat(0).find((candidate) => candidate.kind === 'invalidate');
-  assert.deepEqual(command, { kind: 'invalidate', blocks: [{ id: B, stamp: GS, lengthBytes: 0 }], unknown: false });
+  assert.deepEqual(command, { kind: 'invalidate', blocks: [{ id: B, stamp: GS, lengthBytes: 0 }], toTrash: false });
 });
 
 test('a removed block is deleted everywhere; orphans of later full reports too, never those of the first', () => {
@@ -218,7 +218,7 @@ test('a removed block is deleted everywhere; orphans of later full reports too, 
   assert.deepEqual(ids(cluster.heartbeat(1), 'invalidate'), [B]);
   cluster.fullReport(1, [orphan, { id: 56, stamp: 9999, lengthBytes: 1 }]);
   cluster.settle();
-  const toTrash = { kind: 'invalidate', blocks: [{ ...orphan, lengthBytes: 0 }], unknown: true };
+  const toTrash = { kind: 'invalidate', blocks: [{ ...orphan, lengthBytes: 0 }], toTrash: true };
   assert.deepEqual(cluster.heartbeat(1), [toTrash], 'a replica with a future stamp is not an orphan');
 });
 
@@ -337,6 +337,17 @@ test('a block is missing as soon as its pending replicas are reported as too sho
   for (const i of [0, 1]) cluster.fullReport(i, [{ id: B, stamp: GS, lengthBytes: 0, state: ReplicaState.RWR }]);
   cluster.settle();
   assert.equal(cluster.blocks.missingBlocks, 1);
+});
+
+test('a block whose pending replicas are never reported is missing after a few heartbeats', () => {
+  const cluster = new TestCluster().start(2).lead();
+  cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));
+  cluster.blocks.events.blockCompleted(B, GS, 100);
+  cluster.advance(10_000);
+  assert.equal(cluster.blocks.missingBlocks, 1);
+  assert.match(cluster.blocks.evidence.doubtAbout(B) ?? '', /which does not respond/);
+  cluster.heartbeats();
+  assert.equal(cluster.blocks.evidence.doubtAbout(B), undefined);
 });
 
 test('only the leader counts blocks that are being written to datanodes, until they are reported or given up', () => {

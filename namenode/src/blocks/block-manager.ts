@@ -24,6 +24,7 @@ import { inspect } from './queries/inspection.js';
 import { LocationScan } from './queries/location-scan.js';
 import type { BlockLocations } from './queries/locations.js';
 import { Locations } from './queries/locations.js';
+import { LossEvidence } from './queries/loss-evidence.js';
 import type { MetaSaveBlock } from './queries/metasave-scan.js';
 import { scanForMetaSave } from './queries/metasave-scan.js';
 import { hasNewerReplica, type NewerReplicas, newerReplicas } from './queries/newer-replicas.js';
@@ -61,6 +62,7 @@ export class BlockManager {
   /** Receives the messages of datanodes. */
   readonly datanodeHandler: DatanodeHandler;
   readonly pool: SharedPool;
+  readonly evidence: LossEvidence;
   private readonly context: BlockContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly reportProcessor: ReportProcessor;
@@ -86,6 +88,7 @@ export class BlockManager {
     this.sweeper = new LostStorageSweeper(context, this.redundancy);
     this.work = new ReconstructionScheduler(context, this.redundancy);
     this.reportProcessor = new ReportProcessor(context, this.redundancy, this.watchers);
+    this.evidence = new LossEvidence(context, this.reportProcessor.messages);
     this.reports = new FullReportProcessor(context, this.reportProcessor);
     const leases = new BlockReportLeaseManager(
       random.fork('report-leases'),
@@ -288,8 +291,8 @@ export class BlockManager {
   }
 
   /** Returns the locations of a block; undefined if the block is not in the map. */
-  locations(block: BlockId, reader: ReaderLocation | undefined, listsShort = false): BlockLocations | undefined {
-    return this.located.of(block, reader, listsShort);
+  locations(block: BlockId, reader: ReaderLocation | undefined, isRepair = false): BlockLocations | undefined {
+    return this.located.of(block, reader, isRepair);
   }
 
   /**
@@ -341,6 +344,12 @@ export class BlockManager {
     return hasNewerReplica(this.context, this.reportProcessor.messages, block);
   }
 
+  /** If this node later deletes the replicas because the block was removed, they go to the replica trash. */
+  trashOnRemoval(block: BlockId): void {
+    const slot = this.context.map.slotOf(block);
+    if (slot >= 0) this.context.trashedOnRemoval.set(slot, true);
+  }
+
   /** Finds the replicas of many blocks. `known` has the volumes that the receiver of the results already knows. */
   scanLocations(blocks: Float64Array, known: Map<number, Storage>): LocationScan {
     return new LocationScan(this.context, blocks, known);
@@ -373,6 +382,11 @@ export class BlockManager {
   /** True when this node leads and has checked every block. Before that, the counts of missing blocks are too low. */
   get hasCheckedAllBlocks(): boolean {
     return this.isPopulatingQueues && this.redundancy.scan >= this.context.map.highSlot;
+  }
+
+  /** Like `hasCheckedAllBlocks`, but also false while the blocks of a lost storage are being checked. */
+  get knowsAllMissingBlocks(): boolean {
+    return this.hasCheckedAllBlocks && !this.sweeper.active;
   }
 
   /** True when this node leads and the startup safe mode has ended (isPopulatingReplQueues). */

@@ -47,6 +47,8 @@ export class BlockContext {
   readonly parity = new ParityMismatches(this.map);
   /** The complete block groups that would not survive the loss of one rack. */
   readonly rackDependent = new SlotSet();
+  /** The blocks of the files that fsck is deleting or replacing. */
+  readonly trashedOnRemoval = new SlotSet();
   readonly suspects = new SuspectReplicas(this.replicas);
   readonly history = new IncidentHistory();
   readonly low = new LowRedundancyBlocks(this.map);
@@ -124,6 +126,14 @@ export class BlockContext {
   isRunning(datanode: Datanode): boolean {
     const silenceMs = MISSED_HEARTBEATS * this.config.heartbeatIntervalMs;
     return datanode.alive && !datanode.isShuttingDown && !datanode.isStale(this.nowMs, silenceMs);
+  }
+
+  /** True if a replica of the block has been pending so briefly that its report may still be in flight. */
+  expectsReport(slot: number): boolean {
+    const { pending, nowMs, config } = this;
+    return (
+      pending.countOf(slot) > 0 && nowMs - pending.sinceMsOf(slot) < MISSED_HEARTBEATS * config.heartbeatIntervalMs
+    );
   }
 
   /**

@@ -11,7 +11,7 @@ export type {
   Storage,
   TransferItem,
 } from './datanodes/datanode.js';
-export { DEFAULT_RACK } from './datanodes/datanode.js';
+export { DEFAULT_RACK, isNamed } from './datanodes/datanode.js';
 export type { SlowReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation } from './datanodes/topology.js';
 export type { DigestDispute } from './digests.js';
@@ -21,6 +21,7 @@ export { type PlacementOutcome, type PlacementRequest, simulatePlacement } from 
 export type { BlockListing, ListedBlock } from './queries/block-listing.js';
 export type { BlockInspection, InspectedReplica } from './queries/inspection.js';
 export { REPLICA_STATES, type ReplicaLocations, type Volume } from './queries/location-scan.js';
+export type { StorageState } from './queries/loss-evidence.js';
 export type { MetaSaveBlock } from './queries/metasave-scan.js';
 export { replicatedStats } from './queries/stats.js';
 export type { ExpectedLocations } from './redundancy/expected-locations.js';

@@ -33,6 +33,7 @@ export { ListingCache } from './listings/listing-cache.js';
 export type { PolicyGateDeps } from './policy-gate.js';
 export { type AuditedOperation, PolicyGate } from './policy-gate.js';
 export { checkRemoval, type RemovalDeps } from './removals.js';
+export { checkReplicasKnown, checkStorageReports, type RepairDeps } from './repair.js';
 export { checkRequestSize } from './request-size.js';
 export { SnapshotDiffs } from './snapshots/snapshot-diffs.js';
 export { DelegationTokenAuthority, expiryOf, type TokenRegistry } from './tokens/authority.js';

@@ -52,9 +52,10 @@ import { type LocationSource, lastBlockRefusal, locatedBlocks, RESTARTING } from
 import { listingMessage, statusMessage } from './convert/statuses.js';
 import { batchedListing, type ListPath, listedPaths } from './listings/batched-listing.js';
 import type { ListingCache } from './listings/listing-cache.js';
+import { checkReplicasKnown, type RepairDeps } from './repair.js';
 import type { DatanodeWaits } from './writes/datanode-waits.js';
 
-export interface ReadDeps extends SummaryDeps {
+export interface ReadDeps extends RepairDeps, SummaryDeps {
   readonly blocks: BlockManager;
   readonly blockTokens: BlockTokens;
   readonly proposer: Proposer;
@@ -114,11 +115,13 @@ function serveLocations(
     return;
   }
   const usual = locationSource(deps, context, deps.blockTokens.source(context, ['read']), true);
-  const source = request.rfsListsShortReplicas === true ? { ...usual, listsShort: true } : usual;
-  // Readers and datanodes report damaged replicas only to the leader, and a salvage discards bytes based on this
-  // response.
-  if (source.listsShort === true && !source.leads) {
-    sink.fail(failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.'));
+  const source = request.rfsIsRepair === true ? { ...usual, isRepair: true } : usual;
+  if (source.isRepair === true) {
+    // Readers and datanodes report damaged replicas only to the leader.
+    const refusal = source.leads
+      ? checkReplicasKnown(deps, found)
+      : failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.');
+    reply(sink, refusal ?? locatedBlocks(source, found), (locations) => ({ locations }));
     return;
   }
   let located = locatedBlocks(source, found);

@@ -6,6 +6,7 @@ import { callerOf, Harness, type User } from '../namespace/harness.fixture.js';
 import { CommandKind, type CommandMessage } from '../namespace/index.js';
 import type { SlicedWork } from '../runtime/scheduler.js';
 import { type RemovalDeps, removals } from './removals.js';
+import type { RepairDeps } from './repair.js';
 
 const directory = (path: string, mode = 0o777) => ({ path, mode, createParent: true });
 
@@ -56,7 +57,7 @@ function outcome(toTrash: boolean, changes: readonly Change[], when: 'scanning' 
         sink.applied(harness.run('bob', kind, message), 0 as never);
       },
     },
-  } as unknown as RemovalDeps;
+  } as unknown as RemovalDeps & RepairDeps;
   let response: unknown;
   const sink = { reply: (reply: unknown) => (response = reply), fail: (refusal: unknown) => (response = refusal) };
   const context = undefined as never;

@@ -11,6 +11,7 @@ import {
 } from '../namespace/index.js';
 import { type ClientScans, ReplyingSink, SCAN_ENTRIES } from '../runtime/index.js';
 import type { Calls } from './call.js';
+import { beginRepair, type RepairDeps } from './repair.js';
 import { type ChangeDeps, nothing, verdict } from './simple-change.js';
 
 export interface RemovalDeps extends ChangeDeps {
@@ -39,7 +40,9 @@ export const removals = {
         const command = { path: src, recursive, subtreeCheck, ifVersion, ifUnchanged: request.rfsIfUnchanged };
         deps.proposer.propose(CommandKind.DELETE, command, caller, context, new ReplyingSink(sink, verdict));
       };
-      const refusal = deps.checkStartup(() => `Cannot delete ${src}`);
+      const refusal =
+        deps.checkStartup(() => `Cannot delete ${src}`) ??
+        (request.rfsIsRepair ? beginRepair(deps, caller, src, request.rfsIfUnchanged?.version) : undefined);
       if (refusal !== undefined) sink.fail(refusal);
       else if (recursive) checkRemoval(deps, caller, src, propose, (denied) => sink.fail(denied));
       else propose();
@@ -70,7 +73,7 @@ export const removals = {
       else propose();
     },
   },
-} satisfies Calls<RemovalDeps>;
+} satisfies Calls<RemovalDeps & RepairDeps>;
 
 /**
  * A caller who is not a superuser must be allowed to delete everything below the path. For a large tree this is checked

@@ -56,7 +56,7 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
           targets: command.blocks.map(() => ({ datanodes: [] })),
           targetStorageUuids: command.blocks.map(() => ({ storageUuids: [] })),
           targetStorageTypes: [],
-          ...(command.unknown && { rfsTrash: true }),
+          ...(command.toTrash && { rfsTrash: true }),
         },
       };
     case 'cache':

@@ -48,6 +48,7 @@ import { commandMessage } from './commands.js';
 import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
 import { HDFS_VERSION, storageInfo } from './storage-info.js';
+import type { StorageRecorder } from './storage-recorder.js';
 import { TrialStatus } from './trial-status.js';
 
 export interface DatanodeServiceDeps {
@@ -55,6 +56,7 @@ export interface DatanodeServiceDeps {
   readonly blocks: BlockManager;
   readonly blockTokens: BlockTokens;
   readonly hosts: HostManager;
+  readonly storageRecorder: StorageRecorder;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly wakeBlocks: () => void;
@@ -82,6 +84,9 @@ export interface Leadership {
 /** A refused datanode tries again every second. Refusals are logged at most this often. */
 const REFUSAL_LOG_MS = 60_000;
 
+/** The total length of a datanode's host name, uuid and versions. */
+const MAX_NAMES_LENGTH = 512;
+
 const RETRY_LATER = 'The namenode has not loaded its file system yet';
 
 /** DatanodeProtocol. Every namenode serves every datanode, regardless of its role. */
@@ -91,6 +96,7 @@ export class DatanodeService {
   private readonly blocks: BlockManager;
   private readonly blockTokens: BlockTokens;
   private readonly hosts: HostManager;
+  private readonly storageRecorder: StorageRecorder;
   private readonly leadership: Leadership;
   private readonly identity: () => IdentityRow | undefined;
   private readonly machine: StateMachine;
@@ -107,6 +113,7 @@ export class DatanodeService {
     this.blockTokens = blockTokens;
     this.blocks = blocks;
     this.hosts = hosts;
+    this.storageRecorder = deps.storageRecorder;
     this.leadership = leadership;
     this.identity = () => machine.identity;
     this.machine = machine;
@@ -221,6 +228,7 @@ export class DatanodeService {
     const clock = this.clockOffset();
     const cmds = response.commands.map((command) => commandMessage(command, identity.blockPoolId, clock));
     const datanode = this.blocks.datanodes.atAddress(address, datanodeID.xferPort);
+    if (datanode !== undefined) this.storageRecorder.record(datanode);
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
     const trial = this.leadership.leading ? trialOf(this.machine.tree.store) : undefined;
@@ -447,7 +455,10 @@ function describe(registration: DatanodeRegistrationProto, address: string): Dat
 }
 
 function checkNames({ hostName, uuid, softwareVersion, release = '' }: DatanodeRegistration): Failure | undefined {
-  if (!hasControls(`${hostName}${uuid}${softwareVersion}${release}`)) return undefined;
+  const names = `${hostName}${uuid}${softwareVersion}${release}`;
+  if (names.length > MAX_NAMES_LENGTH)
+    return failure('IOException', `The names of this datanode have more than ${MAX_NAMES_LENGTH} characters`);
+  if (!hasControls(names)) return undefined;
   return failure('IOException', 'The names of this datanode contain control characters');
 }
 

@@ -12,4 +12,5 @@ export { readHostFiles } from './hosts/host-files.js';
 export { HostManager } from './hosts/host-manager.js';
 export { HostSet, NO_HOSTS } from './hosts/hosts.js';
 export { HDFS_VERSION } from './storage-info.js';
+export { StorageRecorder } from './storage-recorder.js';
 export { ClusterTopology } from './topology/topology.js';

@@ -1,3 +1,4 @@
+export type { KnownStorage } from '../generated/command.js';
 export {
   AclChange,
   type CacheDirectiveRecord,
@@ -64,6 +65,7 @@ export {
   type XAttr,
   xattrSize,
 } from './inodes/xattr.js';
+export { KnownStorages, MAX_KNOWN_STORAGES } from './known-storages.js';
 export { openFileRow } from './leases/open-file-row.js';
 export type { Attributes, FileState, InodeState } from './loading/inode-state.js';
 export { NamespaceLoader } from './loading/loader.js';
@@ -101,6 +103,7 @@ export type { AppendedFile } from './ops/files/append.js';
 export type { StampedBlock } from './ops/files/pipeline.js';
 export type { Published } from './ops/files/publish.js';
 export { type CommandMessage, checkRanges } from './ops/index.js';
+export { MAX_UPDATED_STORAGES } from './ops/known-storages.js';
 export type { IssuedToken } from './ops/tokens.js';
 export { MAX_PURGED_ENTRIES } from './ops/tree/undelete.js';
 export { Access } from './permissions/access.js';

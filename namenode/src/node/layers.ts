@@ -49,10 +49,12 @@ import {
   type HostManager,
   type Leadership,
   type LoaderPace,
+  StorageRecorder,
 } from '../datanodes/index.js';
 import type { StateReader } from '../federation/index.js';
 import { type ControlDeps, FederationLayer, type FederationLinks, type Refresh } from '../federation/index.js';
 import type { Limits, StateMachine } from '../namespace/index.js';
+import { KnownStorages } from '../namespace/index.js';
 import {
   adminCalls,
   FairCallQueue,
@@ -172,6 +174,7 @@ export function clientsLayer(
     scans,
     wakeBlocks,
     blockIds: new BlockIdForecast(machine),
+    knownStorages: new KnownStorages(machine.tree),
     listingCache: new ListingCache(),
     snapshotDiffs: new SnapshotDiffs(machine, scans),
     leases,
@@ -207,12 +210,14 @@ export function clientsLayer(
 export function datanodesLayer(
   deps: LayerDeps<'hosts' | 'logger'>,
   { proposer, wakeBlocks }: Runtime,
-  { blockTokens }: Clients,
+  { blockTokens, knownStorages }: Clients,
 ) {
   const { machine, blocks, hosts, clock, logger } = deps;
+  const storageRecorder = new StorageRecorder({ blocks, knownStorages, proposer });
   return {
+    storageRecorder,
     service: new DatanodeService(
-      { machine, blocks, blockTokens, hosts, clock, logger, wakeBlocks },
+      { machine, blocks, blockTokens, hosts, storageRecorder, clock, logger, wakeBlocks },
       leadershipOf(deps),
     ),
     blockChanges: new BlockChanges({ blocks, proposer, logger, wakeBlocks }),
@@ -283,6 +288,7 @@ export function adminLayer(
     scheduler,
     wakeBlocks,
     lostIds,
+    knownStorages: clients.knownStorages,
     federationAdmin,
   };
   const dispatcher = new Dispatcher(

@@ -107,6 +107,7 @@ export class Services {
     admin.activity.watch(() => this.adminStates.refresh());
     admin.activity.watch(() => routing.callQueue.setThrottles(throttlesIn(machine.tree)));
     admin.activity.watch(() => active.lostIds.check(clock.monotonicMs()));
+    admin.activity.watch(() => datanodes.storageRecorder.removeDecommissioned());
     admin.activity.watch(() => clients.cacheMonitor.tick());
     // The rebuild has a queue of its own, so that it does not delay other long work for its whole duration.
     this.loaderPace = deps.loaderPace ?? {
@@ -139,6 +140,7 @@ export class Services {
       active.trial,
       { close: () => active.reencrypter?.close() },
       this.catchUp,
+      { close: group.watch(() => datanodes.storageRecorder.roleChanged()) },
       { close: () => this.loader?.close() },
       active.services,
       routing.router,

@@ -4,6 +4,7 @@ import {
   corruptFileCalls,
   dfsAdminCalls,
   federationCalls,
+  lostStorageCalls,
   metaSaveCalls,
   trialCalls,
 } from '../admin/index.js';
@@ -13,6 +14,7 @@ import { type CallTraits, clientCalls, type Route } from '../clients/index.js';
 export const adminCalls = {
   ...clusterCalls,
   ...trialCalls,
+  ...lostStorageCalls,
   ...corruptFileCalls,
   ...dfsAdminCalls,
   ...federationCalls,

@@ -64,3 +64,6 @@ export function idFromText(text: string): number {
   const value = BigInt.asUintN(64, BigInt(text));
   return idFromHalves(Number(value >> 32n), Number(value & 0xffffffffn));
 }
+
+/** The maximum length of a storage id, in UTF-16 code units. An id of this length fits into a key of the store. */
+export const MAX_STORAGE_ID_LENGTH = 128;

@@ -3,8 +3,6 @@
 export { NamenodeConnector } from './connector.js';
 export { type Conversion, convertFile, deleteOldCopies, needsConversion, usablePolicy } from './convert.js';
 export { type FoundFile, filesBelow, inodePath, SYSTEM_DIRECTORY } from './files-below.js';
-export { copyToLostFound, type LossyBlock, type LossyFile } from './lost-found.js';
 export type { ReplicaMove } from './replace-block.js';
 export { BlockPinned } from './replace-block.js';
 export { completeBlocks, type Replica } from './replicas.js';
-export { salvage } from './salvage.js';

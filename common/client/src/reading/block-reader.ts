@@ -166,8 +166,7 @@ export class BlockReader implements DataEvents {
     if (response === null) return;
     if (response.status !== Status.SUCCESS) {
       const name = Object.keys(Status).find((key) => Status[key as keyof typeof Status] === response.status);
-      const kind = response.status === Status.ERROR_ACCESS_TOKEN ? 'token' : 'refused';
-      this.fail(kind, `${name ?? response.status}: ${response.message ?? 'no reason given'}`);
+      this.fail(refusalKind(response), `${name ?? response.status}: ${response.message ?? 'no reason given'}`);
       return;
     }
     const info = response.readOpChecksumInfo;
@@ -256,4 +255,10 @@ export class BlockReader implements DataEvents {
     this.wake = undefined;
     wake?.();
   }
+}
+
+/** A refusal that concerns the replica, and not the connection, begins with the operation (DataXceiver.readBlock). */
+function refusalKind({ status, message, rfsIsInconclusive }: BlockOpResponseProto): ReplicaReadError['kind'] {
+  if (status === Status.ERROR_ACCESS_TOKEN) return 'token';
+  return message?.startsWith('opReadBlock') && !rfsIsInconclusive ? 'absent' : 'refused';
 }

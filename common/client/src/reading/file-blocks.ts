@@ -30,8 +30,8 @@ export interface ExpectedFile {
    * ends.
    */
   readonly lastBlockBytes?: number;
-  /** Truncated internal blocks are read too, up to their actual length. */
-  readonly readsShortReplicas?: boolean;
+  /** See `rfsIsRepair` in GetBlockLocationsRequestProto. */
+  readonly isRepair?: boolean;
 }
 
 /** A block of a file, and the datanodes that store it. */
@@ -152,7 +152,7 @@ export class FileBlocks {
       length: this.settings.readPrefetchBytes,
       rfsIfVersion: this.version ?? version,
       rfsAllowsAppends: this.expected.allowsAppends,
-      rfsListsShortReplicas: this.expected.readsShortReplicas,
+      rfsIsRepair: this.expected.isRepair,
     });
     if (locations === undefined || (fileId !== undefined && locations.rfsFileId !== fileId)) {
       throw new FailureError(failure('FileNotFoundException', `File does not exist: ${this.path}`));

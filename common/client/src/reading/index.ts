@@ -5,5 +5,6 @@ export { DfsInputStream } from './input-stream.js';
 export { internalBlocksOf } from './internal-blocks.js';
 export type { LocalReplicas } from './local-replicas.js';
 export { checkParity, type ParityResult } from './parity-check.js';
+export { DamagedRangeError } from './problem.js';
 export { StripeReader, type StripeReaderOptions } from './stripe-reader.js';
 export type { DatanodeCaller } from './visible-length.js';

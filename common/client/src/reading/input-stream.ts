@@ -18,7 +18,7 @@ import type { DatanodeConnections } from './connections.js';
 import { type ExpectedFile, type FileBlock, FileBlocks } from './file-blocks.js';
 import { groupRange } from './group-range.js';
 import type { LocalReplicas } from './local-replicas.js';
-import { ReplicaReadError } from './problem.js';
+import { DamagedRangeError, ReplicaReadError } from './problem.js';
 import { ReadSizer } from './read-sizer.js';
 import { StripeReader, type StripeReaderOptions, TooFewInternalBlocksError } from './stripe-reader.js';
 import type { DatanodeCaller } from './visible-length.js';
@@ -55,6 +55,8 @@ class Attempts {
   readonly dead = new Set<string>();
   readonly corrupt = new Map<string, DatanodeInfoProto>();
   readonly failures: string[] = [];
+  /** False after a failure that says nothing about the content of a replica. */
+  isConclusive = true;
   rounds = 0;
   /** True when nothing was read since the last token was fetched, so another one would not help. */
   hasFreshToken = false;
@@ -306,6 +308,7 @@ export class DfsInputStream {
     attempts.dead.add(node.id.datanodeUuid);
     attempts.failures.push(`${node.id.ipAddr}:${node.id.xferPort}: ${problem.message}`);
     if (problem.kind === 'checksum') attempts.corrupt.set(node.id.datanodeUuid, node);
+    else if (problem.kind !== 'absent') attempts.isConclusive = false;
   }
 
   /**
@@ -335,6 +338,7 @@ export class DfsInputStream {
     if (fresh?.located.b.blockId === block.located.b.blockId) return fresh;
     const isSameFile = block.fileId !== undefined && fresh?.fileId === block.fileId;
     if (isSameFile && fresh?.policy?.id !== block.policy?.id) throw new FileConverted(at);
+    attempts.isConclusive = false;
     throw this.missing(at, block, attempts);
   }
 
@@ -348,7 +352,7 @@ export class DfsInputStream {
     const replicas = block.located.locs.map(({ id }) => `${id.ipAddr}:${id.xferPort}`).join(', ') || 'none';
     const failures =
       attempts === undefined || attempts.failures.length === 0 ? '' : ` (${attempts.failures.join('; ')})`;
-    return new FailureError(
+    return new (attempts?.isConclusive ? DamagedRangeError : FailureError)(
       failure('BlockMissingException', `Could not obtain block: ${name} file=${path} replicas: ${replicas}${failures}`),
     );
   }

@@ -18,6 +18,8 @@ export interface Publication {
   readonly mode: keyof typeof RfsPublishModeProto;
   /** The content version that the target must have. Otherwise the call throws InvalidPathHandleException. */
   readonly ifVersion?: string | undefined;
+  /** For fsck: the target must be damaged, and its replicas go to the replica trash. */
+  readonly isRepair?: boolean;
   /** Attributes in the user namespace for the staged file, which has the given content version. Only a rename keeps them. */
   readonly xattrs?: (version: string) => XAttrProto[];
 }
@@ -41,15 +43,15 @@ const MAX_MOVES = 10;
 export async function publishFile(
   namenodes: NamenodeCalls,
   { path, fileId, version, open }: StagedFile,
-  { target: dst, mode, ifVersion, xattrs }: Publication,
+  { target: dst, mode, ifVersion, isRepair, xattrs }: Publication,
 ): Promise<string | undefined> {
-  const request = { fileId, clientName: '', ...open, dst, mode: RfsPublishModeProto[mode], ifVersion };
+  const request = { fileId, clientName: '', ...open, dst, mode: RfsPublishModeProto[mode], ifVersion, isRepair };
   let src = path;
   try {
     for (let moves = 0; moves < MAX_MOVES; moves++) {
       const response = await namenodes.call('rfsPublish', { ...request, src, xAttrs: xattrs?.(version) ?? [] });
       if (response.besideTarget === undefined) return response.version;
-      if (mode !== 'REPLACE_CONTENT') {
+      if (mode !== 'REPLACE_CONTENT' && !isRepair) {
         await namenodes.call('rename2', { src, dst, overwriteDest: mode === 'REPLACE_FILE', rfsIfVersion: ifVersion });
         return version;
       }

@@ -146,6 +146,11 @@ export class BlockSender {
     }
   }
 
+  /** False until the first packet, and with it the opening, is sent. */
+  get hasBegun(): boolean {
+    return this.seqno > 0;
+  }
+
   private get isSending(): boolean {
     for (const slot of this.slots) if (!this.isFree(slot)) return true;
     return false;

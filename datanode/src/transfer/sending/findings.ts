@@ -1,5 +1,7 @@
 /** The notifications about replicas that readers send to the main thread. */
+import { FailureError } from '@rfs/base/failure';
 import type { Block, ReadableReplica } from '../../store/index.js';
+import { CorruptReplica, isMediaError } from '../../store/index.js';
 import type { TransferService } from '../service.js';
 import { isConnectionError } from '../wire/connection-lost.js';
 
@@ -35,4 +37,11 @@ const noted = new WeakSet<ReadableReplica['data']>();
 export function noteRead({ main }: TransferService, { view, data }: ReadableReplica): void {
   if (!noted.has(data)) main.notifyLater('read', view.blockId, view.volume);
   noted.add(data);
+}
+
+/** True if the failure of a read shows that this datanode has no valid copy of the range. */
+export function provesDamage(error: unknown): boolean {
+  if (!(error instanceof FailureError)) return error instanceof CorruptReplica || isMediaError(error);
+  // An IOException reports an old generation stamp or a damaged file format.
+  return error.failure.code === 'ReplicaNotFoundException' || error.failure.code === 'IOException';
 }

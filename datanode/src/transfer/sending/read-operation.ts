@@ -15,7 +15,7 @@ import { clientOf } from '../shares.js';
 import { type Connection, peerText } from '../wire/connection.js';
 import { blockChecksum } from './block-checksum.js';
 import { BlockSender, rangeOf, type SendRange, sentFormat } from './block-sender.js';
-import { noteFailure, noteRead, openForClient } from './findings.js';
+import { noteFailure, noteRead, openForClient, provesDamage } from './findings.js';
 
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
@@ -35,13 +35,13 @@ export async function readBlock(
     connection.idleLimitMs = service.settings.writeTimeoutMs;
     const response = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));
     const share = service.shares.join('read', clientOf(request.header));
-    await counted(
-      service,
-      block,
-      replica,
-      range,
-      new BlockSender(replica, connection, range, withChecksums, share, null, service.counters.active).send(response),
-    );
+    const sender = new BlockSender(replica, connection, range, withChecksums, share, null, service.counters.active);
+    try {
+      await counted(service, block, replica, range, sender.send(response));
+    } catch (error) {
+      if (sender.hasBegun || !provesDamage(error)) throw error;
+      return refuseRead(service, connection, block, String(error), true);
+    }
     connection.idleLimitMs = service.settings.readTimeoutMs;
     service.counters.add('blocksRead', 1);
     noteRead(service, replica);
@@ -121,6 +121,7 @@ async function openRange(
 ): Promise<{ replica: ReadableReplica; range: SendRange } | null> {
   let replica: ReadableReplica | null = null;
   let problem: string;
+  let isConclusive = true;
   try {
     replica = await openForClient(service, block, length < 0 ? 0 : offset + length);
     const range = rangeOf(replica, offset, length);
@@ -129,15 +130,23 @@ async function openRange(
     await replica.close();
   } catch (error) {
     problem = String(error);
+    isConclusive = provesDamage(error);
   }
-  refuseRead(service, connection, block, problem);
+  refuseRead(service, connection, block, problem, isConclusive);
   return null;
 }
 
-function refuseRead(service: TransferService, connection: Connection, block: Block, problem: string): void {
+/** @param isConclusive the datanode has no valid copy of the range, so fsck may discard it */
+function refuseRead(
+  service: TransferService,
+  connection: Connection,
+  block: Block,
+  problem: string,
+  isConclusive = false,
+): void {
   service.log.info('a read of a replica was refused', { block: blockText(block), problem });
   const message = `opReadBlock ${blockText(block)} received exception ${problem}`;
-  connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
+  connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message, rfsIsInconclusive: !isConclusive });
   connection.end();
 }
 

@@ -3,7 +3,7 @@ import { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { MissScope } from '@rfs/base/store';
 import { VirtualClock } from '@rfs/base/system';
-import type { LossyFile } from '@rfs/client/moving';
+import type { Remains, RescueRequest } from '@rfs/client/repair';
 import { groupNumberOf } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
@@ -11,10 +11,11 @@ import { storageId, TestCluster, uuid } from '../../blocks/cluster.fixture.js';
 import { RS_3_2, TestGroup } from '../../blocks/groups/group.fixture.js';
 import { manualLoader } from '../../datanodes/block-map-loader.fixture.js';
 import { callerOf, Harness, type User } from '../../namespace/harness.fixture.js';
-import { CommandKind, HOT } from '../../namespace/index.js';
+import { CommandKind, HOT, KnownStorages } from '../../namespace/index.js';
 import type { AllocatedBlock } from '../../namespace/ops/files/add-block.js';
 import { CooperativeScheduler } from '../../runtime/scheduler.js';
 import type { FsckDeps } from './deps.js';
+import type { Rescuer } from './file-repair.js';
 import { Fsck } from './fsck.js';
 import type { FsckOutput } from './run.js';
 
@@ -23,9 +24,9 @@ export class Bench {
   readonly harness = Harness.made();
   readonly cluster: TestCluster;
   readonly removed: string[] = [];
-  readonly rescued: LossyFile[] = [];
+  readonly rescued: RescueRequest[] = [];
   refusesRemoval = false;
-  rescuesAll: boolean | Failure = true;
+  remains: Remains | Failure = { ranges: [{ from: 0, to: 20 }], directory: '/lost+found/d/a' };
   private readonly clock = new VirtualClock();
   private readonly turns: (() => void)[] = [];
   private readonly scheduler = new CooperativeScheduler(
@@ -92,7 +93,15 @@ export class Bench {
     const { machine } = this.harness;
     const { blocks } = this.cluster;
     const config = { corruptFilesLimit: 500 };
-    return { machine, blocks, scheduler: this.scheduler, clock: this.clock, config, poolId: () => 'BP-1' };
+    return {
+      machine,
+      blocks,
+      knownStorages: new KnownStorages(machine.tree),
+      scheduler: this.scheduler,
+      clock: this.clock,
+      config,
+      poolId: () => 'BP-1',
+    };
   }
 
   /** Advances the time for all parts. */
@@ -132,7 +141,8 @@ export class Bench {
   start(query: string, user: User, output: FsckOutput): void {
     const service = {
       stateId: 0,
-      call: (_method, request, _context, sink) => {
+      call: (method, request, _context, sink) => {
+        if (method !== 'delete') return sink.reply({} as never);
         this.removed.push((request as { src: string }).src);
         if (this.refusesRemoval) sink.fail(new Failure('SafeModeException', 'not now'));
         else sink.reply({ result: true } as never);
@@ -143,13 +153,11 @@ export class Bench {
         done(callerOf(user)),
     };
     const settings = { defaultReplication: 3, minReplication: 1, staleIntervalMs: 30_000, defaultStoragePolicy: HOT };
-    const lostFound = {
-      rescue: (file: LossyFile, _user: string, done: (whole: boolean | Failure) => void) => {
-        this.rescued.push(file);
-        done(this.rescuesAll);
-      },
+    const rescue: Rescuer = (request, _user, done) => {
+      this.rescued.push(request);
+      done(this.remains);
     };
-    const fsck = new Fsck(this.deps, callers, service, settings, lostFound);
+    const fsck = new Fsck(this.deps, callers, service, settings, rescue);
     fsck.start(
       {
         parameters: new URLSearchParams(query),

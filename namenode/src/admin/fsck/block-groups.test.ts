@@ -40,7 +40,7 @@ test('a group with too few internal blocks is missing, or corrupt if one of the 
   const bench = new Bench([0, 1]);
   const group = bench.writeGroup('/d/coded');
   for (const blockIndex of [0, 3, 4]) group.lose(blockIndex, blockIndex);
-  const missing = bench.request('path=/d/coded&files=1&blocks=1&explain=1&move=1');
+  const missing = bench.request('path=/d/coded&files=1&blocks=1&explain=1');
   assert.ok(missing.includes(`0. ${NAME} len=4196 MISSING! Live_repl=2\n`), missing);
   assert.ok(missing.includes('only 2 good internal blocks are left of the 3 that a reader needs'), missing);
   assert.deepEqual(section(missing).slice(4, 7), [
@@ -49,7 +49,6 @@ test('a group with too few internal blocks is missing, or corrupt if one of the 
     '  MISSING BLOCK GROUPS:\t1',
   ]);
   assert.match(missing, /is CORRUPT$/);
-  assert.equal(bench.rescued[0]?.blocks[0]?.known, false);
   assert.ok(bench.request('path=/&listcorruptfileblocks=1').includes('blk_-9223372036854775776\t'));
   group.spoil(1, 1);
   assert.ok(section(bench.request('path=/d/coded')).includes('  CORRUPT BLOCK GROUPS: \t1'));

@@ -35,10 +35,7 @@ interface Problems {
   explanations: string;
 }
 
-/**
- * The fsck output for one file. `lost` is true if the file may be moved or deleted: it has lost blocks, is not being
- * written, and has no newer replicas.
- */
+/** The fsck output for one file. `lost` is true if the file has missing or corrupt blocks. */
 export interface CheckedFile {
   readonly text: string;
   readonly lost: boolean;
@@ -77,7 +74,7 @@ export function checkFile(deps: FileCheckDeps, path: string, status: FileStatus,
   const judged = text + verdict(options, path, problems) + newer;
   const gap = problems.explanations === '' || judged.endsWith('\n') ? '' : '\n';
   const all = headText(deps, path, status, found) + judged + gap + problems.explanations;
-  return { text: listsBlocks(options) ? `${all}${report}\n` : all, lost: lost && !open && newer === '' };
+  return { text: listsBlocks(options) ? `${all}${report}\n` : all, lost };
 }
 
 function listsBlocks({ files, blocks }: FsckOptions): boolean {

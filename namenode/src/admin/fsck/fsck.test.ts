@@ -273,21 +273,26 @@ test('-move copies what is left of files with lost blocks, before -delete remove
   spoiled.spoil(0);
   assert.match(spoiled.request('path=/&move=1&delete=1'), /is CORRUPT$/);
   assert.deepEqual(spoiled.removed, ['/d/a']);
-  const block = { offsetBytes: 0, lengthBytes: 60 };
-  assert.deepEqual(lost.rescued, [{ path: '/d/a', mode: 0o644, blocks: [{ ...block, known: false }] }]);
-  assert.deepEqual(spoiled.rescued, [{ path: '/d/a', mode: 0o644, blocks: [{ ...block, known: true }] }]);
-  spoiled.rescuesAll = false;
-  assert.match(spoiled.request('path=/&move=1'), /\nfsck encountered internal errors!\n\n\nFsck on path '\/' FAILED$/);
+  assert.deepEqual(
+    spoiled.rescued.map(({ path, copies }) => [path, copies]),
+    [['/d/a', true]],
+  );
 });
 
-test('-move with -delete keeps a file whose copy has failed', () => {
+test('a file is kept if its copy fails, or if a read does not confirm the reported corruption', () => {
+  const bench = new Bench([0]);
+  bench.spoil(0);
+  bench.remains = new Failure('IOException', 'the reason');
+  for (const query of ['path=/&move=1&delete=1', 'path=/&delete=1'])
+    assert.match(bench.request(query), /\/d\/a was not deleted: the reason\n.*FAILED$/s);
+  assert.deepEqual([bench.removed, bench.rescued.map(({ copies }) => copies)], [[], [true, false]]);
+});
+
+test('a dry run reports the copies and deletions, and makes none', () => {
   const bench = new Bench([]);
-  bench.rescuesAll = new Failure('IOException', 'no space');
-  assert.match(bench.request('path=/&move=1&delete=1'), /\/d\/a was not moved or deleted: no space\n.*FAILED$/s);
-  assert.deepEqual(bench.removed, []);
-  bench.rescuesAll = false;
-  bench.request('path=/&move=1&delete=1');
-  assert.deepEqual(bench.removed, ['/d/a'], 'an unreadable block is the damage itself');
+  const text = bench.request('path=/&rfsdryrun=move,delete');
+  assert.match(text, /would be moved: bytes 0-19 in \/lost\+found\/d\/a\n\n\/d\/a would be deleted\n.*is CORRUPT$/s);
+  assert.deepEqual([bench.removed, bench.rescued.map(({ copies }) => copies)], [[], [false]]);
 });
 
 test('explain: what happened to each block with a problem, when, and what to do next', () => {

@@ -1,19 +1,13 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { LossyFile } from '@rfs/client/moving';
-import type { CallContext, ClientService, Identity } from '@rfs/protocol/service';
+import type { ClientService, Identity } from '@rfs/protocol/service';
 import { type Callers, internalContext } from '../../clients/index.js';
 import type { FsckDeps } from './deps.js';
+import type { Rescuer } from './file-repair.js';
 import { LOSS_REPORT } from './losses.js';
 import { fsckOptions } from './options.js';
 import { type FsckSettings, PART_REPORT, TextReport } from './report.js';
 import { type FsckOutput, FsckRun } from './run.js';
 import { checkWholeTree, type FsckParts } from './whole-tree.js';
-
-/** Carries out `fsck -move`. */
-interface LostFound {
-  /** Copies the readable blocks of a file to /lost+found, as `user`. See `FsckJob.rescue`. */
-  rescue(file: LossyFile, user: string, done: (whole: boolean | Failure) => void): void;
-}
 
 /** A request to `/fsck`. */
 export interface FsckRequest {
@@ -34,20 +28,20 @@ export class Fsck {
   private readonly callers: Pick<Callers, 'resolveIdentity'>;
   private readonly service: ClientService;
   private readonly settings: FsckSettings;
-  private readonly lostFound: LostFound;
+  private readonly rescue: Rescuer;
 
   constructor(
     deps: FsckDeps,
     callers: Pick<Callers, 'resolveIdentity'>,
     service: ClientService,
     settings: FsckSettings,
-    lostFound: LostFound,
+    rescue: Rescuer,
   ) {
     this.deps = deps;
     this.callers = callers;
     this.service = service;
     this.settings = settings;
-    this.lostFound = lostFound;
+    this.rescue = rescue;
   }
 
   /** Starts a check. Its text is written to `output` incrementally. */
@@ -71,26 +65,16 @@ export class Fsck {
         output.end();
         return;
       }
-      const remove = (path: string, done: (gone: boolean) => void): void => this.remove(path, context, done);
-      const rescue = (file: LossyFile, done: (whole: boolean | Failure) => void): void =>
-        this.lostFound.rescue(file, user, done);
       const job = {
         options,
         caller,
         report,
         checkStep: () => this.deps.checkState?.() ?? checkPart?.(),
-        remove,
-        rescue,
+        context,
+        service: this.service,
+        rescue: this.rescue,
       };
       new FsckRun(this.deps, this.settings, job, output).schedule();
-    });
-  }
-
-  private remove(path: string, context: CallContext, done: (gone: boolean) => void): void {
-    const request = { src: path, recursive: true };
-    this.service.call('delete', request, context, {
-      reply: () => done(true),
-      fail: () => done(false),
     });
   }
 }

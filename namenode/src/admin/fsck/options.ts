@@ -3,6 +3,11 @@ export interface FsckOptions {
   readonly path: string;
   readonly move: boolean;
   readonly remove: boolean;
+  /**
+   * `move` and `remove` only report what they would do. A dry run is requested as `rfsdryrun=move,delete`
+   * instead of HDFS's parameters, so that a namenode without dry runs changes nothing.
+   */
+  readonly dryRun: boolean;
   readonly replicate: boolean;
   readonly files: boolean;
   readonly blocks: boolean;
@@ -30,10 +35,12 @@ export interface FsckOptions {
 /** Reads the parameters of a request. A switch is set if it is present, whatever its value is, as in NamenodeFsck. */
 export function fsckOptions(parameters: URLSearchParams): FsckOptions {
   const has = (name: string): boolean => parameters.has(name);
+  const dryRuns = parameters.get('rfsdryrun')?.split(',') ?? [];
   return {
     path: parameters.get('path') ?? '/',
-    move: has('move'),
-    remove: has('delete'),
+    move: has('move') || dryRuns.includes('move'),
+    remove: has('delete') || dryRuns.includes('delete'),
+    dryRun: has('rfsdryrun'),
     replicate: has('replicate'),
     files: has('files'),
     blocks: has('blocks'),

@@ -1,6 +1,4 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { LossyBlock, LossyFile } from '@rfs/client/moving';
-import { usedDataBlocks } from '@rfs/protocol/erasure-coding';
 import {
   type Caller,
   checkSuperuser,
@@ -17,8 +15,8 @@ import { blockText } from './block-text.js';
 import { CorruptList } from './corrupt-list.js';
 import type { FsckDeps } from './deps.js';
 import { checkFile, type FileCheckDeps } from './file-check.js';
+import { type RepairJob, repairFile } from './file-repair.js';
 import { lossLine, nameserviceLine } from './losses.js';
-import type { FsckOptions } from './options.js';
 import { PolicySummary } from './policy-summary.js';
 import type { Ending, FsckSettings, Report } from './report.js';
 import { Tally } from './tally.js';
@@ -38,19 +36,11 @@ export interface FsckOutput {
 }
 
 /** A check that a caller has requested. */
-export interface FsckJob {
-  readonly options: FsckOptions;
+export interface FsckJob extends RepairJob {
   readonly caller: Caller;
   readonly report: Report;
   /** Called before each step. A refusal aborts the check. */
   readonly checkStep?: (() => Failure | undefined) | undefined;
-  /** Deletes a file for the caller. `gone` tells whether it was deleted. */
-  readonly remove: (path: string, done: (gone: boolean) => void) => void;
-  /**
-   * Copies the readable blocks of a file to /lost+found as the caller (`fsck -move`). `done` receives true if the copy
-   * is complete, false if unreadable blocks were skipped, or a Failure if no copy was made.
-   */
-  readonly rescue: (file: LossyFile, done: (whole: boolean | Failure) => void) => void;
 }
 
 /**
@@ -248,7 +238,8 @@ export class FsckRun implements SlicedWork {
 
   private visitFile(path: string, status: FileStatus): number {
     const tree = treeAt(this.deps.machine.tree, path);
-    const found = getFileBlocks(tree, this.job.caller, path, 0, status.lengthBytes);
+    const repairs = this.job.options.move || this.job.options.remove;
+    const found = getFileBlocks(tree, this.job.caller, path, 0, status.lengthBytes, undefined, repairs);
     if (isFailure(found)) {
       if (found.code !== 'FileNotFoundException') this.fail(found.message);
       return 1;
@@ -260,17 +251,11 @@ export class FsckRun implements SlicedWork {
     const check = status.ecPolicy === undefined ? this.check : this.stripedCheck;
     const { text, lost } = checkFile(check, path, status, found);
     this.text += text;
-    if (lost) this.handle(path, status, found);
+    if (lost && repairs) this.repair(path, found);
     return 1 + found.blocks.length;
   }
 
-  /**
-   * Handles a file that has lost blocks as requested: first it is copied, then it is deleted. Unlike in HDFS, a file whose
-   * copy has failed is not deleted.
-   */
-  private handle(path: string, { mode }: FileStatus, found: FileBlocks): void {
-    const { options, remove, rescue } = this.job;
-    if (!(options.move || options.remove)) return;
+  private repair(path: string, found: FileBlocks): void {
     // Only the leader may move or delete files. A follower may just not know the replicas, and the leader would still
     // execute its deletion.
     if (!this.deps.blocks.isPopulatingQueues) {
@@ -280,37 +265,12 @@ export class FsckRun implements SlicedWork {
       );
       return;
     }
-    const finish = (): void => {
+    this.handling = true;
+    repairFile(this.deps, this.job, path, found, (text, hasFailed) => {
+      this.text += text;
+      this.failed ||= hasFailed;
       this.handling = false;
       if (!this.stepping) this.schedule();
-    };
-    const next = (): void => {
-      if (options.remove) remove(path, (gone) => this.settle(gone, finish));
-      else finish();
-    };
-    const copied = (whole: boolean | Failure): void => {
-      if (isFailure(whole)) {
-        this.text += `\n${path} was not moved or deleted: ${whole.message}\n`;
-        this.settle(false, finish);
-      } else this.settle(whole, next);
-    };
-    this.handling = true;
-    if (options.move) rescue({ path, mode, blocks: this.lossyBlocks(found) }, copied);
-    else next();
-  }
-
-  private settle(well: boolean, goOn: () => void): void {
-    if (!well) this.failed = true;
-    goOn();
-  }
-
-  private lossyBlocks({ blocks, file }: FileBlocks): LossyBlock[] {
-    return blocks.map(({ id, offsetBytes, lengthBytes }) => {
-      const { storages = [], blockIndices } = this.deps.blocks.locations(id, undefined) ?? {};
-      const known = file.ecPolicy
-        ? new Set(blockIndices).size >= usedDataBlocks(file.ecPolicy, lengthBytes)
-        : storages.length > 0;
-      return { offsetBytes, lengthBytes, known };
     });
   }
 

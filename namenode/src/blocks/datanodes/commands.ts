@@ -21,9 +21,8 @@ export type DatanodeCommand =
   | { readonly kind: 'transfer'; readonly items: readonly TransferItem[] }
   | { readonly kind: 'pull'; readonly items: readonly PullItem[] }
   | { readonly kind: 'reconstruct'; readonly items: readonly ReconstructionItem[] }
-  // `unknown` marks blocks that the namespace does not contain. The namespace may be outdated, so their replicas go to
-  // the datanode's trash.
-  | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly unknown: boolean }
+  // `toTrash` is set where the deletion may be a mistake: the namespace does not know the blocks, or fsck removed them.
+  | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly toTrash: boolean }
   | { readonly kind: 'cache' | 'uncache'; readonly blocks: readonly BlockId[] }
   | { readonly kind: 'recover'; readonly items: readonly RecoveryItem[] }
   | { readonly kind: 'balancerBandwidth'; readonly bytesPerSecond: number };

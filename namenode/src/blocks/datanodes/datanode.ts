@@ -52,6 +52,15 @@ export interface ReconstructionItem {
 const SCHEDULED_ROLL_MS = 600_000;
 const TYPE_COUNT = 7;
 
+/** True if `word` names a datanode by its host name or IP address, with or without the data transfer port. */
+export function isNamed(
+  { hostName, ipAddr, xferPort }: Pick<DatanodeRegistration, 'hostName' | 'ipAddr' | 'xferPort'>,
+  word: string,
+): boolean {
+  const { host, port = xferPort } = parseAuthority(word) ?? { host: word };
+  return port === xferPort && (host === hostName || host === ipAddr);
+}
+
 /** One registered datanode (DatanodeDescriptor). Sizes are totals over its storages at the last heartbeat. */
 export class Datanode {
   /** A small integer that indexes per-datanode arrays, and is reused after the datanode is removed. */
@@ -130,11 +139,9 @@ export class Datanode {
     return `${this.registration.hostName}:${this.registration.xferPort}`;
   }
 
-  /** True if `word` names this datanode by its host name or IP address, with or without the data transfer port. */
+  /** See {@link isNamed}. */
   isNamed(word: string): boolean {
-    const { hostName, ipAddr, xferPort } = this.registration;
-    const { host, port = xferPort } = parseAuthority(word) ?? { host: word };
-    return port === xferPort && (host === hostName || host === ipAddr);
+    return isNamed(this.registration, word);
   }
 
   /** True when the datanode is alive, and is neither decommissioning nor in maintenance. */

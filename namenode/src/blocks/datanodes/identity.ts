@@ -1,4 +1,5 @@
 import { Failure } from '@rfs/base/failure';
+import { MAX_STORAGE_ID_LENGTH } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
 import type { DatanodeRegistration, StorageDescription } from '../types.js';
 import type { Datanode } from './datanode.js';
@@ -44,6 +45,8 @@ export function checkStorages(
   let added = 0;
   let renumbered = 0;
   for (const { id, health } of storages) {
+    if (id === '' || id.length > MAX_STORAGE_ID_LENGTH)
+      return refused(`A storage id must have 1 to ${MAX_STORAGE_ID_LENGTH} characters. Check the VERSION files.`);
     if (seen.has(id))
       return refused(`Two data directories have the storage id ${id}. Remove one from dfs.datanode.data.dir.`);
     seen.add(id);

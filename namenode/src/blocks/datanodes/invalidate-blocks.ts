@@ -4,10 +4,10 @@ import { isStripedId } from '@rfs/protocol/erasure-coding';
 const CHUNK = 1024;
 
 /**
- * The reason for deleting a replica: the log removed the block, the replica is excess, or the namespace has no such
- * block and this namenode has not seen its deletion.
+ * The reason for deleting a replica: the log removed the block, the replica is excess, the namespace has no such
+ * block and this namenode has not seen its deletion, or fsck removed the block.
  */
-export const DeletionReason = { REMOVED: 0, SURPLUS: 1, UNKNOWN: 2 } as const;
+export const DeletionReason = { REMOVED: 0, SURPLUS: 1, UNKNOWN: 2, FSCK: 3 } as const;
 export type DeletionReason = (typeof DeletionReason)[keyof typeof DeletionReason];
 
 interface Chunk {

@@ -112,7 +112,7 @@ test('a replica with its own stamp is nominated, and deleted only when the other
   const { pool } = member.blocks;
   for (const candidate of pool.orphans.take(9)) pool.deleteOrphan(candidate);
   assert.deepEqual(member.heartbeat(2), [
-    { kind: 'invalidate', blocks: [{ id: BLOCK, stamp: 999, lengthBytes: 0 }], unknown: true },
+    { kind: 'invalidate', blocks: [{ id: BLOCK, stamp: 999, lengthBytes: 0 }], toTrash: true },
   ]);
 });
 
@@ -143,6 +143,26 @@ test('a datanode that waits for the other nameservices is checked again when a s
   blocks.setDecommissioning(second, true, member.nowMs);
   blocks.pool.finishLeaving(first);
   assert.deepEqual([blocks.pool.allowsLeaving(first), first.adminState], [false, 'DECOMMISSION_INPROGRESS']);
+});
+
+test('hints allow no datanode to leave or stop until they are confirmed', () => {
+  const member = new Member().lead();
+  const { blocks } = member;
+  const leaving = blocks.datanodes.get(uuid(0)) as Datanode;
+  const verdicts = (): boolean[] => {
+    member.orders(60_000);
+    let mayStop = true;
+    blocks.scanAtRisk(new Set([leaving]), 0, 100, () => {
+      mayStop = false;
+    });
+    return [blocks.pool.allowsLeaving(leaving), mayStop];
+  };
+  blocks.setDecommissioning(leaving, true, member.nowMs);
+  member.import([0, 1, 2]);
+  member.commit();
+  assert.deepEqual(verdicts(), [false, false]);
+  for (const i of [0, 1, 2]) member.respond(i);
+  assert.deepEqual(verdicts(), [true, true]);
 });
 
 test('hints justify no deletion until their datanodes have responded, wrong hints are removed, and no full report is needed', () => {

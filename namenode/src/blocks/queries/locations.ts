@@ -42,14 +42,15 @@ export class Locations {
   /**
    * The locations of a block; undefined if the block is not in the map. The distances are those of
    * DatanodeManager.sortLocatedBlocks.
+   * @param isRepair a damaged block also lists the replicas that have only some of its bytes
    */
-  of(block: BlockId, reader: ReaderLocation | undefined, listsShort: boolean): BlockLocations | undefined {
+  of(block: BlockId, reader: ReaderLocation | undefined, isRepair: boolean): BlockLocations | undefined {
     const slot = this.context.map.slotOf(block);
     if (slot < 0) return undefined;
     const open = this.context.map.stateOf(slot) === BlockState.COMPLETE ? undefined : this.context.open.get(slot);
     if (this.context.map.isGroup(slot)) {
       if (open !== undefined) return this.ofGroup(this.recovery.internalBlocks(slot, open), false);
-      const { found, corrupt } = readableInternalBlocks(this.context, slot, listsShort);
+      const { found, corrupt } = readableInternalBlocks(this.context, slot, isRepair);
       return this.ofGroup(found, corrupt);
     }
     if (open !== undefined) {
@@ -61,7 +62,7 @@ export class Locations {
     // Excess replicas will be deleted soon, but they are better than none.
     const surplus = this.readable(slot, CORRUPT | MISMATCHED | RBW);
     if (surplus.length > 0) return { storages: this.sort(surplus, reader), corrupt: false };
-    const bad = this.readable(slot, RBW);
+    const bad = this.readable(slot, isRepair ? 0 : RBW);
     return { storages: this.sort(bad, reader), corrupt: bad.length > 0 };
   }
 

@@ -40,6 +40,8 @@ export function scanAtRisk(
         add(table.withId(storageId), construction.blockIndexAt(at));
     }
     if (leaving === 0) continue;
+    // The replicas in a location hint may have been deleted by the former nameservice.
+    if (map.isHinted(slot)) [leaving, staying] = [leaving | staying, 0];
     const policy = map.codingOf(slot);
     const needed =
       policy === undefined ? 1 : construction ? policy.dataUnits : usedDataBlocks(policy, map.lengthOf(slot));

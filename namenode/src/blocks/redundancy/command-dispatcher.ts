@@ -51,9 +51,9 @@ export class CommandDispatcher {
     if (pulls.length > 0) commands.push({ kind: 'pull', items: pulls });
     const groups = datanode.reconstructions.splice(0, streamsAfter(items.length + pulls.length));
     if (groups.length > 0) commands.push({ kind: 'reconstruct', items: groups });
-    const { known, unknown } = this.invalidates(datanode, nowMs);
-    if (known.length > 0) commands.push({ kind: 'invalidate', blocks: known, unknown: false });
-    if (unknown.length > 0) commands.push({ kind: 'invalidate', blocks: unknown, unknown: true });
+    const { removed, trashed } = this.invalidates(datanode, nowMs);
+    if (removed.length > 0) commands.push({ kind: 'invalidate', blocks: removed, toTrash: false });
+    if (trashed.length > 0) commands.push({ kind: 'invalidate', blocks: trashed, toTrash: true });
     // Uncache first, to free memory for the new blocks.
     const { toCache, toUncache } = datanode.cache;
     if (toUncache.length > 0) commands.push({ kind: 'uncache', blocks: toUncache.splice(0, CACHE_COMMAND_BLOCKS) });
@@ -90,25 +90,29 @@ export class CommandDispatcher {
     return blocks;
   }
 
-  private invalidates(datanode: Datanode, nowMs: number): { known: BlockRef[]; unknown: BlockRef[] } {
+  private invalidates(datanode: Datanode, nowMs: number): { removed: BlockRef[]; trashed: BlockRef[] } {
     const queue = datanode.invalidates;
     assert(queue.size === 0 || this.context.populating, 'deletions have outlived the leadership that ordered them');
-    const known: BlockRef[] = [];
-    const unknown: BlockRef[] = [];
+    const removed: BlockRef[] = [];
+    const trashed: BlockRef[] = [];
     const { config, suspendsDeletions } = this.context;
     const limit = suspendsDeletions || nowMs < config.deletesFromMs ? 0 : config.invalidateLimit;
     const maxExamined = Math.min(queue.size, limit * ENTRIES_PER_COMMAND);
     for (
       let examined = 0;
-      examined < maxExamined && known.length + unknown.length < limit && queue.shift();
+      examined < maxExamined && removed.length + trashed.length < limit && queue.shift();
       examined++
     ) {
       const { id, stamp, reason } = queue;
       if (reason === DeletionReason.SURPLUS && this.mustWait(id)) queue.push(id, stamp, reason);
       else if (this.isStillInvalid(datanode, id, reason))
-        (reason === DeletionReason.UNKNOWN ? unknown : known).push({ id, stamp, lengthBytes: 0 });
+        (reason === DeletionReason.UNKNOWN || reason === DeletionReason.FSCK ? trashed : removed).push({
+          id,
+          stamp,
+          lengthBytes: 0,
+        });
     }
-    return { known, unknown };
+    return { removed, trashed };
   }
 
   /** True while the block may be moving to another nameservice, or has a replica that is not confirmed. */

@@ -298,6 +298,8 @@ export class DatanodeAdminManager {
    */
   private isSufficient(slot: number, leaving: Datanode): boolean {
     const { map, config, placement, topology } = this.context;
+    // The replicas in a location hint may have been deleted by the former nameservice.
+    if (map.isHinted(slot)) return false;
     if (map.isGroup(slot)) return groupAllowsLeaving(this.context, slot, leaving, this.writtenAt(slot));
     const { counts } = this;
     const live = counts.live - counts.liveStale;

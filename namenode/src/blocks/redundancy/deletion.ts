@@ -53,7 +53,8 @@ export function repeatDeletion(
 export function scheduleRemovedDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
   const { map, replicas } = context;
   context.deletedBytes += map.internalLength(slot, map.blockIndexAt(slot, ref));
-  datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref), DeletionReason.REMOVED);
+  const reason = context.trashedOnRemoval.has(slot) ? DeletionReason.FSCK : DeletionReason.REMOVED;
+  datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref), reason);
 }
 
 /**

@@ -39,7 +39,7 @@ export class RedundancyMonitor {
   corruptReplicaGroups = 0;
   /**
    * Slots with excess or corrupt replicas that cannot be deleted yet, because a storage with stale contents must
-   * report first.
+   * report first. Also those whose first replica is about to be reported.
    */
   readonly postponed = new SlotSet();
   /**
@@ -134,7 +134,7 @@ export class RedundancyMonitor {
     const expected = map.replicationOf(slot);
     low.set(slot, this.priorityFor(slot, expected));
     const live = counts.live;
-    let waits = false;
+    let waits = live + counts.outOfService === 0 && !low.isMissing(slot);
     // While replicas differ, an excess one may be the only correct one.
     const differ = this.context.digests.disputeOf(slot) !== undefined;
     if (live > expected && !differ) waits = this.processExcess(slot, expected, added, hint);
@@ -212,6 +212,7 @@ export class RedundancyMonitor {
     this.context.parity.bySlot.delete(slot);
     this.context.rackDependent.set(slot, false);
     this.tolerance.forget(slot);
+    this.context.trashedOnRemoval.set(slot, false);
     this.context.suspects.forget(slot);
     this.context.pulls.forget(slot);
     this.context.history.forget(this.context.map.idOf(slot));
@@ -232,6 +233,8 @@ export class RedundancyMonitor {
   private priorityFor(slot: number, expected: number): Priority {
     const { pending, topology } = this.context;
     const counts = this.counts;
+    // A power loss may have destroyed the pending replicas of a block that was just completed.
+    if (counts.live + counts.outOfService === 0 && !this.context.expectsReport(slot)) return priorityOf(0, 0, expected);
     const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
     if (counts.live + scheduled >= counts.wanted(expected, this.context.config.maintenanceMinReplication)) {
       if (scheduled > 0 || !topology.everMultiRack || expected < 2) return Priority.NONE;

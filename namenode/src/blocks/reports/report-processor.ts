@@ -294,7 +294,7 @@ export class ReportProcessor {
     const { open, replicas, history, map, pending, nowMs } = this.context;
     history.record(map.idOf(slot), 'ODD', storage.datanode, nowMs);
     open.get(slot)?.forget(storage, blockIndex);
-    // A power loss has cut the awaited replica. While it counted as pending, the block would not be listed as missing.
+    // A power loss has cut the awaited replica. While it counted as pending, it would not be replaced.
     const isNews = ref < 0 || (map.flagsAt(slot, ref) & CORRUPT) === 0;
     if (isNews && stamp === map.stampOf(slot)) pending.arrived(slot, storage.datanode);
     if (ref < 0) this.add(slot, storage, blockIndex, CORRUPT | MISMATCHED, epoch);

@@ -27,8 +27,8 @@ export interface LocationSource {
   readonly leads: boolean;
   /** The caller can wait for datanodes that are restarting: see {@link RESTARTING}. */
   readonly mayWait: boolean;
-  /** True if the caller salvages a file and also wants truncated internal blocks. */
-  readonly listsShort?: boolean | undefined;
+  /** See `rfsIsRepair` in GetBlockLocationsRequestProto. */
+  readonly isRepair?: boolean | undefined;
 }
 
 /** The failure for a reader that may wait, while all datanodes that store one of the blocks are shutting down. */
@@ -136,12 +136,12 @@ function locate(
   placed: BlockAtOffset,
   { ecPolicy, blockSizeBytes }: FileStatus,
 ): LocatedBlockProto | Failure {
-  const locations = source.blocks.locations(placed.id, source.reader, source.listsShort);
+  const locations = source.blocks.locations(placed.id, source.reader, source.isRepair);
   const isComplete = placed.state === BlockState.COMPLETE;
   const live = locations?.storages ?? [];
   // Datanodes that are shutting down are sorted last, so if the first one is shutting down, all are.
   if (source.mayWait && live[0]?.datanode.isShuttingDown === true) return RESTARTING;
-  const storages = isComplete || ecPolicy ? live : [...live, ...silentWriters(source, placed)];
+  const storages = isComplete || ecPolicy || source.isRepair ? live : [...live, ...silentWriters(source, placed)];
   // A group with too few internal blocks is as unreadable as a block without a replica.
   const isUnreadable =
     isComplete && ecPolicy
@@ -165,10 +165,8 @@ function locate(
     { ...placed, maxBytes },
     placed.offsetBytes,
     storages,
-    locations?.corrupt ?? false,
+    source.isRepair ? !source.blocks.evidence.isIntact(placed.id) : (locations?.corrupt ?? false),
   );
-  const isLost = isComplete && (storages.length === 0 || located.corrupt);
-  if (isLost && source.blocks.newerReplicas(placed.id) !== undefined) return { ...located, rfsHasNewerReplicas: true };
   if (ecPolicy === undefined) return located;
   const blockIndices = locations?.blockIndices ?? [];
   const isCached = storages.map(({ datanode }, at) =>

@@ -6,6 +6,7 @@ import { CommandKind, checkPathLength, type Published } from '../../namespace/in
 import { ReplyingSink } from '../../runtime/index.js';
 import { checkSettable, type XAttrDeps } from '../attributes/xattrs.js';
 import type { Calls } from '../call.js';
+import { beginRepair, type RepairDeps } from '../repair.js';
 import { type BlockWriteDeps, whenReplicated } from './blocks.js';
 
 function checkXAttr(xAttr: XAttrProto, deps: XAttrDeps): Failure | undefined {
@@ -38,7 +39,8 @@ export const publishing = {
       const refusal =
         checkPathLength(target, 'publish') ??
         xattrs.map((xAttr) => checkXAttr(xAttr, deps)).find((found) => found !== undefined) ??
-        deps.checkStartup(() => `Cannot publish ${src}`);
+        deps.checkStartup(() => `Cannot publish ${src}`) ??
+        (request.isRepair ? beginRepair(deps, caller, target, ifVersion) : undefined);
       if (refusal !== undefined) {
         sink.fail(refusal);
         return;
@@ -51,4 +53,4 @@ export const publishing = {
       });
     },
   },
-} satisfies Calls<BlockWriteDeps & XAttrDeps>;
+} satisfies Calls<BlockWriteDeps & XAttrDeps & RepairDeps>;

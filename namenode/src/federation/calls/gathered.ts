@@ -23,7 +23,7 @@ import {
   snapshottableDirectories,
 } from './lists.js';
 import { doEverywhere, inotify, refreshNodes, safeMode } from './operators.js';
-import { ANY_EPOCH, everyNameservice, type Scatter } from './scatter.js';
+import { ANY_EPOCH, everyNameservice, requestEach, type Scatter } from './scatter.js';
 
 /** Computes the response to one call from the partial results of several nameservices. */
 export type Gathering = (scatter: Scatter) => Task<unknown>;
@@ -72,6 +72,7 @@ const OF_FILESYSTEM: {
   getEditsFromTxid: (scatter, request) => inotify(scatter, 'getEditsFromTxid', request),
   rfsFindDeleted: findDeleted,
   rfsPurgeDeleted: purgeDeleted,
+  rfsDeclareLost: declareLost,
   renewLease,
   reportBadBlocks: (scatter, request) => reportToAll(scatter, 'reportBadBlocks', request),
 };
@@ -85,6 +86,11 @@ export function ofFilesystem(method: GatheredMethod, request: unknown): Gatherin
 export function ofDirectory(method: ClientMethod, request: unknown, directory: SharedDirectory): Gathering | undefined {
   const gather = OF_DIRECTORIES[method];
   return gather && ((scatter) => gather(scatter, request as never, directory));
+}
+
+function* declareLost(scatter: Scatter, request: RequestOf<'rfsDeclareLost'>): Task<ResponseOf<'rfsDeclareLost'>> {
+  const responses = yield* requestEach(scatter, everyNameservice(scatter), 'rfsDeclareLost', request);
+  return { storageIds: [...new Set(responses.flatMap(({ storageIds }) => storageIds))] };
 }
 
 /**

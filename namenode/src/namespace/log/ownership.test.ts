@@ -21,6 +21,7 @@ const WITHOUT_SUBJECT: readonly (keyof typeof CommandKind)[] = [
     'SKIP_IDS',
     'FINALIZE_TRIAL',
     'COUNT_TRIAL_TRASH',
+    'UPDATE_KNOWN_STORAGES',
     'SET_POLICIES',
     'PURGE',
     'PURGE_DELETED',

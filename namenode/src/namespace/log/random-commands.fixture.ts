@@ -288,6 +288,12 @@ const messages: Messages = {
   [CommandKind.RENEW_TOKEN]: fc.record({ ...tokenName, intervalMs: bytes }),
   [CommandKind.CANCEL_TOKEN]: fc.record(tokenName),
   [CommandKind.FINALIZE_TRIAL]: fc.constant({}),
+  [CommandKind.UPDATE_KNOWN_STORAGES]: fc.record({
+    added: fc.array(
+      fc.record({ storageId: text, datanodeUuid: text, hostName: text, ipAddr: text, xferPort: fc.nat() }),
+    ),
+    removedIds: fc.array(text),
+  }),
   [CommandKind.COUNT_TRIAL_TRASH]: fc.record({ bytes: fc.nat() }),
   [CommandKind.SET_POLICIES]: fc.constantFrom(
     { digest: '' },

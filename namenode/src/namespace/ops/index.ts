@@ -34,6 +34,7 @@ import { pipelineCommands } from './files/pipeline.js';
 import { publishCommands } from './files/publish.js';
 import { releaseLeaseCommands } from './files/release-lease.js';
 import { truncateCommands } from './files/truncate.js';
+import { knownStorageCommands } from './known-storages.js';
 import { s3KeyCommands } from './s3-keys.js';
 import { snapshotCommands } from './snapshots/commands.js';
 import { tokenCommands } from './tokens.js';
@@ -78,6 +79,7 @@ const commands = {
   ...publishCommands,
   ...releaseLeaseCommands,
   ...truncateCommands,
+  ...knownStorageCommands,
   ...s3KeyCommands,
   ...snapshotCommands,
   ...tokenCommands,

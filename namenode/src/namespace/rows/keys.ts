@@ -7,6 +7,8 @@ export const Table = {
   META: 0x01,
   NAMES: 0x02,
   STORAGES: 0x03,
+  /** storage id → the datanode of a storage that may hold replicas. The empty key has the counters. */
+  KNOWN_STORAGES: 0x04,
   /** (parent, name) → the whole inode. */
   ENTRIES: 0x10,
   /** inode → (parent, name). */

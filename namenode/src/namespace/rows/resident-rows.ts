@@ -15,6 +15,7 @@ export const RESIDENT_ROWS: readonly (readonly [Uint8Array, Uint8Array])[] = [
     Table.META,
     Table.NAMES,
     Table.STORAGES,
+    Table.KNOWN_STORAGES,
     Table.OPEN_FILES,
     Table.SNAPSHOTS,
     Table.SNAPSHOTTABLE,

@@ -7,7 +7,9 @@ import { type LogFacts, type Logger, silentLogger } from '@rfs/base/log';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { serveParent } from '@rfs/base/threads';
 import { DfsClient } from '@rfs/client/dfs';
-import { convertFile, copyToLostFound, NamenodeConnector } from '@rfs/client/moving';
+import { convertFile, NamenodeConnector } from '@rfs/client/moving';
+import type { Remains } from '@rfs/client/repair';
+import { rescue } from '@rfs/client/repair';
 import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
 import { logIn } from '@rfs/protocol/rpc';
 import { rpcAddress } from '../ports/addresses.js';
@@ -18,7 +20,11 @@ const logAt = (level: 'info' | 'warn' | 'error') => (message: string, facts?: Lo
 const log: Logger = { ...silentLogger, info: logAt('info'), warn: logAt('warn'), error: logAt('error') };
 
 /** Logs in as the namenode. Returns the function that executes a job. */
-function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, stop: AbortSignal) => Promise<boolean> {
+function openJobs({
+  settings,
+  user,
+  rpcAddress: authority,
+}: Start): (job: Job, stop: AbortSignal) => Promise<Remains | undefined> {
   const config = loadConfig({ ...clientOptions, ...options }, { properties: settings });
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   const { credentials } = logIn(config, 'namenode', rpcAddress(config).host, { user, clock, log }, lifecycle);
@@ -31,18 +37,11 @@ function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, 
       throttle ??= new Throttle(clock, job.bytesPerSecond);
       const advance = throttle.wait.bind(throttle);
       await convertFile(connector, job.file, { policy, replication: config.get(options.replication), stop, advance });
-      return true;
+      return undefined;
     }
     const ofUser = { user: job.user, credentials: job.token ? credentials.withToken(job.token) : credentials };
-    const clientOf = (requested?: string): DfsClient => {
-      const login = requested === undefined ? { user, credentials } : ofUser;
-      return new DfsClient({ ...login, authority, config, clock, random: systemRandom() });
-    };
-    const [superuser, caller] = [clientOf(), clientOf(job.user)];
-    return copyToLostFound(job.file, { superuser, caller, log }).finally(() => {
-      superuser.close();
-      caller.close();
-    });
+    const caller = new DfsClient({ ...ofUser, authority, config, clock, random: systemRandom() });
+    return rescue(connector, caller, job.request).finally(() => caller.close());
   };
 }
 

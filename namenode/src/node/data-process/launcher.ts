@@ -5,6 +5,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import type { Child } from '@rfs/base/threads';
 import { ChannelClosed, startProcess } from '@rfs/base/threads';
+import type { Remains } from '@rfs/client/repair';
 import { failure } from '@rfs/protocol/exceptions';
 import type { NamenodeEnv } from '../env.js';
 import type { DataProcessMethods, Job, Start } from './messages.js';
@@ -16,7 +17,7 @@ const IDLE_MS = 10_000;
 
 /**
  * Runs a namenode's work on file bytes in a child process, which is an ordinary client: the conversions of tiering rules,
- * and the copies of `fsck -move`. The process starts with the first job, and again after it has died.
+ * and the reads and copies of fsck. The process starts with the first job, and again after it has died.
  */
 export class DataProcess {
   private readonly start: Start;
@@ -35,10 +36,10 @@ export class DataProcess {
   }
 
   /**
-   * Resolves to false if the job has skipped unreadable bytes. Throws FailureError, also when the process dies.
+   * Only a rescue has a result. Throws FailureError, also when the process dies.
    * @param stop cancels a conversion, which then throws the signal's reason
    */
-  async run(job: Job, stop?: AbortSignal): Promise<boolean> {
+  async run(job: Job, stop?: AbortSignal): Promise<Remains | undefined> {
     stop?.throwIfAborted();
     if (this.isClosed) throw exitError('the namenode is stopping');
     this.idle?.cancel();
@@ -53,7 +54,7 @@ export class DataProcess {
       this.idle = this.clock.setTimer(IDLE_MS, () => this.end('it was idle'));
     stop?.removeEventListener('abort', cancel);
     stop?.throwIfAborted();
-    if (typeof result === 'boolean') return result;
+    if (!(result instanceof Error)) return result;
     if (result instanceof ChannelClosed) throw exitError(result.message);
     throw result instanceof FailureError ? result : new FailureError(failure('IOException', String(result)));
   }

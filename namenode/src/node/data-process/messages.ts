@@ -1,4 +1,5 @@
-import type { FoundFile, LossyFile } from '@rfs/client/moving';
+import type { FoundFile } from '@rfs/client/moving';
+import type { Remains, RescueRequest } from '@rfs/client/repair';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { TokenProto } from '@rfs/protocol/messages';
 
@@ -21,7 +22,7 @@ export type Job =
     }
   | {
       readonly kind: 'rescue';
-      readonly file: LossyFile;
+      readonly request: RescueRequest;
       readonly user: string;
       /** The user's delegation token, if the namenode's own credentials cannot act for the user. */
       readonly token: TokenProto | undefined;
@@ -30,7 +31,7 @@ export type Job =
 /** The methods of the data process. */
 export interface DataProcessMethods {
   start(start: Start): void;
-  /** Resolves to false if the job has skipped unreadable bytes. */
-  run(id: number, job: Job): Promise<boolean>;
+  /** Only a rescue has a result. */
+  run(id: number, job: Job): Promise<Remains | undefined>;
   cancel(id: number): void;
 }

@@ -2,7 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import { type Failure, FailureError, orThrow } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { LossyFile } from '@rfs/client/moving';
+import type { Remains, RescueRequest } from '@rfs/client/repair';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
 import { Fsck } from '../../admin/index.js';
@@ -10,20 +10,19 @@ import { defaultStoragePolicy, serviceConfig } from '../config.js';
 import { openDataProcess } from '../data-process/launcher.js';
 import type { Namenode } from './namenode.js';
 
-/** Builds fsck. The copies of `-move` are made by the data process. */
+/** Builds fsck. The data process reads and copies the damaged files. */
 export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
   const { config, env, core, running } = namenode;
   const dataProcess = openDataProcess(config, env, formatAddress(namenode.rpc), lifecycle);
   const { machine, blocks, checkState } = core;
   const { service } = running.services;
   const { scheduler } = running.services.runtime;
-  const { poolId } = running.services.clients;
-  const rescue = async (file: LossyFile, user: string): Promise<boolean | Failure> => {
+  const { poolId, knownStorages } = running.services.clients;
+  const rescue = async (request: RescueRequest, user: string): Promise<Remains | Failure> => {
     try {
-      return await dataProcess.run({ kind: 'rescue', file, user, token: tokenFor(user, namenode) });
+      return (await dataProcess.run({ kind: 'rescue', request, user, token: tokenFor(user, namenode) })) as Remains;
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
-      env.log.error('the remains of a file cannot be copied', { path: file.path, error });
       return error.failure;
     }
   };
@@ -34,6 +33,7 @@ export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
       scheduler,
       clock: env.clock,
       poolId,
+      knownStorages,
       checkState,
       audit: running.audit,
       config: serviceConfig(config),
@@ -46,7 +46,7 @@ export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
       minReplication: config.get(options.replicationMinimum),
       staleIntervalMs: config.get(options.staleDatanodeMs),
     },
-    { rescue: (file, user, done) => void rescue(file, user).then(done) },
+    (request, user, done) => void rescue(request, user).then(done),
   );
 }
 

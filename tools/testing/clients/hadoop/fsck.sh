@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs Hadoop's own fsck with every option, on every state that it can report. Its output with rfs must be the same as
-# with Apache HDFS (fsck/recorded.txt; RECORD=1 TARGET=apache records it again). rfs fsck must print the same, with the
-# same exit codes.
+# with Apache HDFS (fsck/recorded.txt; RECORD=1 TARGET=apache records it again), except for fsck/differences.txt.
+# rfs fsck must print the same, with the same exit codes.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 # Replaces what differs from run to run: times, names, ids and the order of replicas. Also the exit code of -blockId
@@ -29,7 +29,10 @@ if [ -n "${RECORD:-}" ]; then
   cp "$work/equal" "$here/fsck/recorded.txt"
   exit 0
 fi
-diff "$here/fsck/recorded.txt" "$work/equal" >&2 || wrong "fsck prints something else"
+# Apache's -move fails at a corrupt block, and leaves an empty file for it.
+expected=$here/fsck/differences.txt
+[ "$TARGET" = rfs ] || expected=/dev/null
+diff "$expected" <(diff "$here/fsck/recorded.txt" "$work/equal") >&2 || wrong "fsck prints something else"
 ok "$(grep -c '^\$' "$work/equal") reports of Hadoop's fsck as on Apache"
 [ "$TARGET" = rfs ] || exit 0
 

@@ -152,6 +152,8 @@ const client: Rights<typeof protocols.client.methods> = {
   rfsListRevocations: ANYBODY,
   rfsGetTrial: ANYBODY,
   rfsFinalizeTrial: {},
+  rfsCheckStorageReports: ANYBODY,
+  rfsDeclareLost: { name: 'nobody' },
   rfsGetEntry: ANYBODY,
   rfsListEntries: ANYBODY,
   rfsIsInMirrorTarget: ANYBODY,

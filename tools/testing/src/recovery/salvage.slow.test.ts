@@ -43,7 +43,7 @@ test('after a power loss, whole replicas recover by themselves, and fsck -salvag
     await must(words);
   await must('ec -enablePolicy -policy XOR-2-1-1024k');
   for (const path of ['/whole', '/torn', '/empty', '/zone/f', '/snap/f', '/appended']) await write(path, 100_000);
-  for (const path of ['/tail', '/hole']) await write(path, 3 * MIB, { mode: 0o640 });
+  for (const path of ['/tail', '/hole', '/zone/hole']) await write(path, 3 * MIB, { mode: 0o640 });
   await write('/striped', 3 * MIB, { ecPolicyName: 'XOR-2-1-1024k', blockSizeBytes: 2 * MIB });
   await dfs.setOwner('/tail', 'alice', 'staff');
   await dfs.setOwner('/appended', 'bob', 'staff');
@@ -77,7 +77,8 @@ test('after a power loss, whole replicas recover by themselves, and fsck -salvag
     truncateSync(data, 1000 + index * 200_000);
     if (index === 2) toRbw(data);
   }
-  for (const data of await replicasOf('/hole', 1)) rmSync(data);
+  for (const data of [...(await replicasOf('/hole', 1)), ...(await replicasOf('/zone/hole', 1))]) rmSync(data);
+  for (const data of await replicasOf('/hole', 2)) truncateSync(data, 8192);
   // The first internal block and the parity lose a part of the second stripe.
   for (const data of all().filter((file) => file.includes('blk_-') && statSync(file).size === 2 * MIB))
     truncateSync(data, MIB + 8192);
@@ -86,7 +87,7 @@ test('after a power loss, whole replicas recover by themselves, and fsck -salvag
     killHard(pid);
   }
 
-  const damaged = ['/empty', '/hole', '/snap/f', '/striped', '/tail', '/torn', '/zone/f'];
+  const damaged = ['/empty', '/hole', '/hole', '/snap/f', '/striped', '/tail', '/torn', '/zone/f', '/zone/hole'];
   await until('only the damaged files are corrupt', async () => {
     const { corrupt } = JSON.parse((await rfs('fsck / -list-corruptfileblocks --json')).out || '{}');
     return String(corrupt?.map(({ path }: { path: string }) => path).sort()) === String(damaged);
@@ -106,24 +107,42 @@ test('after a power loss, whole replicas recover by themselves, and fsck -salvag
     '/tail': 2 * MIB + 400_896,
     '/torn': 5120,
     '/zone/f': 4096,
+    '/zone/hole': MIB,
   };
+  await until(
+    'the datanodes have given up their repairs',
+    async () => (await rfs('fsck / -salvage --dry-run')).code === 0,
+  );
   for (const words of ['fsck / -salvage --json --dry-run', 'fsck / -salvage --json']) {
     assert.equal((await dfs.getFileInfo('/tail'))?.lengthBytes, 3 * MIB);
     const { code, out, err } = await rfs(words);
-    assert.equal(code, 0, out + err);
-    const { losses } = JSON.parse(out) as LossReport;
+    const { losses, skipped } = JSON.parse(out) as LossReport & { skipped: { path: string }[] };
+    assert.deepEqual(
+      [code, skipped.map(({ path }) => path)],
+      words.includes('dry') ? [0, []] : [1, ['/snap/f']],
+      out + err,
+    );
     assert.deepEqual(Object.fromEntries(losses.map(({ path, recoveredBytes }) => [path, recoveredBytes])), kept, words);
   }
   for (const [path, lengthBytes] of Object.entries(kept))
     assert.ok((await read(path)).equals(DATA.subarray(0, lengthBytes)), path);
-  assert.ok((await read('/lost+found/hole/0')).equals(DATA.subarray(2 * MIB)));
+  assert.ok((await read('/lost+found/hole/0')).equals(DATA.subarray(2 * MIB, 2 * MIB + 8192)));
+  // The steps of docs/guides/emergencies/damaged-files.md for the copy of an encrypted file.
+  const [copy, raw] = ['/lost+found/zone/hole/0', '/.reserved/raw/zone/restored'];
+  const { out: attributes } = await rfs(`fs -getfattr -d -e hex ${copy}`);
+  const restored = await dfs.create(raw);
+  await restored.write(Buffer.concat([Buffer.alloc(2 * MIB), await read(copy)]));
+  await restored.close();
+  assert.match((await rfs(`fs -getfattr -n user.fsck.offset ${copy}`)).out, new RegExp(`"${2 * MIB}"`));
+  await must(`fs -setfattr -n raw.hdfs.crypto.file.encryption.info -v ${/info=(\w+)/.exec(attributes)?.[1]} ${raw}`);
+  assert.ok((await read('/zone/restored')).subarray(2 * MIB).equals(DATA.subarray(2 * MIB)));
   const tail = await dfs.getFileInfo('/tail');
   assert.deepEqual([tail?.fileId, tail?.owner, tail?.mode], [tailId, 'alice', 0o640]);
   assert.equal((await dfs.getFileInfo('/appended'))?.owner, 'bob');
 
   const snapshot = await rfs('fsck / -salvage');
   assert.equal(snapshot.code, 1);
-  assert.match(snapshot.out, /Skipped \/snap\/f: only a snapshot has/);
+  assert.match(snapshot.out, /Skipped \/snap\/f: A snapshot still has/);
   await dfs.snapshots.remove('/snap', 's');
   await until('no file is damaged', async () => (await rfs('fsck / -salvage')).code === 0);
   await must('fsck / -openforwrite');

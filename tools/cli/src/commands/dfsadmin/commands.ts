@@ -1,5 +1,5 @@
 import { setBalancerBandwidth } from './bandwidth.js';
-import { decommission, recommission } from './decommission.js';
+import { declareLost, decommission, recommission } from './decommission.js';
 import { listDeleted, purgeDeleted } from './deleted.js';
 import { fetchImage } from './fetch-image.js';
 import { finalizeUpgrade, metasave, restoreFailedStorage, rollEdits, saveNamespace, upgrade } from './maintenance.js';
@@ -58,6 +58,7 @@ const COMMANDS: readonly Subcommand[] = [
   refreshNodes,
   decommission,
   recommission,
+  declareLost,
   refreshUserToGroupsMappings,
   refreshSuperUserGroupsConfiguration,
   refreshServiceAcl,

@@ -30,3 +30,24 @@ export const recommission: Subcommand = {
     return show(terminal, json, { recommissioned: datanodes }, `Recommissioned ${datanodes.join(', ')}\n`);
   },
 };
+
+export const declareLost: Subcommand = {
+  usage: '-declareLost <datanode>...',
+  help:
+    'Declares that datanodes which are down will not return, so that fsck may repair or delete the files that had ' +
+    'blocks only there. For a running datanode, it applies to the disks that have failed or were removed. Specify a ' +
+    'datanode as for -decommission, or one disk by its storage ID. Nothing is deleted, and the declaration ends if the ' +
+    'disks return.',
+  arity: [1, Number.POSITIVE_INFINITY],
+  async run(names, admin, terminal, json) {
+    const declared: { name: string; storageIds: string[] }[] = [];
+    for (const name of names) declared.push({ name, ...(await admin.at('/').calls.call('rfsDeclareLost', { name })) });
+    const lines = declared.map(({ name, storageIds }) =>
+      storageIds.length > 0
+        ? `Declared lost: ${name} (${storageIds.join(', ')})\n`
+        : `${name} is unknown, is already declared lost, or was working within dfs.namenode.stale.datanode.interval\n`,
+    );
+    show(terminal, json, { declared }, lines.join(''));
+    return declared.every(({ storageIds }) => storageIds.length > 0) ? 0 : 1;
+  },
+};

@@ -30,7 +30,7 @@ export function trashFindings(answers: readonly TrashAnswer[]): readonly Finding
   const failed = answers.filter((answer) => 'error' in answer).length;
   if (replicas > 0) {
     const next =
-      'This is normal if files were deleted while a datanode was down. If files or blocks are missing, start the ' +
+      'This is normal if files were deleted by fsck, or while a datanode was down. If files or blocks are missing, start the ' +
       'namenode with the correct name directory and run rfs dfsadmin -replicaTrash restore before the replicas ' +
       'expire.';
     found.push(advice(`Replicas in the trash of the datanodes: ${replicas}.`, next));

@@ -8,12 +8,11 @@ export interface FsckArgs {
   readonly listCorrupt: boolean;
   readonly json: boolean;
   readonly salvage: boolean;
-  /** Options of `salvage`. */
   readonly dryRun: boolean;
-  readonly ignoreDead: boolean;
 }
 
-const SALVAGE_WORDS = ['-salvage', '--dry-run', '--ignore-dead'];
+/** The parameters of /fsck that change files. */
+const REPAIRS = ['move', 'delete'];
 
 /** The options without a value, and their names in /fsck (DFSck.doWork). */
 const SWITCHES: Readonly<Record<string, string>> = {
@@ -44,7 +43,7 @@ export function parseFsckArgs(args: readonly string[]): FsckArgs {
     const parameter = SWITCHES[word];
     if (parameter !== undefined) parameters.push([parameter, '1']);
     else if (word === '--json') json = true;
-    else if (SALVAGE_WORDS.includes(word)) continue;
+    else if (word === '-salvage' || word === '--dry-run') continue;
     else if (word === '--explain') parameters.push(['explain', '1']);
     else if (word === '-blockId') {
       const names: string[] = [];
@@ -55,10 +54,24 @@ export function parseFsckArgs(args: readonly string[]): FsckArgs {
     else if (path === undefined) path = word;
     else throw new UsageError(`can only operate on one path at a time '${word}'\n${FSCK_USAGE}`);
   }
-  const [salvage = false, dryRun = false, ignoreDead = false] = SALVAGE_WORDS.map((word) => args.includes(word));
+  const [salvage, dryRun] = [args.includes('-salvage'), args.includes('--dry-run')];
   if (salvage && parameters.length > 0) throw new UsageError('-salvage cannot be combined with the options of a check');
-  if (!salvage && (dryRun || ignoreDead)) throw new UsageError('--dry-run and --ignore-dead are options of -salvage');
-  return { path, parameters, listCorrupt: args.includes('-list-corruptfileblocks'), json, salvage, dryRun, ignoreDead };
+  const listCorrupt = args.includes('-list-corruptfileblocks');
+  return {
+    path,
+    parameters: dryRun && !salvage ? asDryRun(parameters) : parameters,
+    listCorrupt,
+    json,
+    salvage,
+    dryRun,
+  };
+}
+
+/** Apache's namenode ignores unknown parameters, so a dry run must not send those that change files. */
+function asDryRun(parameters: FsckArgs['parameters']): FsckArgs['parameters'] {
+  const repairs = REPAIRS.filter((repair) => parameters.some(([name]) => name === repair));
+  if (repairs.length === 0) throw new UsageError('--dry-run is an option of -move, -delete and -salvage');
+  return [...parameters.filter(([name]) => !REPAIRS.includes(name)), ['rfsdryrun', repairs.join(',')]];
 }
 
 /** The options of HDFS's command. */
@@ -77,12 +90,14 @@ export const FSCK_USAGE = `Usage: rfs fsck [-fs hdfs://host:port] [--conf direct
   -move                        copy what is left of files that lost blocks to /lost+found
   -delete                      delete files that lost blocks
   -salvage                     truncate each damaged file to its longest verified prefix, and list the files.
-                               Intact blocks after the damage are copied to /lost+found
-  -salvage --dry-run           only list the files
-  -salvage --ignore-dead       proceed although dead datanodes may have intact replicas
+                               Readable bytes of later blocks are copied to /lost+found
+  --dry-run                    only show what -move, -delete or -salvage would do
   --explain                    explain for each block with a problem what happened, when, and what to do
   --json                       print the result as one JSON object
 
 The exit code is 0 when the file system under PATH is HEALTHY, and 1 when it is CORRUPT or PATH does not exist.
 It is 6 when it is STALE: a block has replicas only on datanodes that do not respond, but are not yet declared dead.
+
+-move, -delete and -salvage fail and leave a file alone while a datanode or disk that may have its bytes is unavailable.
+If it will not return, run "rfs dfsadmin -declareLost DATANODE" first.
 `;

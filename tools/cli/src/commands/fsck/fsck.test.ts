@@ -21,18 +21,21 @@ test("words become the parameters of HDFS's servlet", () => {
       json: true,
       salvage: false,
       dryRun: false,
-      ignoreDead: false,
     },
   );
   for (const wrong of [
     ['-nosuch'],
-    ['-delete', '--dry-run'],
+    ['-files', '--dry-run'],
     ['-salvage', '-delete'],
     ['/a', '/b'],
     ['/a', '-blockId'],
   ]) {
     assert.throws(() => parseFsckArgs(wrong), UsageError);
   }
+});
+
+test("a dry run sends none of the parameters that make Apache's namenode change files", () => {
+  assert.deepEqual(parseFsckArgs(['-delete', '--dry-run', '-move']).parameters, [['rfsdryrun', 'move,delete']]);
 });
 
 test('the end of the text decides the exit code', () => {
@@ -76,6 +79,7 @@ The filesystem under path '/' is CORRUPT`;
     message: "The filesystem under path '/' is CORRUPT",
     explanations: [{ block: 'blk_7', happened: 'no good replica is left.', next: 'Start it.' }],
     problems: ['/d/a: MISSING 1 blocks of total size 60 B.'],
+    repairs: [],
     cluster: { numberOfDataNodes: 3 },
     replicatedBlocks: { totalSize: 60, missingBlocks: 1, averageBlockReplication: 0.5 },
     erasureCodedBlockGroups: { totalFiles: 0 },

@@ -38,6 +38,7 @@ export function resultOf(path: string, text: string): Readonly<Record<string, un
     problems: body
       .split('\n')
       .filter((line) => /MISSING|CORRUPT|STALE| differ\. |Under replicated|placement policy/.test(line)),
+    repairs: body.split('\n').filter((line) => / (was|was not|would be) (moved|deleted)(: |$)/.test(line)),
     cluster: numbersOf(between(summary, '\nStatus: ', '\nReplicated Blocks:')),
     replicatedBlocks: numbersOf(between(summary, '\nReplicated Blocks:', '\nErasure Coded Block Groups:')),
     erasureCodedBlockGroups: numbersOf(between(summary, '\nErasure Coded Block Groups:', '\nFSCK ended')),

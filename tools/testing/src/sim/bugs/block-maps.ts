@@ -60,3 +60,9 @@ export function neverFinalize({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks !== undefined) reportProcessorOf(blocks).unfinalized = () => {};
 }
+
+/** Expects only the storages that are in the block map, as HDFS does. */
+export function forgetAbsentStorages({ running }: SimMember): void {
+  const knownStorages = running?.server?.services.clients.knownStorages;
+  if (knownStorages !== undefined) knownStorages.all = () => [];
+}

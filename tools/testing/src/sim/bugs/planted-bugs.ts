@@ -3,6 +3,7 @@ import type { BugHooks } from '../world/types.js';
 import { countInternalBlockTwice, deleteAnyInternalBlock, leaveOutSource, swapDecodedBlocks } from './block-groups.js';
 import {
   dropEarlyReports,
+  forgetAbsentStorages,
   keepCached,
   needGoodReplica,
   neverFinalize,
@@ -227,6 +228,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       clients: 12,
     },
     bugHooks: { inside: trustReports },
+  },
+  {
+    name: 'fsck does not wait for an absent datanode',
+    events: 200_000,
+    options: { losesDisks: false, datanodes: 3, clients: 12 },
+    bugHooks: { inside: forgetAbsentStorages },
   },
   {
     name: 'a follower ignores reports about blocks that it does not know yet',

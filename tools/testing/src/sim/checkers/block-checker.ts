@@ -1,4 +1,6 @@
 import type { BlockId } from '@rfs/base/ids';
+import { unlessDamaged } from '@rfs/base/store';
+import { checkStorageReports } from '@rfs/namenode/clients';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import { BlockCommandProto_Action as Action, type DatanodeCommandProto } from '@rfs/protocol/messages';
 import type { ModelBlock } from '../model/model-files.js';
@@ -118,6 +120,7 @@ export class BlockChecker {
   checkKnown(server: SimServer): void {
     if (!server.isCurrent) return;
     this.checkCount(server);
+    this.checkLossEvidence(server);
     this.groups.checkNoticed(server);
     for (const block of this.replicated) {
       if (block.state !== 'complete') continue;
@@ -138,6 +141,24 @@ export class BlockChecker {
           () => `${server.name} was told of ${blockText(block)} at ${node.id.datanodeUuid} and has forgotten it`,
         );
       }
+    }
+  }
+
+  /** While a leader would let fsck discard a block, every datanode with a right replica must be live there. */
+  private checkLossEvidence({ name, blocks, services }: SimServer): void {
+    if (!unlessDamaged(() => checkStorageReports(services.clients) === undefined)) return;
+    for (const node of this.world.datanodes) {
+      const { datanodeUuid } = node.id;
+      if (blocks.datanodes.get(datanodeUuid)?.alive === true) continue;
+      const block = this.replicated.find(
+        (each) =>
+          each.state === 'complete' && this.isRightAt(each, node) && !blocks.evidence.isIntact(each.id as BlockId),
+      );
+      must(
+        block === undefined,
+        'loss evidence',
+        () => `${name} does not wait for ${datanodeUuid}, which has ${blockText(block!)}`,
+      );
     }
   }
 

@@ -1,6 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
 import { isStripedId, owningBlockId, usedDataBlocks } from '@rfs/protocol/erasure-coding';
-import { sweeperOf } from '../members/inside.js';
 import type { ModelBlock } from '../model/model-files.js';
 import { internalBlocksOf, internalBlockText, type ModelInternalBlock, SIM_POLICY } from '../model/model-groups.js';
 import { isWhole } from '../storage/replica.js';
@@ -56,7 +55,7 @@ export class GroupChecker {
   /** A leader that knows no good replica of an internal block must have its group in a queue, or have ordered its repair. */
   checkNoticed({ blocks, name }: SimServer): void {
     const { groups } = this;
-    if (groups.length === 0 || !blocks.hasCheckedAllBlocks || sweeperOf(blocks).active) return;
+    if (groups.length === 0 || !blocks.knowsAllMissingBlocks) return;
     const noticed = new Set<number>();
     blocks.scanForMetaSave(0, Number.POSITIVE_INFINITY, ({ id, level, scheduled }) => {
       if (level !== undefined || scheduled > 0) noticed.add(id);

@@ -99,11 +99,6 @@ export function dispatcherOf(blocks: BlockManager): { isStillInvalid: (datanode:
   return (blocks.datanodeHandler as unknown as { dispatcher: ReturnType<typeof dispatcherOf> }).dispatcher;
 }
 
-/** The part of a block manager that removes the replicas of lost storages. Their blocks are not checked before. */
-export function sweeperOf(blocks: BlockManager): { readonly active: boolean } {
-  return (blocks as unknown as { sweeper: { active: boolean } }).sweeper;
-}
-
 /** The part of a block manager that orders repairs. */
 export function pullsOf(blocks: BlockManager): { scheduleLastResort: () => void } {
   return (blocks as unknown as { context: { pulls: ReturnType<typeof pullsOf> } }).context.pulls;

@@ -76,6 +76,7 @@ export class ModelFiles {
       case CommandKind.RAISE_VERSION:
       case CommandKind.SKIP_IDS:
       case CommandKind.PURGE:
+      case CommandKind.UPDATE_KNOWN_STORAGES:
         return 'true';
       case CommandKind.TOUCH_ACCESS_TIMES:
         if (!this.isSafe) for (const id of (message as Message<typeof kind>).inodeIds) this.touch(id);

@@ -1,0 +1,106 @@
+import { posix } from 'node:path';
+import { encoded } from '@rfs/base/bytes';
+import { PerFileEncryptionInfoProto, XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
+import type { DfsClient } from '../dfs/index.js';
+import type { NamenodeConnector } from '../moving/index.js';
+import {
+  type ByteRange,
+  type DamagedFile,
+  examine,
+  type FileVersion,
+  locateForRepair,
+  refusal,
+} from './damaged-file.js';
+
+const LOST_FOUND = '/lost+found';
+/** Only the owner may read a copy, because it lacks the protection of the file's directories and access policies. */
+const PRIVATE = 0o700;
+
+/** The readable ranges of a damaged file, and the directory for their copies. */
+export interface Remains {
+  readonly ranges: readonly ByteRange[];
+  readonly directory: string;
+}
+
+export interface RescueRequest extends FileVersion {
+  /** If false, the loss is only proved. */
+  readonly copies: boolean;
+}
+
+/**
+ * Proves that a closed file has lost bytes, and copies the readable ones to /lost+found (`fsck -move`). Throws
+ * FailureError if the file must not be deleted.
+ * @param caller the client of the user who runs fsck. It reads and writes all data
+ */
+export async function rescue(
+  connector: NamenodeConnector,
+  caller: DfsClient,
+  { path, version, copies }: RescueRequest,
+): Promise<Remains> {
+  const file = await examine(caller, { path, version }, await locateForRepair(connector.namenodes, path, version));
+  if (file.readable[0]?.from === 0 && file.readable[0].to === file.located.fileLength)
+    throw refusal('All its bytes can be read. If it stays corrupt, "rfs fsck PATH -salvage" rewrites it without loss');
+  const remains = await planCopies(connector, path, file.readable);
+  if (copies) await copyToLostFound(connector, caller, file, remains);
+  await file.confirmLosses();
+  return remains;
+}
+
+/** Chooses the directory: /lost+found/a/b for /a/b. Earlier copies are kept, so later ones get b.1, b.2 and so on. */
+export async function planCopies(
+  { files }: NamenodeConnector,
+  path: string,
+  ranges: readonly ByteRange[],
+): Promise<Remains> {
+  for (let number = 0; ; number++) {
+    const directory = LOST_FOUND + path + (number === 0 ? '' : `.${number}`);
+    if ((await files.getFileInfo(directory)) === undefined) return { ranges, directory };
+  }
+}
+
+/** For example "bytes 0-511, 1024-2047 in /lost+found/a". */
+export function remainsText({ ranges, directory }: Remains): string {
+  const listed = ranges.map(({ from, to }) => `${from}-${to - 1}`).join(', ');
+  return `${listed === '' ? 'no bytes' : `bytes ${listed}`} in ${directory}`;
+}
+
+/**
+ * Copies the ranges to the files 0, 1 and so on (NamenodeFsck.copyBlocksToLostFound). The directory gets its name only
+ * when all copies are complete and synced. Throws FailureError.
+ */
+export async function copyToLostFound(
+  { files: superuser, random }: NamenodeConnector,
+  caller: DfsClient,
+  file: DamagedFile,
+  { ranges, directory }: Remains,
+): Promise<void> {
+  await superuser.mkdirs(LOST_FOUND);
+  const parent = posix.dirname(directory);
+  // The name is random, so that concurrent runs cannot mix their copies.
+  const staged = `${parent}/${Buffer.from(random.bytes(8)).toString('hex')}._COPYING_`;
+  await caller.mkdirs(staged, PRIVATE);
+  try {
+    for (const [index, range] of ranges.entries()) await copyRange(caller, file, range, `${staged}/${index}`);
+    await caller.rename2(staged, directory);
+  } catch (error) {
+    await caller.delete(staged, true);
+    throw error;
+  }
+}
+
+/** Encrypted bytes stay encrypted outside their zone. Their copy has the encrypted key and the offset that decrypt them. */
+async function copyRange(files: DfsClient, file: DamagedFile, range: ByteRange, path: string): Promise<void> {
+  const output = await files.create(path, { syncBlocks: true, createParent: false });
+  try {
+    for await (const piece of file.read(range)) await output.write(piece);
+    await output.close();
+  } finally {
+    output.abort();
+  }
+  const { fileEncryptionInfo } = file.located;
+  if (fileEncryptionInfo === undefined) return;
+  const set = (name: string, value: Uint8Array) =>
+    files.attributes.setXAttr(path, { namespace: XAttrNamespace.USER, name, value });
+  await set('fsck.offset', Buffer.from(String(range.from)));
+  await set('fsck.encryption.info', encoded(PerFileEncryptionInfoProto, fileEncryptionInfo));
+}

@@ -1,0 +1,54 @@
+import { isNamed } from '../blocks/index.js';
+import { type Calls, checkStorageReports, type RepairDeps } from '../clients/index.js';
+import { CommandKind, checkSuperuser, MAX_UPDATED_STORAGES } from '../namespace/index.js';
+import { type Proposer, ReplyingSink } from '../runtime/index.js';
+
+interface LostStorageDeps extends RepairDeps {
+  readonly proposer: Proposer;
+  readonly wakeBlocks: () => void;
+}
+
+/** The calls about storages that fsck waits for. HDFS has no equivalent. */
+export const lostStorageCalls = {
+  // A nameservice that was added while a datanode was down does not know that datanode, but the root group does.
+  rfsCheckStorageReports: {
+    route: 'LEADER',
+    target: 'ROOT',
+    audit: 'NONE',
+    handler: (deps, _request, _context, _caller, sink) => {
+      const refusal = checkStorageReports(deps);
+      if (refusal === undefined) sink.reply({});
+      else sink.fail(refusal);
+    },
+  },
+  // A storage that returns is recorded again, so a declaration does not cover a later outage.
+  rfsDeclareLost: {
+    route: 'CHANGE',
+    target: 'ALL',
+    audit: { command: 'declareLost', source: ({ name }) => name },
+    handler: ({ blocks, knownStorages, proposer, wakeBlocks }, { name }, context, caller, sink) => {
+      const denied = checkSuperuser(caller, 'declareLost');
+      if (denied !== undefined) {
+        sink.fail(denied);
+        return;
+      }
+      const isUnavailable = (storageId: string): boolean => blocks.evidence.stateOf(storageId) === 'unavailable';
+      const lost = knownStorages
+        .all()
+        .filter((row) => isUnavailable(row.storageId) && (row.storageId === name || isNamed(row, name)))
+        .slice(0, MAX_UPDATED_STORAGES);
+      const storageIds = lost.map(({ storageId }) => storageId);
+      const respond = () => {
+        // Otherwise the replicas of a datanode that does not respond would count until its heartbeat expires.
+        for (const { datanodeUuid } of lost) {
+          const datanode = blocks.datanodes.get(datanodeUuid);
+          if (datanode?.storages.every(({ id }) => isUnavailable(id))) blocks.expel(datanode);
+        }
+        wakeBlocks();
+        return { storageIds };
+      };
+      const command = { added: [], removedIds: storageIds };
+      proposer.propose(CommandKind.UPDATE_KNOWN_STORAGES, command, caller, context, new ReplyingSink(sink, respond));
+    },
+  },
+} satisfies Calls<LostStorageDeps>;

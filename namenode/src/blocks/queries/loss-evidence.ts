@@ -1,0 +1,58 @@
+import type { BlockId } from '@rfs/base/ids';
+import { BlockState } from '../../namespace/index.js';
+import type { BlockContext } from '../context.js';
+import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
+import { newerReplicas } from './newer-replicas.js';
+
+/**
+ * What the leader knows about the replicas on a storage.
+ * - `reported`: the block map has them all, and clients can read them.
+ * - `unreported`: the datanode responds, but a full report is outstanding.
+ * - `maintenance`: the datanode responds, but clients are not sent to it.
+ * - `unavailable`: the datanode does not respond, or the disk has failed or is no longer listed.
+ */
+export type StorageState = 'reported' | 'unreported' | 'maintenance' | 'unavailable';
+
+/** Tells whether the block map proves the loss of a block. Valid only on a leader that has checked all blocks. */
+export class LossEvidence {
+  private readonly context: BlockContext;
+  private readonly messages: PendingDatanodeMessages;
+
+  constructor(context: BlockContext, messages: PendingDatanodeMessages) {
+    this.context = context;
+    this.messages = messages;
+  }
+
+  stateOf(storageId: string): StorageState {
+    const { table, nowMs, config } = this.context;
+    const storage = table.withId(storageId);
+    if (storage === undefined || storage.health === 'FAILED') return 'unavailable';
+    const { datanode } = storage;
+    if (!datanode.alive || datanode.isShuttingDown || datanode.isStale(nowMs, config.staleIntervalMs))
+      return 'unavailable';
+    if (datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
+    return storage.reportCount === 0 || storage.contentsStale ? 'unreported' : 'reported';
+  }
+
+  /** True for a complete block with a good replica, or with enough good internal blocks to decode it. */
+  isIntact(block: BlockId): boolean {
+    const { map, low } = this.context;
+    const slot = map.slotOf(block);
+    return slot >= 0 && map.stateOf(slot) === BlockState.COMPLETE && !low.isMissing(slot);
+  }
+
+  /** The reason why a block that is not intact may have a better replica, although all storages have reported. */
+  doubtAbout(block: BlockId): string | undefined {
+    if (this.isIntact(block)) return undefined;
+    const { context } = this;
+    const { map, pending } = context;
+    const slot = map.slotOf(block);
+    if (slot < 0 || map.isHinted(slot) || context.isPassive(slot))
+      return 'is moving between nameservices, and its replicas are not confirmed yet. Try again';
+    if (newerReplicas(context, this.messages, block) !== undefined)
+      return 'has replicas that are newer than the namespace. See "rfs restore --report"';
+    if (context.expectsReport(slot)) return 'is being copied or repaired. Try again';
+    const target = pending.targetsOf(slot).find(({ datanode }) => datanode.alive && !context.isRunning(datanode));
+    return target && `was being copied to ${target.datanode.hostAndPort}, which does not respond. Start that datanode`;
+  }
+}

@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { seededRandom } from '@rfs/base/system';
+import { DaemonProcess, hang, isAlive, killHard, resume, until } from '../cluster/index.js';
+import { BLOCK_BYTES, flipByte, startRepairCluster } from './repairs.fixture.js';
+
+const DATA = Buffer.from(seededRandom(1).bytes(3 * BLOCK_BYTES));
+
+test("fsck's repairs keep all readable bytes", async (t) => {
+  const { cluster, dfs, rfs, write, read, replicasAt } = await startRepairCluster(t, '--restart', 'false');
+  const [namenode, datanode] = [cluster.description.namenodes[0]!, cluster.description.datanodes[0]!];
+  const writeDamaged = async (path: string, damage: (file: string) => void): Promise<void> => {
+    await write(path, DATA);
+    for (const file of await replicasAt(path, BLOCK_BYTES)) damage(file);
+    await until(`${path} is corrupt`, async () => !(await read(path)) && (await rfs(`fsck ${path}`)).code === 1);
+  };
+  const kill = async (pid: number): Promise<void> => {
+    killHard(pid);
+    await until('the daemon has exited', () => !isAlive(pid));
+  };
+  const restart = (command: 'namenode' | 'datanode', dir: string): DaemonProcess => {
+    const daemon = new DaemonProcess(command, ['--conf', join(dir, 'conf')]);
+    restarted.push(daemon);
+    return daemon;
+  };
+  const restarted: DaemonProcess[] = [];
+
+  await t.test('-move -delete copies again beside an older copy, and sends the replicas to the trash', async () => {
+    await writeDamaged('/torn', (file) => flipByte(file, 1030));
+    await dfs.mkdirs('/lost+found/torn');
+    const copies = 'bytes 0-17407, 32768-49151 in /lost+found/torn.1';
+    const repairsOf = async (line: string) => JSON.parse((await rfs(line)).out).repairs;
+    assert.deepEqual(await repairsOf('fsck /torn -move -delete --dry-run --json'), [
+      `/torn would be moved: ${copies}`,
+      '/torn would be deleted',
+    ]);
+    assert.deepEqual(await repairsOf('fsck /torn -move -delete --json'), [`/torn was moved: ${copies}`]);
+    assert.deepEqual(await read('/lost+found/torn.1/0'), DATA.subarray(0, 17_408));
+    assert.deepEqual(await read('/lost+found/torn.1/1'), DATA.subarray(32_768));
+    assert.equal(await dfs.getFileInfo('/torn'), undefined);
+    await until('the replicas are in the trash', async () =>
+      /"replicas": ?3\b/.test((await rfs('dfsadmin -replicaTrash status --json')).out),
+    );
+  });
+
+  await t.test('an entry that replaces the file during the copy is kept', async () => {
+    await writeDamaged('/replaced', rmSync);
+    await write('/output/part-0', DATA);
+    hang(datanode.pid);
+    const running = rfs('fsck /replaced -move -delete');
+    await until('the copy has begun', async () => (await rfs('fs -ls /lost+found')).out.includes('_COPYING_'));
+    await dfs.rename2('/replaced', '/damaged');
+    await dfs.rename2('/output', '/replaced');
+    resume(datanode.pid);
+    assert.match((await running).out, /\/replaced was not deleted: .*FAILED/s);
+    assert.deepEqual(await read('/replaced/part-0'), DATA);
+  });
+
+  await t.test('a file is kept if the datanode of an intact block has just died', async () => {
+    await kill(datanode.pid);
+    for (const action of ['-move -delete', '-salvage']) {
+      assert.notEqual((await rfs(`fsck /damaged ${action}`)).code, 0);
+      assert.equal((await dfs.getFileInfo('/damaged'))?.lengthBytes, DATA.length);
+    }
+    assert.doesNotMatch((await rfs('fs -ls /lost+found')).out, /_COPYING_|damaged/);
+  });
+
+  await t.test(
+    'a restarted namenode waits for a datanode until it is declared lost, and again after its return',
+    async () => {
+      const refuses = async (action: string): Promise<boolean> => {
+        const { code, out, err } = await rfs(`fsck / ${action}`);
+        return code === 255 && /are down or lack a disk.*-declareLost/.test(out + err);
+      };
+      await kill(namenode.pid);
+      restart('namenode', namenode.dir);
+      await until('the namenode has left safe mode', async () => (await rfs('dfsadmin -safemode leave')).code === 0);
+      for (const action of ['-salvage', '-delete', '-move -delete'])
+        await until(`${action} is refused`, () => refuses(action));
+      assert.equal((await rfs('dfsadmin -declareLost elsewhere')).code, 1);
+      assert.equal((await rfs(`dfsadmin -declareLost ${datanode.data}`)).code, 0);
+      assert.equal((await rfs('fsck /damaged -delete')).code, 1);
+      assert.equal(await dfs.getFileInfo('/damaged'), undefined);
+
+      const returned = restart('datanode', datanode.dir);
+      await until('the other file is readable', async () => (await read('/replaced/part-0'))?.equals(DATA) === true);
+      assert.equal((await rfs(`dfsadmin -declareLost ${datanode.data}`)).code, 1);
+      await returned.end('SIGTERM');
+      await until('-salvage is refused again', () => refuses('-salvage'));
+    },
+  );
+  for (const daemon of restarted) await daemon.end('SIGKILL');
+});
