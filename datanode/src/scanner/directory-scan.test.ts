@@ -70,6 +70,23 @@ test('a replica that is only on disk is added and reported; checksums without da
   await node.end();
 });
 
+test('checksums without their data file go to the trash, unless the data is in rbw', async () => {
+  const node = await ScannedStore.open(1);
+  await node.add([1, 2, 3, 4]);
+  const { rbw, trash } = node.store.volumes[0]!.directories;
+  const skipped = node.paths(4);
+  for (const id of [1, 2]) fs.rmSync(node.paths(id).data);
+  fs.renameSync(node.paths(1).meta, `${rbw}/blk_1_1001.meta`);
+  await node.fixture.crash();
+  fs.rmSync(node.paths(3).data);
+  node.store.forget(node.store.view(4 as BlockId)!);
+  fs.renameSync(skipped.data, `${rbw}/blk_4`);
+  await compare(node);
+  assert.deepEqual(fs.readdirSync(`${trash}/1`).sort(), ['1_1001.meta', '2_1001.meta', '3_1001.meta']);
+  assert.ok(fs.existsSync(skipped.meta));
+  await node.end();
+});
+
 test('a wrong length or missing checksums are damage, and another generation stamp is accepted', async () => {
   const node = await ScannedStore.open(1);
   await node.add([1, 2, 3, 4]);

@@ -6,6 +6,7 @@ import {
   type Block,
   type DataFile,
   dropDuplicate,
+  halfMovedPaths,
   inspectData,
   invalidate,
   type ReplicaStore,
@@ -61,8 +62,9 @@ export class Reconciler {
     const paths = store.pathsAt(volume, blockId, stamp ?? view?.generationStamp ?? (0 as GenerationStamp));
     const file = await inspectData(store.files, paths);
     if (file === null) {
-      // Checksums without data are useless. If the replica is in memory, they are removed together with it.
-      if (stamp !== null && (view?.volume !== volume || view.generationStamp !== stamp)) await this.remove(paths.meta);
+      // The checksums of a replica that is in memory go to the trash when that replica is invalidated.
+      if (stamp !== null && (view?.volume !== volume || view.generationStamp !== stamp))
+        await this.trashChecksums(volume, blockId, stamp);
       if (view?.volume !== volume) return null;
       await checkThere(store, volume);
       return view;
@@ -143,9 +145,15 @@ export class Reconciler {
     await this.adopt(volume, blockId, stamp, file);
   }
 
-  private async remove(path: string): Promise<void> {
+  private async trashChecksums(volume: Volume, blockId: BlockId, generationStamp: GenerationStamp): Promise<void> {
     const { store, counters } = this.options;
-    if (await store.files.remove(path)) counters.removed++;
+    const halfMoved = halfMovedPaths(volume, blockId, generationStamp);
+    // A data file in `rbw` that the startup scan had to skip needs these checksums at the next start.
+    const [data, meta] = [await store.files.sizeBytes(halfMoved.data), await store.files.sizeBytes(halfMoved.meta)];
+    if (data !== null || meta === null) return;
+    const paths = store.pathsAt(volume, blockId, generationStamp);
+    await volume.trash.put({ blockId, generationStamp, isFinalized: true }, paths, store.clock.monotonicMs());
+    counters.removed++;
   }
 
   private warn(message: string, volume: Volume, blockId: BlockId, facts: Readonly<Record<string, unknown>> = {}): void {

@@ -1,6 +1,6 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { DataFile } from './compress-dedup/data-file.js';
-import { dropDuplicate, type StoredReplica } from './deleting/deletion.js';
+import { dropDuplicate, storedOf } from './deleting/deletion.js';
 import { spaceOf } from './disk/space.js';
 import type { OpenReplica } from './open-replica.js';
 import type { ReplicaStore, ReplicaView } from './replica-store.js';
@@ -34,9 +34,10 @@ export async function resolveDuplicateReplicas(
       await dropDuplicate(store, stored, storedOf(other));
       continue;
     }
+    const replaced = other && storedOf(store.openReplica(blockId) ?? other);
     if (other !== null) store.forget(other);
     store.adopt(volume, blockId, generationStamp, lengthBytes, found.file);
-    if (other !== null) await dropDuplicate(store, storedOf(other), stored);
+    if (replaced !== null) await dropDuplicate(store, replaced, stored);
   }
   for (const replica of unfinished) await settleUnfinished(store, replica, store.view(replica.blockId));
 }
@@ -55,14 +56,11 @@ async function settleUnfinished(store: ReplicaStore, replica: OpenReplica, other
   }
   // An append continues with all data that was finalized before. If the replica has less, it was damaged.
   if (isFinalized && found.lengthBytes < other.lengthBytes) return;
+  const replaced = storedOf(store.openReplica(other.blockId) ?? other);
   store.forget(other);
   store.keepOpen(replica);
   // The finalized replica stays on disk until the append is complete.
-  if (!isFinalized) await dropDuplicate(store, storedOf(other), storedOf(replica));
-}
-
-function storedOf({ blockId, generationStamp, volume, state }: ReplicaView | OpenReplica): StoredReplica {
-  return { blockId, generationStamp, volume, isFinalized: state === 'FINALIZED' };
+  if (!isFinalized) await dropDuplicate(store, replaced, storedOf(replica));
 }
 
 type Version = Pick<FinalizedReplica, 'generationStamp' | 'lengthBytes'>;

@@ -35,7 +35,7 @@ export { systemFiles } from './disk/system-files.js';
 export { type JobName, jobsOn, type RunJob } from './jobs/jobs.js';
 export { type Pace, spend } from './jobs/pace.js';
 export { CorruptReplica, type Verdict } from './jobs/verify.js';
-export { OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from './open-replica.js';
+export { halfMovedPaths, OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from './open-replica.js';
 export { openStore } from './open-store.js';
 export { isPinned, isShared, pinReplica } from './pinning.js';
 export { maxKeptReplicas, ReplicaFileCache } from './replica-file-cache.js';

@@ -44,6 +44,11 @@ export class OpenReplica {
 
   /** False after a power loss: the end of the acknowledged data may be missing. */
   hasAllAcked = true;
+  /**
+   * True if a move between `rbw` and `finalized` could neither be completed nor undone. The data file is then in `rbw`, and
+   * the meta file in `finalized`. The replica can be read and finalized, but must not be modified.
+   */
+  isHalfMoved = false;
   readonly progress = new WriteProgress();
   /** The length that is currently accounted for in the volume's used space. */
   private countedBytes = 0;
@@ -192,8 +197,9 @@ export class OpenReplica {
   }
 
   async paths(generationStamp: GenerationStamp = this.generationStamp): Promise<ReplicaPaths> {
-    const directory = this.directory ?? (await this.volume.finalizedDirectory(this.blockId));
-    return replicaPaths(directory, this.blockId, generationStamp);
+    const { blockId, volume, directory } = this;
+    if (this.isHalfMoved) return halfMovedPaths(volume, blockId, generationStamp);
+    return replicaPaths(directory ?? volume.finalizedPath(blockId), blockId, generationStamp);
   }
 
   toString(): string {
@@ -208,6 +214,14 @@ export function replicaPaths(directory: string, blockId: BlockId, generationStam
   return {
     data: `${directory}/${blockFileName(blockId)}`,
     meta: `${directory}/${metaFileName(blockId, generationStamp)}`,
+  };
+}
+
+/** The files of a replica whose move is incomplete. See {@link OpenReplica.isHalfMoved}. */
+export function halfMovedPaths(volume: Volume, blockId: BlockId, generationStamp: GenerationStamp): ReplicaPaths {
+  return {
+    data: `${volume.directories.rbw}/${blockFileName(blockId)}`,
+    meta: `${volume.finalizedPath(blockId)}/${metaFileName(blockId, generationStamp)}`,
   };
 }
 

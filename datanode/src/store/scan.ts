@@ -83,6 +83,7 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   const { tmp } = volume.directories;
   for (const name of await files.list(tmp)) await guard(`${tmp}/${name}`, () => files.removeTree(`${tmp}/${name}`));
   await volume.trash.load(nowMs, guard);
+  await trashOrphanedChecksums(scan, nowMs);
   volume.keepsDeleted = (await files.sizeBytes(volume.directories.upgradeMarker)) !== null;
   // Keep the old boot id if a replica was skipped, because that replica is not yet marked for the power loss.
   if (!sameBoot && hasAllUnfinished) await guard(bootFile, () => files.replace(bootFile, bootId));
@@ -163,7 +164,7 @@ async function scanUnfinished({ files, volume, sink, guard }: Scan, sameBoot: bo
   for (const blockId of blocks) {
     const data = `${directory}/${blockFileName(blockId)}`;
     await guard(data, async () => {
-      if (stamps.has(blockId) || !(await finishMove(files, volume, blockId, sink))) {
+      if (stamps.has(blockId) || !(await finishMove(files, volume, blockId, sink, sameBoot))) {
         const several = doubled.get(blockId);
         const stamp = several ? await chooseMetaFile(files, data, directory, blockId, several) : stamps.get(blockId);
         sink.open(await loadUnfinalized(files, volume, blockId, stamp ?? (0 as GenerationStamp), sameBoot));
@@ -172,6 +173,20 @@ async function scanUnfinished({ files, volume, sink, guard }: Scan, sameBoot: bo
     });
   }
   return loaded === blocks.length;
+}
+
+/** Moves the meta files in `rbw` to the trash if the volume has no data file of their block. */
+async function trashOrphanedChecksums({ files, volume, guard }: Scan, nowMs: number): Promise<void> {
+  const { rbw } = volume.directories;
+  const { blocks, stamps } = replicasOf(await files.list(rbw));
+  for (const blockId of blocks) stamps.delete(blockId);
+  for (const [blockId, generationStamp] of stamps) {
+    const paths = replicaPaths(rbw, blockId, generationStamp);
+    await guard(paths.meta, async () => {
+      if ((await files.sizeBytes(`${volume.finalizedPath(blockId)}/${blockFileName(blockId)}`)) !== null) return;
+      await volume.trash.put({ blockId, generationStamp, isFinalized: false }, paths, nowMs);
+    });
+  }
 }
 
 /**
@@ -198,7 +213,7 @@ export async function loadUnfinalized(
 
 /**
  * True if the replica certainly has all acknowledged data. That holds after a process crash, but not after a power
- * loss. A power loss is recorded for later startups in the sticky bit of the meta file, which other programs ignore.
+ * loss.
  */
 async function hasAllAcked(
   files: FileSystem,
@@ -209,6 +224,11 @@ async function hasAllAcked(
   const checksumsBytes = await files.sizeBytes(paths.meta);
   // The header is written with the first bytes. Without it, no data can have been acknowledged.
   if (checksumsBytes === null || (format === null && checksumsBytes > 0)) return false;
+  return hasKeptPower(files, paths, sameBoot);
+}
+
+/** False after a power loss. That is recorded for later startups in the sticky bit of the meta file, which other programs ignore. */
+async function hasKeptPower(files: FileSystem, paths: ReplicaPaths, sameBoot: boolean): Promise<boolean> {
   if (sameBoot) return !(await files.isSticky(paths.meta));
   await files.setSticky(paths.meta);
   return false;
@@ -217,9 +237,16 @@ async function hasAllAcked(
 /**
  * Completes a move that a crash interrupted. A replica is moved into `finalized` with its meta file first, and out of
  * it with its meta file last. So a crash in between leaves the data in `rbw` and the checksums in `finalized`. The
- * replica is complete, and its data belongs next to the checksums.
+ * replica is complete, and its data belongs next to the checksums. If the disk is too full for that, the replica is
+ * served from where its files are.
  */
-async function finishMove(files: FileSystem, volume: Volume, blockId: BlockId, sink: ScanSink): Promise<boolean> {
+async function finishMove(
+  files: FileSystem,
+  volume: Volume,
+  blockId: BlockId,
+  sink: ScanSink,
+  sameBoot: boolean,
+): Promise<boolean> {
   const directory = volume.finalizedPath(blockId);
   const { stamps, doubled } = replicasOf(await files.list(directory));
   const newest = stamps.get(blockId);
@@ -227,8 +254,19 @@ async function finishMove(files: FileSystem, volume: Volume, blockId: BlockId, s
   if (newest === undefined || (await files.sizeBytes(to)) !== null) return false;
   const from = `${volume.directories.rbw}/${blockFileName(blockId)}`;
   const stamp = await chooseMetaFile(files, from, directory, blockId, doubled.get(blockId) ?? [newest]);
-  await files.rename(from, to);
-  sink.finalized(blockId, stamp, (await files.sizeBytes(to)) ?? 0, volume);
+  const lengthBytes = (await files.sizeBytes(from)) ?? 0;
+  try {
+    await files.rename(from, to);
+    sink.finalized(blockId, stamp, lengthBytes, volume);
+  } catch (error) {
+    if (!isOutOfSpace(error)) throw error;
+    const replica = new OpenReplica(blockId, stamp, volume, 'RWR');
+    replica.isHalfMoved = true;
+    replica.hasAllAcked = await hasKeptPower(files, await replica.paths(), sameBoot);
+    replica.setLength(lengthBytes);
+    volume.plainBytes += spaceOf(lengthBytes);
+    sink.open(replica);
+  }
   return true;
 }
 

@@ -149,8 +149,7 @@ export class Writer implements ReplicaWriteClient, WriteListener {
   }
 
   async stop(): Promise<void> {
-    await this.writer.close();
-    this.replica.leave();
+    await this.writer.close().finally(() => this.replica.leave());
   }
 
   write(data: Uint8Array, checksums: Uint8Array): Promise<void> {

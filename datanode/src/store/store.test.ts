@@ -342,3 +342,15 @@ test('an unknown file does not prevent a new replica', async () => {
   assert.deepEqual(await content(fixture.store, 30), bytes(900));
   await fixture.end();
 });
+
+test('a deleted directory below finalized is created again, with its catalog', async () => {
+  const fixture = await new Fixture(1).start();
+  const { store } = fixture;
+  const { directories, catalog } = store.volumes[0]!;
+  await stored(store, block(1), bytes(700));
+  fs.rmSync(`${directories.finalized}/subdir0`, { recursive: true });
+  await Promise.all([2, 3].map((id) => stored(store, block(id), bytes(700))));
+  assert.deepEqual(await content(store, 2), bytes(700));
+  assert.equal((await catalog.load(0)).length, 2);
+  await fixture.end();
+});

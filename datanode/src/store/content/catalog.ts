@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { BLAKE3_BYTES, crc32c } from '@rfs/base/checksum';
+import { unlessAbsent } from '@rfs/base/disk';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { isMediaError } from '../disk/disk-errors.js';
 import type { FileSystem } from '../disk/files.js';
@@ -122,11 +123,12 @@ export class DigestCatalog {
   }
 
   private async openForAppend(subdir: number) {
-    if (this.ends[subdir] === 0) {
-      await this.files.replace(this.path(subdir), MAGIC);
-      this.ends[subdir] = MAGIC.length;
-    }
-    return this.files.open(this.path(subdir), 'update');
+    const path = this.path(subdir);
+    const existing = this.ends[subdir] === 0 ? null : await unlessAbsent(this.files.open(path, 'update'), null);
+    if (existing !== null) return existing;
+    await this.files.replace(path, MAGIC);
+    this.ends[subdir] = MAGIC.length;
+    return this.files.open(path, 'update');
   }
 
   private async read(subdir: number): Promise<CatalogRecord[]> {

@@ -7,7 +7,7 @@ import {
   decodeMetaHeader,
   META_HEADER_BYTES,
 } from '../disk/meta-header.js';
-import { continueCrc, findBadChunk } from './chunk-checksums.js';
+import { checksumsOf, continueCrc, findBadChunk } from './chunk-checksums.js';
 
 /** The verified prefix of a replica that was not closed. */
 export interface VerifiedPrefix {
@@ -18,6 +18,8 @@ export interface VerifiedPrefix {
 
 /** How much is read at a time to verify all chunks of a replica. */
 const VERIFIED_PIECE_BYTES = 1024 * 1024;
+/** The smallest unit that a disk writes atomically. */
+const SECTOR_BYTES = 512;
 
 /**
  * Truncates a replica in `rbw` to the prefix that matches its checksums (BlockPoolSlice.validateIntegrityAndSetLength).
@@ -75,7 +77,10 @@ async function cutOpen(
     if (bad < 0) lengthBytes += piece.length;
     else {
       const chunk = piece.subarray(bad * bytesPerChecksum, (bad + 1) * bytesPerChecksum);
-      lengthBytes += bad * bytesPerChecksum + longestMatch(format, chunk, sums.readUInt32BE(bad * size));
+      const [sum, sumAt] = [sums.readUInt32BE(bad * size), META_HEADER_BYTES + (first + bad) * size];
+      let matchedBytes = longestMatch(format, chunk, sum);
+      if (matchedBytes === 0 && verifiesAll) matchedBytes = await repairTornChecksum(meta, format, chunk, sum, sumAt);
+      lengthBytes += bad * bytesPerChecksum + matchedBytes;
       break;
     }
   }
@@ -85,14 +90,35 @@ async function cutOpen(
   return { lengthBytes, format };
 }
 
-/** The length of the longest prefix of `chunk` whose CRC is `sum`; 0 if there is none. */
-export function longestMatch(format: ChecksumFormat, chunk: Uint8Array, sum: number): number {
+/**
+ * Repairs the checksum `sum` at `position` if a power loss has torn it. The header has seven bytes, so every 128th checksum has
+ * its first byte in one sector and the other three in the next. Each part is then from the checksum of some prefix of the
+ * chunk, and both prefixes include all synced bytes.
+ * @returns the length of the prefix that the three bytes confirm; 0 if a torn write does not explain the checksum
+ */
+async function repairTornChecksum(
+  meta: BlockFile,
+  format: ChecksumFormat,
+  chunk: Uint8Array,
+  sum: number,
+  position: number,
+): Promise<number> {
+  if ((position + 1) % SECTOR_BYTES !== 0) return 0;
+  const lengthBytes = longestMatch(format, chunk, sum, 0x00ffffff);
+  if (lengthBytes === 0 || longestMatch(format, chunk, sum, 0xff000000) === 0) return 0;
+  await writeBytes(meta, checksumsOf(format, chunk.subarray(0, lengthBytes)), position);
+  await syncOpenFile(meta);
+  return lengthBytes;
+}
+
+/** The length of the longest prefix of `chunk` whose CRC equals `sum` in the bits of `mask`; 0 if there is none. */
+export function longestMatch(format: ChecksumFormat, chunk: Uint8Array, sum: number, mask = 0xffffffff): number {
   if (continueCrc(format, chunk, 0) === sum) return chunk.length;
   let longest = 0;
   let crc = 0;
   for (let i = 0; i < chunk.length; i++) {
     crc = continueCrc(format, chunk.subarray(i, i + 1), crc);
-    if (crc === sum) longest = i + 1;
+    if (((crc ^ sum) & mask) === 0) longest = i + 1;
   }
   return longest;
 }

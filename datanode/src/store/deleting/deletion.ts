@@ -2,18 +2,34 @@ import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { isOutOfSpace } from '../disk/shortage.js';
-import { replicaPaths } from '../open-replica.js';
-import type { ReplicaStore } from '../replica-store.js';
+import { halfMovedPaths, OpenReplica, replicaPaths } from '../open-replica.js';
+import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import type { Volume } from '../volumes/volume.js';
 import type { ReplicaName } from './trash.js';
 
 /** A replica in `finalized` or `rbw` of a volume, whether the store has it in memory or not. */
 export interface StoredReplica extends ReplicaName {
   readonly volume: Volume;
+  readonly isHalfMoved?: boolean;
+}
+
+/** Describes where the files of a replica are. Pass the `OpenReplica` if there is one. */
+export function storedOf(replica: ReplicaView | OpenReplica): StoredReplica {
+  const { blockId, generationStamp, volume } = replica;
+  const open = replica instanceof OpenReplica ? replica : undefined;
+  const isFinalized = (open?.contentState ?? replica.state) === 'FINALIZED';
+  return { blockId, generationStamp, volume, isFinalized, isHalfMoved: open?.isHalfMoved === true };
 }
 
 /** Returns the paths of a stored replica's files. */
-export function storedPaths({ volume, blockId, generationStamp, isFinalized }: StoredReplica): ReplicaPaths {
+export function storedPaths({
+  volume,
+  blockId,
+  generationStamp,
+  isFinalized,
+  isHalfMoved,
+}: StoredReplica): ReplicaPaths {
+  if (isHalfMoved) return halfMovedPaths(volume, blockId, generationStamp);
   return replicaPaths(isFinalized ? volume.finalizedPath(blockId) : volume.directories.rbw, blockId, generationStamp);
 }
 
@@ -32,8 +48,7 @@ export async function invalidate(
   return store.withoutWriter(blockId, async () => {
     const view = store.view(blockId);
     if (view?.generationStamp !== generationStamp) return false;
-    const isFinalized = (store.openReplica(blockId)?.contentState ?? 'FINALIZED') === 'FINALIZED';
-    const replica = { blockId, generationStamp, isFinalized, volume: view.volume };
+    const replica = storedOf(store.openReplica(blockId) ?? view);
     store.forget(view);
     try {
       await (toTrash || view.volume.keepsDeleted

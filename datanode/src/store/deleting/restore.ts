@@ -2,7 +2,7 @@ import { inspectData } from '../compress-dedup/data-file.js';
 import { isFileError } from '../disk/disk-errors.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { loadUnfinalized } from '../scan.js';
-import { moveToTrash, type StoredReplica, storedPaths } from './deletion.js';
+import { moveToTrash, type StoredReplica, storedOf, storedPaths } from './deletion.js';
 import type { TrashBatch } from './trash.js';
 
 /**
@@ -36,13 +36,15 @@ async function restore(store: ReplicaStore, batch: TrashBatch, replica: StoredRe
   const present = store.view(blockId);
   if (present !== null) {
     if (!isBetter(replica, await volume.trash.lengthOf(batch, replica), present)) return false;
+    const replaced = storedOf(store.openReplica(blockId) ?? present);
     store.forget(present);
     store.events.deleted(blockId, present.generationStamp, present.volume);
-    await moveToTrash(store, { ...present, isFinalized: present.state === 'FINALIZED' });
+    await moveToTrash(store, replaced);
   }
-  if (isFinalized) await volume.finalizedDirectory(blockId);
   const paths = storedPaths(replica);
-  const file = (await volume.trash.takeOut(batch, replica, paths)) ? await inspectData(store.files, paths) : null;
+  const takeOut = () => volume.trash.takeOut(batch, replica, paths);
+  const isTaken = await (isFinalized ? volume.intoFinalized(blockId, takeOut) : takeOut());
+  const file = isTaken ? await inspectData(store.files, paths) : null;
   if (file === null) return false;
   // The machine may have lost power since the replica was written.
   const unfinished = isFinalized ? null : await loadUnfinalized(store.files, volume, blockId, generationStamp, false);

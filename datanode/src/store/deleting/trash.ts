@@ -92,7 +92,10 @@ export class ReplicaTrash {
     return (await inspectData(this.files, pathsIn(batch, name)))?.lengthBytes ?? null;
   }
 
-  /** Moves the files at `from`, which are on this volume, into the trash. On error, the files stay where they were. */
+  /**
+   * Moves the files at `from`, which are on this volume, into the trash. On error, the files stay where they were. A meta file
+   * without a data file is kept too, but does not count as a replica.
+   */
   put(name: ReplicaName, from: ReplicaPaths, nowMs: number): Promise<void> {
     return this.serialized(async () => {
       const lengthBytes = await this.files.sizeBytes(from.data);
@@ -100,6 +103,8 @@ export class ReplicaTrash {
         const batch = await this.batchFor(name, nowMs);
         await this.move(from, pathsIn(batch, name));
         count(batch, lengthBytes, 1);
+      } else if ((await this.files.sizeBytes(from.meta)) !== null) {
+        await this.files.rename(from.meta, pathsIn(await this.batchFor(name, nowMs), name).meta);
       }
       await this.files.remove(from.meta);
     });
@@ -158,6 +163,7 @@ export class ReplicaTrash {
     if (last !== undefined && nowMs < last.closedAtMs && last.replicas < MAX_BATCH_REPLICAS) {
       // Two replicas with one name may differ, and the earlier one may be the good one.
       const sameName = [true, false].map((isFinalized) => pathsIn(last, { ...name, isFinalized }).data);
+      sameName.push(pathsIn(last, name).meta);
       if ((await this.files.stats(sameName)).every((stats) => stats === null)) return last;
     }
     const number = this.lastNumber + 1;

@@ -1,19 +1,28 @@
+import fs from 'node:fs';
 import type { BlockFile, FileSystem } from './files.js';
 import { nodeFiles } from './node-files.js';
 
-/** The real disk, but one operation fails, or all operations from a certain one on. `failAt` says which. */
+/** ENOSPC affects only the operations that may need space. The other errors affect all operations. */
+export type Fault = 'EMFILE' | 'EIO' | 'ENOSPC';
+
+/**
+ * The real disk, but one operation fails, or all operations from a certain one on. `failAt` says which. Nothing is really
+ * synced, because that would take most of a test's time.
+ */
 export class FailingFiles {
   private left = Number.POSITIVE_INFINITY;
   private forGood = false;
+  private fault: Fault = 'EMFILE';
   private failures = 0;
 
   /**
    * Lets `count` operations succeed and the next one fail; with `forGood`, all later ones too. A killed process leaves
    * the disk in such a state.
    */
-  failAt(count: number, forGood: boolean): void {
+  failAt(count: number, forGood: boolean, fault: Fault = 'EMFILE'): void {
     this.left = count;
     this.forGood = forGood;
+    this.fault = fault;
     this.failures = 0;
   }
 
@@ -25,60 +34,60 @@ export class FailingFiles {
 
   readonly files: FileSystem = {
     ...nodeFiles,
-    open: async (path, mode) => {
-      this.pass();
-      return this.failing(await nodeFiles.open(path, mode));
-    },
-    rename: async (from, to) => {
-      this.pass();
-      await nodeFiles.rename(from, to);
-    },
-    remove: async (path) => {
-      this.pass();
-      return nodeFiles.remove(path);
-    },
-    copy: async (from, to) => {
-      this.pass();
-      await nodeFiles.copy(from, to);
-    },
-    replace: async (path, content) => {
-      this.pass();
-      await nodeFiles.replace(path, content);
-    },
+    open: async (path, mode) => this.failing(await this.guarded(nodeFiles.open, mode === 'create')(path, mode)),
+    makeDirectory: (path) =>
+      this.guarded(async () => void fs.mkdirSync(path, { recursive: true }), !fs.existsSync(path))(),
+    rename: this.guarded(nodeFiles.rename, true),
+    link: this.guarded(nodeFiles.link, true),
+    copy: this.guarded(nodeFiles.copy, true),
+    replace: this.guarded(async (path, content) => fs.writeFileSync(path, content), true),
+    syncDirectory: this.guarded(async () => undefined, true),
+    remove: this.guarded(nodeFiles.remove),
+    readAll: this.guarded(nodeFiles.readAll),
+    sizeBytes: this.guarded(nodeFiles.sizeBytes),
+    stats: this.guarded(nodeFiles.stats),
+    fileId: this.guarded(nodeFiles.fileId),
+    linkCount: this.guarded(nodeFiles.linkCount),
+    isSticky: this.guarded(nodeFiles.isSticky),
+    setSticky: this.guarded(nodeFiles.setSticky),
   };
 
-  private refuses(): boolean {
-    if (this.left-- > 0 || (this.failures > 0 && !this.forGood)) return false;
+  /** Counts an operation, and returns its error. */
+  private nextError(needsSpace: boolean): Error | null {
+    if (this.fault === 'ENOSPC' && !needsSpace) return null;
+    if (this.left-- > 0 || (this.failures > 0 && !this.forGood)) return null;
     this.failures++;
-    return true;
+    return Object.assign(new Error(`${this.fault}: injected by the test`), { code: this.fault });
   }
 
-  private pass(): void {
-    if (this.refuses()) throw refusal();
+  private guarded<Args extends unknown[], T>(operation: (...args: Args) => Promise<T>, needsSpace = false) {
+    return (...args: Args): Promise<T> => {
+      const error = this.nextError(needsSpace);
+      return error === null ? operation(...args) : Promise.reject(error);
+    };
   }
 
   private failing(file: BlockFile): BlockFile {
     return {
       descriptor: file.descriptor,
-      read: (into, position, done) => file.read(into, position, done),
+      read: (into, position, done) => {
+        const error = this.nextError(false);
+        if (error === null) file.read(into, position, done);
+        else done(error, 0);
+      },
       readCached: (into, position) => file.readCached(into, position),
       write: (pieces, position, done, next) => {
-        const failsAtOnce = this.refuses();
-        if (failsAtOnce) done(refusal());
-        else if (next !== undefined && this.refuses()) file.write(pieces, position, () => done(refusal()));
+        const error = this.nextError(true);
+        if (error !== null) return done(error);
+        const second = next && this.nextError(true);
+        if (second) file.write(pieces, position, () => done(second));
         else file.write(pieces, position, done, next);
       },
-      sync: (done) => file.sync(done),
-      truncate: async (lengthBytes) => {
-        this.pass();
-        await file.truncate(lengthBytes);
-      },
-      sizeBytes: () => file.sizeBytes(),
-      close: () => file.close(),
+      sync: (done) => void setImmediate(done, this.nextError(true)),
+      truncate: this.guarded((lengthBytes) => file.truncate(lengthBytes)),
+      sizeBytes: this.guarded(() => file.sizeBytes()),
+      // A descriptor is released even if closing it fails.
+      close: () => file.close().then(this.guarded(async () => undefined)),
     };
   }
-}
-
-function refusal(): Error {
-  return Object.assign(new Error('EMFILE: too many open files'), { code: 'EMFILE' });
 }

@@ -1,9 +1,21 @@
 import { unreachable } from '@rfs/base/assert';
 import type { BlockFile, FileSystem, OpenMode, Step } from './files.js';
 
+/** A step has failed, and an earlier rename could not be undone. On a full XFS file system, any rename can fail. */
+export class RollbackFailed extends Error {
+  override readonly name = 'RollbackFailed';
+  readonly code: string | undefined;
+
+  constructor(cause: NodeJS.ErrnoException) {
+    super(`a failed move could not be undone: ${cause.message}`, { cause });
+    this.code = cause.code;
+  }
+}
+
 /**
  * Runs the steps in order, and returns the files that they have opened. If a step fails, its error is thrown after the
- * earlier renames have been undone and all files of the steps have been closed.
+ * earlier renames have been undone and all files of the steps have been closed. Throws {@link RollbackFailed} if a
+ * rename stays in effect.
  *
  * PERF: each disk call wakes two threads, which costs more than opening, closing or renaming a file.
  */
@@ -35,7 +47,10 @@ export async function rollBack(
   // The caller reports the error of the step.
   await Promise.allSettled([...opened, ...unclosed].map((file) => file.close()));
   for (const step of steps.slice(0, failedAt).reverse()) {
-    if (step.kind === 'rename') await files.rename(step.to, step.from);
+    if (step.kind !== 'rename') continue;
+    await files.rename(step.to, step.from).catch((error) => {
+      throw new RollbackFailed(error);
+    });
   }
 }
 

@@ -6,7 +6,7 @@ import { refusal } from '../refusal.js';
 import { readableView } from '../replica-location.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce } from '../writing/finalize.js';
-import { checkWorks, moveIn } from '../writing/moving.js';
+import { checkWorks, moveCopy } from '../writing/moving.js';
 import { syncFile } from '../writing/syncing.js';
 import type { StorageType, Volume } from './volume.js';
 
@@ -145,12 +145,11 @@ export async function settleMove(
   store.checkUnchanged(before);
   const from = store.pathsAt(before.volume, blockId, generationStamp);
   const to = store.pathsAt(volume, blockId, generationStamp);
-  await volume.finalizedDirectory(blockId);
   if ((await store.files.fileId(from.data)) === (await store.files.fileId(to.data))) {
     throw refusal('IOException', `${from.data} and ${to.data} are the same file`);
   }
   // The meta file is moved first, because alone it is not a replica. After a crash, the directory scanner removes it.
-  await moveIn(store.files, staged, to);
+  await volume.intoFinalized(blockId, () => moveCopy(store.files, staged, to));
   await volume.syncFinalized(blockId);
   checkWorks(before.volume);
   checkWorks(volume);

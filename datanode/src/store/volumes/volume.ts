@@ -64,7 +64,7 @@ export class Volume {
   private usedAtRefresh = 0;
   /** Set while a request for the free space is running. */
   private refreshing: Promise<void> | null = null;
-  /** Directories for finalized replicas that surely exist. */
+  /** Directories for finalized replicas that were created or found. */
   private readonly madeSubdirs = new Set<number>();
   /** The directories in `madeSubdirs` whose own directory entries have been synced. */
   private readonly durableSubdirs = new Set<number>();
@@ -149,15 +149,25 @@ export class Volume {
     return `${this.directories.finalized}/${subdirPath(subdirOf(blockId))}`;
   }
 
-  /** The directory for a finalized replica. It is created if it does not exist. */
-  async finalizedDirectory(blockId: BlockId): Promise<string> {
+  /**
+   * Creates the directory for a finalized replica if necessary, and runs `move`, which puts files there. If the directory has
+   * been deleted since its last use, `move` runs a second time.
+   */
+  async intoFinalized<T>(blockId: BlockId, move: () => Promise<T>): Promise<T> {
     const subdir = subdirOf(blockId);
-    const directory = this.finalizedPath(blockId);
-    if (!this.madeSubdirs.has(subdir)) {
-      await this.files.makeDirectory(directory);
-      this.madeSubdirs.add(subdir);
+    if (this.madeSubdirs.has(subdir)) {
+      try {
+        return await move();
+      } catch (error) {
+        const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
+        // Without `finalized`, the disk may be unmounted, which the volume check must find.
+        if (!isAbsent || (await this.files.sizeBytes(this.directories.finalized)) === null) throw error;
+      }
     }
-    return directory;
+    this.durableSubdirs.delete(subdir);
+    await this.files.makeDirectory(this.finalizedPath(blockId));
+    this.madeSubdirs.add(subdir);
+    return move();
   }
 
   /** Makes the directory entries of a finalized replica durable. Another writer may still be syncing the ancestors. */

@@ -10,7 +10,7 @@ import { closeFiles } from '../replica-files.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce, finalizeRecovered } from './finalize.js';
 import { breakHardLinks, unshareData } from './hard-links.js';
-import { moveOut } from './moving.js';
+import { completeMoveToRbw, moveToRbw } from './moving.js';
 import { existing, handOver, type OpenForWrite, openWritable, type ReplicaWriteClient } from './replica-user.js';
 import { syncReplica } from './syncing.js';
 
@@ -103,6 +103,7 @@ export function recoverClose(
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open !== undefined) {
+      await shorten(store, open, expectedBytes);
       await bumpGenerationStamp(store, open, newStamp);
       await finalizeRecovered(store, open);
     } else {
@@ -132,9 +133,10 @@ export async function bumpGenerationStamp(
 
 /**
  * Truncates an open replica on disk and in memory. If that fails halfway, the replica has the length that matches its
- * checksums.
+ * checksums. If that length cannot be determined, it has `lengthBytes`, and the next recovery truncates the files.
  */
 export async function shorten(store: ReplicaStore, replica: OpenReplica, lengthBytes: number): Promise<ReadyTail> {
+  if (replica.isHalfMoved) await completeMoveToRbw(store, replica);
   const paths = await replica.paths();
   await breakHardLinks(store.files, replica, paths);
   try {
@@ -144,15 +146,19 @@ export async function shorten(store: ReplicaStore, replica: OpenReplica, lengthB
   } catch (error) {
     // A refusal is thrown before anything has changed.
     if (error instanceof FailureError) throw error;
-    const keptBytes = (await truncateToVerified(store.files, paths, 'last chunk')).lengthBytes;
-    replica.cut(keptBytes, Math.min(replica.ackedBytes, keptBytes));
+    let keptBytes = lengthBytes;
+    try {
+      keptBytes = (await truncateToVerified(store.files, paths, 'last chunk')).lengthBytes;
+    } finally {
+      replica.cut(keptBytes, Math.min(replica.ackedBytes, keptBytes));
+    }
     throw error;
   }
 }
 
 /**
  * Moves a finalized replica to `rbw` with a new generation stamp. The steps that can fail come first, so the replica is
- * unchanged if they do. If only the final sync fails, it stays in `rbw` for a recovery.
+ * unchanged if they do. If the move itself fails, the replica may stay open for a recovery.
  */
 async function reopen(
   store: ReplicaStore,
@@ -162,7 +168,7 @@ async function reopen(
   user: ReplicaWriteClient,
 ): Promise<OpenForWrite> {
   const { files } = store;
-  const replica = new OpenReplica(view.blockId, newStamp, view.volume, 'RBW');
+  const replica = new OpenReplica(view.blockId, view.generationStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
   if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareData(store, replica, from.data);
@@ -172,9 +178,7 @@ async function reopen(
   await syncReplica(files, from);
   const writable = await openWritable(files, from, 'update', tail);
   try {
-    await moveOut(files, from, await replica.paths());
-    store.keepOpen(replica);
-    await Promise.all([view.volume.syncRbw(), view.volume.syncFinalized(view.blockId)]);
+    await moveToRbw(store, replica, newStamp);
   } catch (error) {
     await closeFiles(writable);
     store.diskError(view.volume, error as Error);

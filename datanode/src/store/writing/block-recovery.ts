@@ -9,8 +9,8 @@ import { refusal } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
 import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, shorten } from './append-and-pipeline-recovery.js';
-import { finalizeRecovered } from './finalize.js';
-import { unshareData } from './hard-links.js';
+import { announce, finalizeRecovered } from './finalize.js';
+import { installCopy, moveToRbw } from './moving.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
 export interface RecoveryInfo {
@@ -95,30 +95,49 @@ export function updateReplicaUnderRecovery(
     if (replica.onDiskBytes < newBytes) {
       throw refusal('IOException', `rur.getNumBytes() < newlength = ${newBytes}, rur=${replica}`);
     }
+    const isShortened = newBytes < replica.onDiskBytes;
     if (newBlockId > 0 && newBlockId !== oldBlock.blockId) {
-      if (newBytes < replica.onDiskBytes) await copyShortened(store, replica, newBlockId, recoveryId, newBytes);
-    } else {
-      await bumpGenerationStamp(store, replica, recoveryId);
-      if (replica.recoveredFrom !== 'FINALIZED') await shorten(store, replica, newBytes);
-      else if (newBytes < replica.onDiskBytes) await shortenFinalized(store, replica, newBytes);
-    }
-    await finalizeRecovered(store, replica);
+      const copy = () => installPrefix(store, replica, newBlockId, recoveryId, newBytes);
+      if (isShortened) await store.serialized(newBlockId, copy);
+      await finalizeRecovered(store, replica);
+    } else if (isShortened && replica.recoveredFrom === 'FINALIZED') {
+      await shortenFinalized(store, replica, recoveryId, newBytes);
+    } else await recoverInPlace(store, replica, recoveryId, newBytes);
     return replica.volume;
   });
+}
+
+async function recoverInPlace(
+  store: ReplicaStore,
+  replica: OpenReplica,
+  stamp: GenerationStamp,
+  lengthBytes: number,
+): Promise<void> {
+  await bumpGenerationStamp(store, replica, stamp);
+  if (replica.recoveredFrom !== 'FINALIZED') await shorten(store, replica, lengthBytes);
+  await finalizeRecovered(store, replica);
 }
 
 /**
  * Truncates a finalized replica by copying the retained prefix. A compressed or shared file must not be modified. Pages
  * of a plain file may still be queued in readers' sockets, where an in-place truncation would partly zero them.
  */
-async function shortenFinalized(store: ReplicaStore, replica: OpenReplica, lengthBytes: number): Promise<void> {
+async function shortenFinalized(
+  store: ReplicaStore,
+  replica: OpenReplica,
+  stamp: GenerationStamp,
+  lengthBytes: number,
+): Promise<void> {
+  const { blockId, volume } = replica;
   try {
-    await unshareData(store, replica, (await replica.paths()).data, await chunkEnd(store, replica, lengthBytes));
+    await installPrefix(store, replica, blockId, stamp, lengthBytes);
   } catch (error) {
     // On a full disk, truncate a plain file in place. A concurrent reader may then get a checksum error, as in HDFS.
-    if (!isOutOfSpace(error) || replica.volume.savings.isCompressedOrShared(replica.blockId)) throw error;
+    if (!isOutOfSpace(error) || !store.has(replica) || volume.savings.isCompressedOrShared(blockId)) throw error;
+    // The startup scan completes an interrupted truncation only in `rbw`.
+    await moveToRbw(store, replica, stamp);
+    await recoverInPlace(store, replica, stamp, lengthBytes);
   }
-  await shorten(store, replica, lengthBytes);
 }
 
 /** The length needed to truncate to `lengthBytes`. It includes the whole last chunk, which must be verified. */
@@ -136,26 +155,31 @@ function finalizedForRecovery(store: ReplicaStore, blockId: BlockId): OpenReplic
   return replica;
 }
 
-async function copyShortened(
+/** Stores the first `lengthBytes` of `source` as a finalized replica of `blockId`, in place of an older one. */
+async function installPrefix(
   store: ReplicaStore,
   source: OpenReplica,
-  newBlockId: BlockId,
+  blockId: BlockId,
   stamp: GenerationStamp,
   lengthBytes: number,
 ): Promise<void> {
-  const copy = new OpenReplica(newBlockId, stamp, source.volume, 'RBW');
-  const [from, to] = await Promise.all([source.paths(), copy.paths()]);
-  try {
-    await store.files.copy(from.meta, to.meta);
-    const keptBytes = await chunkEnd(store, source, lengthBytes);
-    await store.runJob('copyContent', { from: from.data, lengthBytes: source.onDiskBytes, to: to.data, keptBytes });
-    await truncateReplica(store.files, to, lengthBytes);
-  } catch (error) {
-    await store.removeFiles(to);
-    throw error;
-  }
+  const copy = new OpenReplica(blockId, stamp, source.volume, 'TEMPORARY');
+  // The names differ from those of a copy from another datanode, which may be received at the same time.
+  const data = `${source.volume.directories.tmp}/truncated_${blockId}`;
+  const [from, staged] = [await source.paths(), { data, meta: `${data}.meta` }];
   copy.setLength(lengthBytes);
-  copy.volume.plainBytes += spaceOf(lengthBytes);
-  store.keepOpen(copy);
-  await store.serialized(newBlockId, () => finalizeRecovered(store, copy));
+  try {
+    await store.files.copy(from.meta, staged.meta);
+    const keptBytes = await chunkEnd(store, source, lengthBytes);
+    await store.runJob('copyContent', { from: from.data, lengthBytes: source.onDiskBytes, to: data, keptBytes });
+    await truncateReplica(store.files, staged, lengthBytes);
+    await installCopy(store, copy, 'FINALIZED', staged);
+  } catch (error) {
+    await store.removeFiles(staged);
+    throw error;
+  } finally {
+    // The copy stays installed if only the sync of its directory has failed.
+    if (store.view(blockId)?.generationStamp === stamp) copy.volume.plainBytes += spaceOf(lengthBytes);
+  }
+  await announce(store, store.view(blockId)!, null, '');
 }

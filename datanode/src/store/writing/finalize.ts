@@ -3,7 +3,7 @@ import type { BlockFile } from '../disk/files.js';
 import { subdirOf } from '../disk/layout.js';
 import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import { installCopy, moveIn } from './moving.js';
+import { installCopy, moveToFinalized } from './moving.js';
 import { syncReplica } from './syncing.js';
 
 /** The information that a replica's writer supplies for finalization. */
@@ -32,11 +32,7 @@ export async function finalizeReplica(
     await installCopy(store, replica, 'FINALIZED');
     return announce(store, store.view(blockId)!, digest, deleteHint);
   }
-  if (replica.directory !== null) {
-    await volume.finalizedDirectory(blockId);
-    const from = await replica.paths();
-    await moveIn(store.files, from, store.pathsAt(volume, blockId, generationStamp), unclosed.splice(0));
-  }
+  if (replica.directory !== null) await moveToFinalized(store, replica, unclosed);
   store.settle(replica);
   if (isSynced) await volume.syncFinalized(blockId);
   const { lengthBytes } = store.view(blockId)!;

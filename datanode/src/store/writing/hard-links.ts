@@ -22,19 +22,15 @@ export async function breakHardLinks(
 }
 
 /**
- * Replaces the data file of a finalized replica by a plain copy of its first `keptBytes`, which can be changed. Readers
+ * Replaces the data file of a finalized replica by a plain copy, which can be changed. Readers
  * that still have the old file open do not see the changes.
  */
-export async function unshareData(
-  { files, runJob }: ReplicaStore,
-  replica: OpenReplica,
-  path: string,
-  keptBytes: number = replica.onDiskBytes,
-): Promise<void> {
+export async function unshareData({ files, runJob }: ReplicaStore, replica: OpenReplica, path: string): Promise<void> {
   const lengthBytes = replica.onDiskBytes;
-  await replaceByCopy(files, replica, path, (to) => runJob('copyContent', { from: path, lengthBytes, to, keptBytes }));
+  await replaceByCopy(files, replica, path, (to) =>
+    runJob('copyContent', { from: path, lengthBytes, to, keptBytes: lengthBytes }),
+  );
   replica.volume.savings.delete(replica.blockId);
-  replica.cut(keptBytes);
   await files.syncDirectory(dirname(path));
 }
 

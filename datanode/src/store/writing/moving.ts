@@ -1,6 +1,7 @@
+import type { GenerationStamp } from '@rfs/base/ids';
 import type { BlockFile, FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { closing, inOrder } from '../disk/steps.js';
+import { closing, inOrder, RollbackFailed } from '../disk/steps.js';
 import { type OpenReplica, replicaPaths } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
@@ -13,7 +14,7 @@ import { syncReplica } from './syncing.js';
  * finds the data file without a meta file and completes the move. If one rename fails, the other is undone.
  * @param unclosed open files of the replica, which are closed first
  */
-export async function moveIn(
+async function moveIn(
   files: FileSystem,
   from: ReplicaPaths,
   to: ReplicaPaths,
@@ -26,15 +27,69 @@ export async function moveIn(
   ]);
 }
 
+/** Moves the files of a copy from `tmp` to their place. A failure leaves an older replica there unchanged. */
+export async function moveCopy(files: FileSystem, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
+  try {
+    await moveIn(files, from, to);
+  } catch (error) {
+    if (error instanceof RollbackFailed) await files.remove(to.meta);
+    throw error;
+  }
+}
+
 /**
- * Moves a finalized replica to `rbw`. The data file is moved first, so that a crash leaves the state that
- * {@link moveIn} describes.
+ * Moves the files of a replica from `rbw` to `finalized`. After a failure, the replica's paths are still valid.
+ * @param unclosed open files of the replica. They are removed from this list when they are closed
  */
-export async function moveOut(files: FileSystem, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
-  await inOrder(files, [
-    { kind: 'rename', from: from.data, to: to.data },
-    { kind: 'rename', from: from.meta, to: to.meta },
-  ]);
+export async function moveToFinalized(store: ReplicaStore, replica: OpenReplica, unclosed: BlockFile[]): Promise<void> {
+  const { volume, blockId, generationStamp } = replica;
+  const [from, to] = [await replica.paths(), store.pathsAt(volume, blockId, generationStamp)];
+  try {
+    await volume.intoFinalized(blockId, () => moveIn(store.files, from, to, unclosed.splice(0)));
+  } catch (error) {
+    if (error instanceof RollbackFailed) replica.isHalfMoved = true;
+    throw error;
+  }
+}
+
+/**
+ * Moves the files of a finalized replica to `rbw`, and registers `replica` as open. The data file is moved first, so that a
+ * crash leaves the state that {@link moveIn} describes. After a failure, the replica is either still finalized, or open.
+ * @param replica has the present generation stamp
+ */
+export async function moveToRbw(store: ReplicaStore, replica: OpenReplica, newStamp: GenerationStamp): Promise<void> {
+  const { volume, blockId, generationStamp } = replica;
+  const from = store.pathsAt(volume, blockId, generationStamp);
+  const to = replicaPaths(volume.directories.rbw, blockId, newStamp);
+  const register = (isHalfMoved: boolean): void => {
+    replica.isHalfMoved = isHalfMoved;
+    replica.recoveredFrom = 'RBW';
+    store.keepOpen(replica);
+  };
+  try {
+    await inOrder(store.files, [
+      { kind: 'rename', from: from.data, to: to.data },
+      { kind: 'rename', from: from.meta, to: to.meta },
+    ]);
+  } catch (error) {
+    if (error instanceof RollbackFailed) register(true);
+    throw error;
+  }
+  if (newStamp !== generationStamp) replica.restamp(newStamp);
+  register(false);
+  await syncMove(replica);
+}
+
+/** Moves the meta file of a half-moved replica to `rbw`, so that the replica can be modified. */
+export async function completeMoveToRbw({ files }: ReplicaStore, replica: OpenReplica): Promise<void> {
+  const { volume, blockId, generationStamp } = replica;
+  await files.rename((await replica.paths()).meta, replicaPaths(volume.directories.rbw, blockId, generationStamp).meta);
+  replica.isHalfMoved = false;
+  await syncMove(replica);
+}
+
+async function syncMove({ volume, blockId }: OpenReplica): Promise<void> {
+  await Promise.all([volume.syncRbw(), volume.syncFinalized(blockId)]);
 }
 
 /**
@@ -43,8 +98,14 @@ export async function moveOut(files: FileSystem, from: ReplicaPaths, to: Replica
  * the copy's data is renamed, the old replica is unchanged, but there are also checksums that do not match it. Call it
  * only while no other operation on the block runs.
  * @param state the new state of the copy
+ * @param staged the files of the copy, if they do not have the usual names
  */
-export async function installCopy(store: ReplicaStore, copy: OpenReplica, state: 'FINALIZED' | 'RBW'): Promise<void> {
+export async function installCopy(
+  store: ReplicaStore,
+  copy: OpenReplica,
+  state: 'FINALIZED' | 'RBW',
+  staged?: ReplicaPaths,
+): Promise<void> {
   const { files } = store;
   const { blockId, generationStamp, volume } = copy;
   const old = store.view(blockId);
@@ -52,12 +113,13 @@ export async function installCopy(store: ReplicaStore, copy: OpenReplica, state:
   if (old !== null && (isWritten || old.generationStamp >= generationStamp)) {
     throw alreadyExists({ ...copy, poolId: store.poolId, lengthBytes: copy.onDiskBytes }, old.state);
   }
-  const directory = state === 'RBW' ? volume.directories.rbw : await volume.finalizedDirectory(blockId);
-  const [from, to] = [await copy.paths(), replicaPaths(directory, blockId, generationStamp)];
+  const directory = state === 'RBW' ? volume.directories.rbw : volume.finalizedPath(blockId);
+  const [from, to] = [staged ?? (await copy.paths()), replicaPaths(directory, blockId, generationStamp)];
   const oldPaths = old && (await store.pathsOf(old));
   await syncReplica(files, from);
   checkWorks(volume);
-  await moveIn(files, from, to);
+  const move = () => moveCopy(files, from, to);
+  await (state === 'RBW' ? move() : volume.intoFinalized(blockId, move));
   if (old !== null) store.forget(old);
   if (state === 'FINALIZED') store.settle(copy);
   else {

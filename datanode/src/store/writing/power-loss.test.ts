@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { checksumsOf } from '../content/chunk-checksums.js';
@@ -177,4 +178,29 @@ test('a replica that a power loss has left in rbw is finalized only with the sta
   assert.equal(store.view(ID)?.state, 'FINALIZED');
   assert.deepEqual(await content(store, ID), DATA.subarray(0, SYNCED));
   await node.end();
+});
+
+test('a checksum that is torn between two sectors keeps the synced bytes, and does not hide damage', async () => {
+  // The checksum of this chunk has the bytes 511 to 514 of the meta file.
+  const chunkAt = 126 * 512;
+  const data = bytes(chunkAt + 300);
+  const sumOf = (length: number) => checksumsOf(FORMAT, data.subarray(chunkAt, chunkAt + length));
+  for (const { first, second, isDamaged, keptBytes } of [
+    { first: 100, second: 300, isDamaged: false, keptBytes: 300 },
+    { first: 300, second: 100, isDamaged: false, keptBytes: 100 },
+    { first: 300, second: 100, isDamaged: true, keptBytes: 0 },
+  ]) {
+    const node = await new Fixture(1).start();
+    const writer = await create(node.store, block(ID));
+    await writer.write(data, checksumsOf(FORMAT, data));
+    await writer.stop();
+    const paths = await writer.replica.paths();
+    fs.truncateSync(paths.meta, 511);
+    fs.appendFileSync(paths.meta, Buffer.concat([sumOf(first).subarray(0, 1), sumOf(second).subarray(1)]));
+    if (isDamaged) fs.writeFileSync(paths.data, Buffer.from(data).fill(0, chunkAt, chunkAt + 10));
+    node.files.bootId = async () => 'a later boot';
+    const { store } = await node.crash();
+    assert.ok((await content(store, ID)).equals(data.subarray(0, chunkAt + keptBytes)));
+    await node.end();
+  }
 });
