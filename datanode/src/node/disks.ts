@@ -20,6 +20,8 @@ export async function openDisks({ config, env, lifecycle, latencies }: DatanodeB
     files: systemFiles,
     clock,
     timeouts: diskTimeouts(config),
+    onStall: (directory) =>
+      log.warn('a disk does not respond; it counts as failed after dfs.datanode.disk.check.timeout', { directory }),
     threads,
     workers: workerCount(config),
     thread: 0,

@@ -62,6 +62,7 @@ export class DiskQueue {
   private readonly own: number;
   private readonly clock: Clock;
   private readonly timeouts: DiskTimeouts;
+  private readonly onStall: ((directory: string) => void) | undefined;
 
   private readonly running = new Set<AnyCall>();
   private readonly waiting = new RoundRobinQueue<AnyCall>();
@@ -76,7 +77,14 @@ export class DiskQueue {
   /**
    * @param thread 0 for the main thread, 1 and above for workers. A replacement worker reuses its predecessor's number
    */
-  constructor(disk: SharedDisk, thread: number, clock: Clock, timeouts: DiskTimeouts) {
+  constructor(
+    disk: SharedDisk,
+    thread: number,
+    clock: Clock,
+    timeouts: DiskTimeouts,
+    onStall?: (directory: string) => void,
+  ) {
+    this.onStall = onStall;
     this.disk = disk;
     this.own = DISK_CELLS + THREAD_CELLS * thread;
     this.clock = clock;
@@ -191,7 +199,8 @@ export class DiskQueue {
     this.checkCount++;
     this.publish();
     if ((this.checkCount - oldest.begun) * CHECK_MS >= this.timeouts.failureMs) Atomics.store(cells, HAS_FAILED, 1);
-    if ((this.checkCount - this.heard) * CHECK_MS >= this.timeouts.stallMs) Atomics.store(cells, IS_STALLED, 1);
+    const isStalled = (this.checkCount - this.heard) * CHECK_MS >= this.timeouts.stallMs;
+    if (isStalled && Atomics.exchange(cells, IS_STALLED, 1) === 0) this.onStall?.(this.disk.directory);
     const { stall, failure } = this;
     // After a failure no call waits, and no new one begins.
     if (failure === null) this.timer = this.clock.setTimer(CHECK_MS, this.check);

@@ -11,6 +11,7 @@ class Disks {
   readonly clock = new VirtualClock();
   /** Calls that have begun and were not answered yet, oldest first. */
   readonly requested: { path: string; respond: (error?: Error) => void }[] = [];
+  readonly stalled: string[] = [];
   /** Those of the main thread, and of a worker. */
   readonly files = this.filesOf(0);
   readonly worker = this.filesOf(1);
@@ -29,6 +30,7 @@ class Disks {
       } as Partial<FileSystem> as FileSystem,
       clock: this.clock,
       timeouts: { stallMs: 30_000, failureMs: 600_000 },
+      onStall: (directory) => this.stalled.push(directory),
       threads: 10,
       workers: 1,
       thread,
@@ -141,11 +143,19 @@ test('a disk that does not respond to a call for too long has failed, and all ca
   assert.equal(disks.requested.length, 4);
 });
 
-test('the datanode does not wait for a silent disk at start', async () => {
+test('at startup, all calls wait for a stalled disk until it responds or has failed', async () => {
   const disks = new Disks();
-  const size = outcome(disks.files.sizeBytes('/a/x'));
-  await disks.pass(31);
-  assert.equal(await size, 'EBUSY');
+  const opening = disks.files.open('/a/f', 'update');
+  await disks.respond();
+  const file = await opening;
+  const written = new Promise((resolve) => file.write([], 0, resolve));
+  const calls = [disks.files.sizeBytes('/a/x'), disks.files.open('/a/y', 'read'), disks.files.sizeBytes('/b/x')];
+  const outcomes = Promise.all([written, ...calls.map(outcome)]);
+  await disks.pass(599);
+  for (let i = 0; i < 3; i++) await disks.respond();
+  await disks.pass(2);
+  assert.deepEqual(await outcomes, [null, 'answered', 'answered', 'ETIME']);
+  assert.deepEqual(disks.stalled, ['/a', '/b']);
 });
 
 test('when no file descriptors are left, a call is repeated for a while', async () => {

@@ -28,6 +28,8 @@ export interface QueuedFilesOptions {
   readonly clock: Clock;
 
   readonly timeouts: DiskTimeouts;
+  /** Called when this thread is the first to find that a disk has stalled. */
+  readonly onStall?: (directory: string) => void;
   /** The number of threads that the process has for disk calls and everything else. */
   readonly threads: number;
   /** The number of workers, and which thread this is: 0 for the main one, and from 1 on for workers. */
@@ -41,6 +43,7 @@ type Timed = (kind: keyof DiskLatencies, done: WriteDone) => WriteDone;
 /** What a file needs of the {@link QueuedFiles} that it belongs to. */
 interface FileOwner {
   readonly timed: Timed;
+  transferTimeouts(): CallTimeout;
   /** Closes a reader's file, in one disk call with the others that are closed in this event-loop iteration. */
   closeLater(queue: DiskQueue, file: BlockFile): void;
 }
@@ -75,8 +78,8 @@ export class QueuedFiles implements FileSystem {
   private readonly queues: DiskQueue[] = [];
   /** The files that will be closed together when the current event-loop iteration ends, for each disk. */
   private readonly unclosed = new Map<DiskQueue, BlockFile[]>();
-  /** During startup, calls fail instead of waiting for a stalled disk, because no operation can be left half done. */
-  private timeouts: CallTimeout = 'leaves';
+  /** Whether reads and writes wait for a stalled disk. They do during startup, when no client is waiting for them. */
+  private transferTimeouts: CallTimeout = 'waits';
 
   constructor(options: QueuedFilesOptions) {
     const { files } = options;
@@ -106,8 +109,9 @@ export class QueuedFiles implements FileSystem {
 
   /** Creates queues for the disks that were added to the main thread's {@link disks}. */
   follow(disks: readonly SharedDisk[]): void {
-    const { thread, clock, timeouts } = this.options;
-    for (const disk of disks.slice(this.queues.length)) this.queues.push(new DiskQueue(disk, thread, clock, timeouts));
+    const { thread, clock, timeouts, onStall } = this.options;
+    for (const disk of disks.slice(this.queues.length))
+      this.queues.push(new DiskQueue(disk, thread, clock, timeouts, onStall));
   }
 
   /** Routes the calls on a file that another thread has opened for writing through the queue of the disk of `path`. */
@@ -127,7 +131,7 @@ export class QueuedFiles implements FileSystem {
 
   /** Must be called when startup is complete. */
   serve(): void {
-    this.timeouts = 'waits';
+    this.transferTimeouts = 'leaves';
   }
 
   /** Stops the timers, so that the process can exit. */
@@ -153,11 +157,12 @@ export class QueuedFiles implements FileSystem {
         : this.queueOf(first.kind === 'open' ? first.path : first.from);
     const isReader = first.kind === 'open' && first.mode === 'read';
     const own = steps.map((step) => (step.kind === 'close' ? { ...step, file: (step.file as QueuedFile).file } : step));
-    const opened = await this.runIn(queue, () => inOrder(this.files, own), isReader ? 'leaves' : this.timeouts);
+    const opened = await this.runIn(queue, () => inOrder(this.files, own), isReader ? this.transferTimeouts : 'waits');
     return opened.map((file) => new QueuedFile(queue, file, isReader, this.owner));
   }
 
   private readonly owner: FileOwner = {
+    transferTimeouts: () => this.transferTimeouts,
     timed: (kind, done) => {
       const beganMs = this.clock.monotonicMs();
       return (error) => {
@@ -275,7 +280,7 @@ export class QueuedFiles implements FileSystem {
   }
 
   private async run<T>(path: string, request: () => Promise<T>): Promise<T> {
-    return this.runIn(this.queueOf(path), request, this.timeouts);
+    return this.runIn(this.queueOf(path), request, 'waits');
   }
 
   /** Queues a disk call. Retries it for a limited time if the process has run out of file descriptors. */
@@ -340,7 +345,7 @@ class QueuedFile implements BlockFile {
   }
 
   sizeBytes(): Promise<number> {
-    return enter(this.queue, () => this.file.sizeBytes(), this.isReader ? 'leaves' : 'waits');
+    return enter(this.queue, () => this.file.sizeBytes(), this.isReader ? this.owner.transferTimeouts() : 'waits');
   }
 
   /**
@@ -365,7 +370,9 @@ class QueuedFile implements BlockFile {
 
   private enter<T>(request: (response: DiskResult<T>) => void, done: DiskResult<T>, client = BACKGROUND): void {
     this.calls++;
-    this.queue.enter(new DiskCall<T>(client, 'leaves', request, done, this.over) as DiskCall<unknown>);
+    this.queue.enter(
+      new DiskCall<T>(client, this.owner.transferTimeouts(), request, done, this.over) as DiskCall<unknown>,
+    );
   }
 
   private readonly over = (): void => {
