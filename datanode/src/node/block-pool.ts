@@ -135,7 +135,6 @@ export class BlockPool {
       if (view !== null) scanners.suspect(block, view.volume);
     });
     const reportBad: PoolService['reportBad'] = (block, volume) => {
-      log.warn('a replica is damaged', { block: blockText(block), directory: volume.directory });
       store.revokeFiles(block.blockId);
       events.reportBad(block, volume);
       scanners.suspectSharers(block, volume);

@@ -28,6 +28,8 @@ import {
 } from '../store/index.js';
 import { blockFromProto, blockToProto } from '../transfer/index.js';
 import { ActiveNamenodeTracker } from './active-namenode.js';
+import type { BadBlock } from './bad-block-queue.js';
+import { DamagedReplicas } from './damaged-replicas.js';
 import type { ReplicaTest } from './full-report.js';
 import { type DatanodeAddress, datanodeId, registrationOf } from './identity.js';
 import { ReplicaOwners } from './replica-owners.js';
@@ -37,11 +39,6 @@ import type { ReplicaFinder } from './report-scope.js';
 const SPACE_FRESH_MS = 1000;
 /** The maximum number of failed pulls queued for a nameservice that has no active namenode. */
 const MAX_FAILED_PULLS = 1024;
-/**
- * The maximum number of damaged replicas that are remembered, and that are queued for one namenode. Readers and the
- * block scanner rediscover the rest.
- */
-export const MAX_BAD_BLOCKS = 4096;
 
 /** Finds the active namenode of the nameservice that issued a command; undefined while it has none. */
 export type IssuerLookup = () => RpcCaller | undefined;
@@ -107,7 +104,7 @@ export interface Actor {
   readonly contact: NamenodeContact;
   queueReplica(volume: Volume, info: ReceivedDeletedBlockInfoProto): void;
   queueDigest(volume: Volume, info: ReceivedDeletedBlockInfoProto): void;
-  queueBadBlock(block: LocatedBlockProto): void;
+  queueBadBlock(block: BadBlock): void;
   start(): void;
   stop(): Promise<void>;
   connectionLost(): void;
@@ -129,13 +126,13 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   private opening: Promise<ReplicaStore> | null = null;
   private opened: ReplicaStore | null = null;
   private readonly nameservices = new Map<string, Nameservice>();
-  /** The local replicas that were reported as damaged and have not changed since, by block id. */
-  private readonly damaged = new Map<number, { readonly block: Block; readonly volume: Volume }>();
+  private readonly damaged: DamagedReplicas;
   private spaceMs = Number.NEGATIVE_INFINITY;
   private shuttingDown = false;
 
   constructor(options: BlockPoolServiceOptions) {
     this.options = options;
+    this.damaged = new DamagedReplicas(() => this.opened, options.log);
   }
 
   add(actor: Actor): void {
@@ -336,7 +333,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   received(block: Block, volume: Volume, digest: Uint8Array | null, deleteHint: string): void {
-    this.damaged.delete(block.blockId);
+    // A replica without a digest was appended to or recovered, so it may still have its damaged bytes.
+    if (digest !== null) this.damaged.delete(block.blockId);
+    else if (this.damaged.find(block.blockId) !== undefined) this.options.verify(block);
     this.report(volume, receivedInfo(block, digest, deleteHint));
   }
 
@@ -375,7 +374,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   deleted(blockId: number, generationStamp: number, volume: Volume): void {
-    this.damaged.delete(blockId);
+    this.damaged.delete(blockId as BlockId);
     this.report(volume, { block: { blockId, genStamp: generationStamp, numBytes: 0 }, status: BlockStatus.DELETED });
   }
 
@@ -393,8 +392,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   /** Reports a damaged replica to every namenode. The active one handles it. */
   reportBad(block: Block, volume: Volume): void {
-    if (this.damaged.size < MAX_BAD_BLOCKS) this.damaged.set(block.blockId, { block, volume });
-    for (const actor of this.actors) actor.queueBadBlock(this.localBadBlock(block, volume));
+    this.damaged.add(block, volume);
+    for (const actor of this.actors) actor.queueBadBlock(block.blockId);
   }
 
   /**
@@ -403,7 +402,15 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    */
   repeatBadBlocks(actor: Actor): void {
     if (!this.isActive(actor)) return;
-    for (const { block, volume } of this.damaged.values()) actor.queueBadBlock(this.localBadBlock(block, volume));
+    for (const blockId of this.damaged.ids()) actor.queueBadBlock(blockId);
+  }
+
+  /** The entry for a report of bad blocks; undefined if the replica is no longer damaged. */
+  locateBadBlock(block: BadBlock): LocatedBlockProto | undefined {
+    if (typeof block !== 'number') return block;
+    const view = this.damaged.find(block);
+    const holder = { id: datanodeId(this.options.address()), location: '/default-rack' };
+    return view && badBlock({ ...view, poolId: this.poolId }, holder, [view.volume.storageId]);
   }
 
   /** Reports a damaged replica of another datanode, on any of its storages. */
@@ -438,10 +445,6 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     };
     this.nameservices.set(name, known);
     return known;
-  }
-
-  private localBadBlock(block: Block, { storageId }: Volume): LocatedBlockProto {
-    return badBlock(block, { id: datanodeId(this.options.address()), location: '/default-rack' }, [storageId]);
   }
 
   /** As in full reports, a recovery that is under way does not change the state. */

@@ -5,7 +5,6 @@ import type {
   DatanodeCommandProto,
   DatanodeRegistrationProto,
   HeartbeatResponseProto,
-  LocatedBlockProto,
   ReceivedDeletedBlockInfoProto,
   RfsOwnershipProto,
 } from '@rfs/protocol/messages';
@@ -16,7 +15,8 @@ import {
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { Volume } from '../store/index.js';
 import type { ActorOptions, ReportLatencies } from './actor-options.js';
-import { type Actor, type BlockPoolService, MAX_BAD_BLOCKS, type NamenodeContact } from './block-pool-service.js';
+import { type BadBlock, BadBlockQueue } from './bad-block-queue.js';
+import type { Actor, BlockPoolService, NamenodeContact } from './block-pool-service.js';
 import { DigestReporter } from './digest-reporter.js';
 import { fullReport, repeatUnowned } from './full-report.js';
 import { heartbeatRequest } from './heartbeat.js';
@@ -58,7 +58,7 @@ export class NamenodeActor implements Actor {
   private readonly scope: ReportScope;
   /** The recheck whose result the next incremental report carries. */
   private recheck: Recheck | undefined;
-  private readonly badBlocks: LocatedBlockProto[] = [];
+  private readonly badBlocks = new BadBlockQueue();
   private readonly digests: DigestReporter;
   /** True while another actor reports to the same namenode, at another of its addresses. */
   private spare = false;
@@ -173,9 +173,9 @@ export class NamenodeActor implements Actor {
     if (this.comparesDigests) this.queueReplica(volume, info);
   }
 
-  queueBadBlock(block: LocatedBlockProto): void {
-    if (this.spare || this.badBlocks.length >= MAX_BAD_BLOCKS) return;
-    this.badBlocks.push(block);
+  queueBadBlock(block: BadBlock): void {
+    if (this.spare) return;
+    this.badBlocks.add(block);
     this.wake();
   }
 
@@ -246,8 +246,10 @@ export class NamenodeActor implements Actor {
       if (this.registered && capacityBytes > 0 && this.cacheVersion !== version) await this.reportCache();
     }
     if (!this.registered || this.closed) return 0;
-    if (this.badBlocks.length > 0) await this.reportBad();
+    const hasMoreBad = !this.badBlocks.isEmpty && (await this.reportBad());
     if (nowMs >= this.changesDueMs) await this.incremental();
+    // After a full report, a new leader deletes excess replicas. It must know the damaged ones by then.
+    if (hasMoreBad) return 0;
     if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) await this.full();
     if (this.service.owners.takeRepeat()) await repeatUnowned(this.service.store!, this.service.owners, this.pause);
     this.planRecheck();
@@ -290,7 +292,7 @@ export class NamenodeActor implements Actor {
     this.spare = this.member !== undefined && this.service.reporterTo(this.member, this) !== this;
     if (this.spare) {
       this.reports.take();
-      this.badBlocks.length = 0;
+      this.badBlocks.clear();
       return;
     }
     const registration = await this.service.accept(this, info);
@@ -445,18 +447,22 @@ export class NamenodeActor implements Actor {
     });
   }
 
-  private async reportBad(): Promise<void> {
-    const blocks = this.badBlocks.splice(0);
+  /** Returns true if the queued replicas did not fit into one report. */
+  private async reportBad(): Promise<boolean> {
+    const taken = this.badBlocks.take();
+    const hasMore = !this.badBlocks.isEmpty;
+    const blocks = taken.flatMap((block) => this.service.locateBadBlock(block) ?? []);
     try {
       await callNamenode(this.caller, 'reportBadBlocks', { blocks });
     } catch (error) {
       if (error instanceof NamenodeUnreachable) {
-        for (const block of blocks.reverse()) this.badBlocks.unshift(block);
+        for (const block of taken) this.badBlocks.add(block);
         throw error;
       }
       // A namenode in standby refuses this report, but the active one accepts it.
       this.options.log.debug('a report of bad blocks was refused', { namenode: this.name, error });
     }
+    return hasMore;
   }
 
   private processCommands(commands: readonly DatanodeCommandProto[]): void {

@@ -40,7 +40,7 @@ export class Fixture {
 
   constructor(replicas: readonly number[] = []) {
     this.service = new BlockPoolService({
-      log: silentLogger,
+      log: { ...silentLogger, warn: (message) => this.warnings.push(message) },
       addKeys: () => undefined,
       nowMs: () => this.clock.monotonicMs(),
       address: () => ({

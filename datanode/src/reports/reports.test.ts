@@ -354,13 +354,36 @@ test('a damaged replica is reported again to a new leader and after a full repor
   await namenode.until(() => namenode.badBlocks.length > 0);
   assert.deepEqual(namenode.badBlocks.splice(0), [5, 6, 7, 8]);
 
-  service.received(block(5), fixture.volume, null, '');
+  service.reportBad(block(8), fixture.volume);
+  await namenode.until(() => namenode.badBlocks.splice(0).length > 0);
+  assert.equal(fixture.warnings.filter((message) => message === 'a replica is damaged').length, 4);
+
+  service.received(block(8), fixture.volume, null, '');
+  assert.deepEqual(fixture.verified, [8], 'an append is no repair');
+  service.received(block(5), fixture.volume, new Uint8Array(32), '');
   service.verified(block(6), fixture.volume, new Uint8Array(0));
   service.deleted(7, 1001, fixture.volume);
   service.namenodes[0]!.triggerBlockReport();
   await namenode.until(() => namenode.badBlocks.length > 0);
   assert.deepEqual(namenode.badBlocks, [8]);
   assert.equal(namenode.reports.length, 2);
+  await fixture.end();
+});
+
+test('a new leader gets more damaged replicas than fit into one report', async (t) => {
+  const fixture = new Fixture().start(1, (namenode) => {
+    namenode.state = HaState.STANDBY;
+  });
+  const [namenode] = fixture.namenodes as [FakeNamenode];
+  await namenode.until(() => namenode.reports.length === 1);
+  const store = fixture.service.store!;
+  const blocks = Array.from({ length: 5000 }, (_, index) => block(index + 1));
+  for (const { blockId, generationStamp } of blocks) store.adopt(fixture.volume, blockId, generationStamp, 10);
+  t.mock.method(store.files, 'list', async () => blocks.map(({ blockId }) => String(blockId)), { times: 1 });
+  await fixture.volume.damaged.load();
+  namenode.state = HaState.ACTIVE;
+  fixture.clock.advance(TIMES.heartbeatMs);
+  await namenode.until(() => new Set(namenode.badBlocks).size === blocks.length);
   await fixture.end();
 });
 

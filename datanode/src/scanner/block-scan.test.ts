@@ -212,3 +212,16 @@ test('the scan computes missing digests', async () => {
   assert.deepEqual(await digest(), known);
   await node.end();
 });
+
+test('damaged replicas are known after a restart, and are verified again', async () => {
+  const node = await ScannedStore.open(1);
+  await node.add([1, 2]);
+  node.flipByte(1);
+  for (const id of [1, 2, 3]) await node.store.volumes[0]!.damaged.add(id as BlockId);
+  await node.fixture.crash();
+  node.scan({ periodMs: -1 }).start();
+  assert.deepEqual([...node.store.volumes[0]!.damaged.blocks.keys()].sort(), [1, 2]);
+  await node.until(() => node.bad.length + node.verified.length === 2);
+  assert.deepEqual([node.bad, node.verified], [[1], [2]]);
+  await node.end();
+});

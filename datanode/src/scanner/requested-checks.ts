@@ -59,7 +59,7 @@ export class RequestedChecks {
       try {
         if (committed !== undefined) await finalizeWhole(store, committed);
         const replica = await check.check(blockId, volume, { signal: this.stopped.signal });
-        if (replica !== null && committed !== undefined) sound(replica);
+        if (replica !== null && (committed !== undefined || volume.damaged.blocks.has(blockId))) sound(replica);
       } catch (error) {
         store.diskError(volume, error as Error);
       }

@@ -25,7 +25,7 @@ export interface ScannersOptions {
   readonly settings: ScanSettings;
   /** Called for a damaged replica, to report it to the namenodes. */
   readonly reportBad: (block: Block, volume: Volume) => void;
-  /** Called when a check that a namenode requested finds a good replica. */
+  /** Called when a replica is good that a namenode has asked about, or that was marked as damaged. */
   readonly verified: (block: Block, volume: Volume, digest: Uint8Array) => void;
 }
 
@@ -82,13 +82,13 @@ export class Scanners {
   start(): void {
     for (const scanner of this.volumes.values()) scanner.start();
     this.directories?.start();
-    for (const volume of this.store.volumes) this.requested.addFinalized(volume.writtenBeforeBoot.take());
+    for (const volume of this.store.volumes) this.checkAtStart(volume);
   }
 
   /** Starts to scan a new volume. The scan ends by itself when the volume fails or is removed. */
   add(volume: Volume): void {
     this.prepare(volume)?.start();
-    this.requested.addFinalized(volume.writtenBeforeBoot.take());
+    this.checkAtStart(volume);
   }
 
   /**
@@ -131,6 +131,16 @@ export class Scanners {
       this.directories?.stop(),
       this.requested.stop(),
     ]);
+  }
+
+  /** Checks the replicas that a power loss may have torn, and the damaged ones, which an operator may have restored. */
+  private checkAtStart(volume: Volume): void {
+    const { store } = this;
+    this.requested.addFinalized(volume.writtenBeforeBoot.take());
+    for (const blockId of volume.failure === null ? volume.damaged.blocks.keys() : []) {
+      if (store.view(blockId)?.volume === volume) this.requested.addFinalized([blockId]);
+      else volume.damaged.delete(blockId).catch((error) => store.diskError(volume, error));
+    }
   }
 
   private prepare(volume: Volume): VolumeScanner | null {

@@ -84,6 +84,8 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   for (const name of await files.list(tmp)) await guard(`${tmp}/${name}`, () => files.removeTree(`${tmp}/${name}`));
   await volume.trash.load(nowMs, guard);
   await trashOrphanedChecksums(scan, nowMs);
+  await guard(volume.directories.damaged, () => volume.damaged.load());
+  await guard(volume.directories.parityMismatches, () => volume.parityMismatches.load());
   volume.keepsDeleted = (await files.sizeBytes(volume.directories.upgradeMarker)) !== null;
   // Keep the old boot id if a replica was skipped, because that replica is not yet marked for the power loss.
   if (!sameBoot && hasAllUnfinished) await guard(bootFile, () => files.replace(bootFile, bootId));

@@ -24,7 +24,7 @@ const MAX_WAITING = 256;
  */
 export class ReconstructionQueue {
   readonly counters = { internalBlocks: 0, bytes: 0, failed: 0, invalid: 0, parityChecks: 0, parityMismatches: 0 };
-  readonly parity = new ParityFindings();
+  readonly parity: ParityFindings;
   private readonly service: PoolService;
   private readonly settings: ReconstructionSettings;
   private readonly throttles: { readonly reading: Float64Array; readonly writing: Float64Array };
@@ -35,6 +35,7 @@ export class ReconstructionQueue {
   constructor(service: PoolService, settings: ReconstructionSettings) {
     this.service = service;
     this.settings = settings;
+    this.parity = new ParityFindings(service.store, service.log);
     this.throttles = {
       reading: new Throttle(service.clock, settings.readBytesPerSecond).state,
       writing: new Throttle(service.clock, settings.writeBytesPerSecond).state,

@@ -110,6 +110,8 @@ export interface BlockPoolDirectories {
   readonly rbw: string;
   readonly tmp: string;
   readonly trash: string;
+  readonly damaged: string;
+  readonly parityMismatches: string;
   /** Where Apache's datanode keeps deleted replicas during a rolling upgrade, and the file that marks one. */
   readonly apacheTrash: string;
   readonly upgradeMarker: string;
@@ -125,6 +127,8 @@ export function blockPoolDirectories(volumeDirectory: string, poolId: string): B
     rbw: `${pool}/current/rbw`,
     tmp: `${pool}/tmp`,
     trash: `${pool}/rfs-trash`,
+    damaged: `${pool}/rfs-damaged`,
+    parityMismatches: `${pool}/rfs-parity-mismatches`,
     apacheTrash: `${pool}/trash`,
     upgradeMarker: `${pool}/RollingUpgradeInProgress`,
   };

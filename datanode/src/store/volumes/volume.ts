@@ -7,6 +7,7 @@ import { ReplicaTrash } from '../deleting/trash.js';
 import type { FileSystem, FileSystemSpace } from '../disk/files.js';
 import { GroupCommit } from '../disk/group-commit.js';
 import { type BlockPoolDirectories, subdirOf, subdirPath } from '../disk/layout.js';
+import { BlockMarkers } from './block-markers.js';
 import { RecentWrites } from './recent-writes.js';
 
 /** Storage types with HDFS's names, as in the prefixes in `dfs.datanode.data.dir` and in reports. */
@@ -36,6 +37,10 @@ export class Volume {
   readonly catalog: DigestCatalog;
   /** The replica trash. Its files are not included in `usedBytes`. */
   readonly trash: ReplicaTrash;
+  /** The replicas that were found damaged, and have not been replaced or verified since. */
+  readonly damaged: BlockMarkers;
+  /** The block groups whose parity did not match, each with the index of its suspected internal block. */
+  readonly parityMismatches: BlockMarkers;
   /**
    * True during a trial or an Apache rolling upgrade. All deleted replicas then go to the trash, and none is purged.
    */
@@ -87,6 +92,8 @@ export class Volume {
     this.directories = options.directories;
     this.catalog = options.catalog;
     this.trash = new ReplicaTrash(options.files, options.directories.trash);
+    this.damaged = new BlockMarkers(options.files, options.directories.damaged);
+    this.parityMismatches = new BlockMarkers(options.files, options.directories.parityMismatches);
     this.files = options.files;
     this.directoryLock = options.directoryLock;
     this.reservation = options.reservation;
@@ -184,7 +191,9 @@ export class Volume {
     return this.directorySyncs.add(this.directories.rbw);
   }
 
-  unlock(): Promise<void> {
-    return this.directoryLock.release();
+  /** Releases the directory, after the markers have been stored. */
+  async unlock(): Promise<void> {
+    await Promise.all([this.damaged.idle(), this.parityMismatches.idle()]);
+    await this.directoryLock.release();
   }
 }
