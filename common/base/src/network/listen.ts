@@ -63,7 +63,7 @@ export async function listenOn(
     }
   }
   if (first === undefined) throw notLocal;
-  // Accepting fails when no file descriptors are left. Waiting connections are accepted later.
+  // A failed accept must not end the process. libuv reports none: without descriptors, it closes the waiting connections.
   for (const each of listening) each.on('error', () => undefined);
   return { host: host === '0.0.0.0' ? host : first.address, port: first.port, close };
 }

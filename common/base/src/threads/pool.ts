@@ -145,7 +145,6 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     const server = createServer();
     const onDescriptor = (descriptor: number) => this.handOverDescriptor(descriptor, kind, this.choose());
     const opened = await listenOn(server, { host, port, backlog: BACKLOG, onDescriptor });
-    // Accepting fails when no descriptors are left. Connections that wait are accepted later.
     server.on('error', (error) => this.options.log.warn('a connection could not be accepted', { kind, error }));
     return opened;
   }
