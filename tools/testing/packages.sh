@@ -33,6 +33,7 @@ if [ "$tier" != ci ]; then
   need debootstrap debootstrap
   need faketime faketime
   need mkfs.ext4 e2fsprogs
+  need mkfs.xfs xfsprogs
   need nfs-cat libnfs-utils
   need podman podman
   need runc runc

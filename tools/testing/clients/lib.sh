@@ -95,6 +95,18 @@ wait_for() {
   done
 }
 
+# mount_loop_disk DIRECTORY SIZE: mounts a new file system, whose image is in $work/disks. DISK_FS=xfs chooses XFS instead of ext4.
+mount_loop_disk() {
+  local image=$work/disks/${1##*/} type=${DISK_FS:-ext4} options=()
+  need "mkfs.$type"
+  [ "$type" != ext4 ] || options=(-E 'lazy_itable_init=1,lazy_journal_init=1')
+  mkdir -p "$work/disks" "$1"
+  truncate -s "$2" "$image"
+  "mkfs.$type" -q "${options[@]}" "$image"
+  mount -o loop "$image" "$1" || wrong "a loop device cannot be mounted: run this as root"
+  disks+=("$1")
+}
+
 # start_cluster DATANODES [NAME=VALUE...]: starts a cluster. Sets HDFS (hdfs://host:port), WEB (http://host:port), CONF
 # (a directory for clients), CLUSTER (a directory with all data) and, with rfs, DESCRIPTION (the JSON line of rfs up).
 start_cluster() {

@@ -18,9 +18,12 @@ UP_OPTIONS="--namenodes ${NAMENODES:-$namenodes}"
 case $scenario in torn_tail | lost_directory | full_disk) daemons_may_exit=1 ;; esac
 if [ "$scenario" = full_disk ]; then
   export SMALL_DISK=$work/cluster/namenode3
-  mkdir -p "$SMALL_DISK"
-  mount -t tmpfs -o size=48m none "$SMALL_DISK" || wrong "a small disk cannot be mounted: run this as root"
-  cleanup() { stop_cluster; umount "$SMALL_DISK"; }
+  if [ -n "${DISK_FS:-}" ]; then mount_loop_disk "$SMALL_DISK" 300M
+  else
+    mkdir -p "$SMALL_DISK"
+    mount -t tmpfs -o size=48m none "$SMALL_DISK" || wrong "a small disk cannot be mounted: run this as root"
+    disks+=("$SMALL_DISK")
+  fi
 fi
 # Lost replicas are replaced quickly, so that the final check does not take long.
 start_cluster 3 dfs.namenode.redundancy.interval.seconds=1s dfs.namenode.replication.work.multiplier.per.iteration=100 dfs.namenode.replication.max-streams=20 dfs.namenode.replication.max-streams-hard-limit=40 dfs.namenode.reconstruction.pending.timeout-sec=5s

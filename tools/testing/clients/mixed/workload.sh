@@ -4,7 +4,7 @@
 # daemons are killed and replicas damaged. The bits of the seed choose the cluster:
 #   1 a mount   2 a secure cluster   4 two nameservices with moves   8 PostgreSQL   16 placement on the ring
 # With 8 and 16, the store is the stand-in for TiKV. ROUNDS may be minutes, such as 120m: bench/src/cluster/long-run.ts does that.
-# With ROUNDS such as 5cuts, each daemon has its own ext4 file system on a loop device, and each round ends in a real power cut.
+# With ROUNDS such as 5cuts, each daemon has its own file system (DISK_FS) on a loop device, and each round ends in a real power cut.
 seed=${1:-0} rounds=${2:-2}
 # The mounts and their loop devices go with this namespace, however the script ends.
 if [[ $rounds = *cuts && -z ${OWN_MOUNTS:-} ]]; then OWN_MOUNTS=true exec unshare --mount bash "$0" "$@"; fi
@@ -25,16 +25,8 @@ if has 16; then placement=ring; fi
 [[ $rounds = *m ]] && slow=3 || slow=1
 touch "$work/excludes"
 if [[ $rounds = *cuts ]]; then
-  need mkfs.ext4
   ! has 4 && ! has 8 || wrong "power cuts need one nameservice with a local store"
-  mkdir "$work/disks"
-  for daemon in namenode{1..3} datanode{1..6}; do
-    mkdir -p "$work/cluster/$daemon"
-    truncate -s 2G "$work/disks/$daemon"
-    mkfs.ext4 -q -E lazy_itable_init=1,lazy_journal_init=1 "$work/disks/$daemon"
-    mount -o loop "$work/disks/$daemon" "$work/cluster/$daemon"
-    disks+=("$work/cluster/$daemon")
-  done
+  for daemon in namenode{1..3} datanode{1..6}; do mount_loop_disk "$work/cluster/$daemon" 2G; done
 fi
 start_s3 6 "rfs.namenode.placement.policy=$placement" "dfs.hosts.exclude=$work/excludes" \
   dfs.blocksize=262144 dfs.namenode.fs-limits.min-block-size=0 dfs.balancer.getBlocks.min-block-size=1 \

@@ -8,7 +8,7 @@ import { hang, isAlive, killHard, resume, runRfs, until } from '../cluster/index
 import { compare, Fault, isInSnapshot, pick, SNAPSHOTTABLE } from './model.js';
 import type { Run } from './run.js';
 
-/** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: nothing more reaches the devices, neither data nor the journal. */
+/** The shutdown ioctl of ext4 and XFS, with NOLOGFLUSH: nothing more reaches the devices, neither data nor the journal. */
 const SHUT_DOWN = `import fcntl, os, struct, sys
 for path in sys.argv[1:]: fcntl.ioctl(os.open(path, os.O_RDONLY), 0x8004587d, struct.pack('I', 2))`;
 
@@ -16,7 +16,7 @@ for path in sys.argv[1:]: fcntl.ioctl(os.open(path, os.O_RDONLY), 0x8004587d, st
 const SCOPES = ['all daemons', 'all daemons', 'all datanodes', 'some daemons'] as const;
 
 /**
- * Cuts the power of daemons whose directories are ext4 file systems on loop devices, which workload.sh has mounted. The
+ * Cuts the power of daemons whose directories are file systems on loop devices, which workload.sh has mounted. The
  * clients keep running, as on other machines.
  */
 export class PowerCuts {
