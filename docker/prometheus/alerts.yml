@@ -138,6 +138,14 @@ groups:
           summary: 'The namenode {{ $labels.instance }} has failed to fetch the access policies in ten polls, so policy changes have no effect.'
           action: '"rfs doctor" shows the cause. Check Ranger Admin, or rfs.ranger.policy.file.'
           runbook: docs/guides/security/ranger.md#when-policies-cannot-be-loaded
+      - alert: RfsPoliciesPartlyIgnored
+        expr: rfs_policies_warnings > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The access policies of the namenode {{ $labels.instance }} have unsupported settings, or parts without effect.'
+          action: '"rfs doctor" names them. Correct them in Ranger Admin, or in rfs.ranger.policy.file.'
+          runbook: docs/guides/security/ranger.md#settings-of-rangers-plugin
       - alert: RfsJournalSlow
         expr: histogram_quantile(0.99, rate(rfs_journal_sync_seconds_bucket[5m])) > 0.25
         for: 10m

@@ -1,5 +1,6 @@
-import type { ConfigRule } from '@rfs/base/config';
-import { option, optional, policyOptions, types, userOptions } from '@rfs/base/config';
+import type { Config, ConfigRule } from '@rfs/base/config';
+import { ConfigError, option, optional, policyOptions, types, userOptions } from '@rfs/base/config';
+import { unsupportedSettings } from './plugin-keys.js';
 
 /** Access policies (docs/guides/security/ranger.md). Most keys are those of ranger-hdfs-security.xml. */
 export const rangerOptions = {
@@ -38,6 +39,13 @@ export const rangerOptions = {
     help:
       "A file whose xasecure.policymgr.clientssl.truststore has the CA of Ranger Admin's HTTPS. By default it is that " +
       'of ssl.client.truststore.location.',
+  }),
+  credentialFilePassword: option({
+    key: 'rfs.ranger.credential-file.password',
+    variable: 'HADOOP_CREDSTORE_PASSWORD',
+    type: types.text(),
+    default: 'none',
+    help: 'The password of the file in xasecure.policymgr.clientssl.truststore.credential.file.',
   }),
   rangerPollMs: option({
     key: 'ranger.plugin.hdfs.policy.pollIntervalMs',
@@ -86,7 +94,13 @@ export const rangerOptions = {
     key: 'ranger.plugin.hdfs.use.only.rangerGroups',
     type: types.boolean(),
     default: 'false',
-    help: 'Whether policy evaluation uses only the groups that a user has in Ranger.',
+    help: 'With use.rangerGroups, whether policy evaluation uses only the groups that a user has in Ranger.',
+  }),
+  convertsNames: option({
+    key: 'ranger.plugin.hdfs.supports.name.transformation',
+    type: types.boolean(),
+    default: 'false',
+    help: 'Whether user and group names are converted by the rules of Ranger Admin before policies are evaluated.',
   }),
   dropsPolicies: option({
     key: 'rfs.ranger.drop-policies',
@@ -106,7 +120,22 @@ export const rangerOptions = {
 
 const { rangerAuthorizer, rangerService, rangerUrls, policyFile, dropsPolicies, rangerAuditFile } = rangerOptions;
 
+/** Whether Ranger's plugin would write audit records. Without xasecure.audit.is.enabled, one destination is enough. */
+function asksForAudit(config: Config): boolean {
+  const isOn = (key: string): boolean => /^(true|enabled?)$/i.test(config.raw(key) ?? '');
+  if (config.raw('xasecure.audit.is.enabled')) return isOn('xasecure.audit.is.enabled');
+  return config.given().some((key) => /^xasecure\.audit\.(destination\.\w+|\w+\.is\.enabled)$/.test(key) && isOn(key));
+}
+
 export const rangerRules: readonly ConfigRule[] = [
+  ...[rangerAuthorizer, policyFile].map((source) => ({
+    options: [source],
+    check(config: Config) {
+      const problems = config.get<unknown>(source) ? unsupportedSettings(config, rangerOptions) : [];
+      if (problems.length === 0) return undefined;
+      return `these settings of Ranger's plugin are not supported:\n${new ConfigError(problems).message}`;
+    },
+  })),
   {
     options: [rangerAuthorizer, rangerService, rangerUrls],
     check: (config) =>
@@ -131,8 +160,8 @@ export const rangerRules: readonly ConfigRule[] = [
   {
     options: [rangerAuthorizer, rangerAuditFile],
     check: (config) =>
-      config.get(rangerAuthorizer) && config.raw('xasecure.audit.is.enabled') === 'true' && !config.get(rangerAuditFile)
-        ? "xasecure.audit.is.enabled is true, but rfs writes Ranger's audit records only to a file; configure one, and " +
+      config.get(rangerAuthorizer) && asksForAudit(config) && !config.get(rangerAuditFile)
+        ? "xasecure.audit.is.enabled or a destination enables auditing, but rfs writes Ranger's audit records only to a file; configure one, and " +
           'forward it with a log shipper'
         : undefined,
   },

@@ -1,4 +1,5 @@
 import { allHold, type ConditionContext } from './conditions.js';
+import { converterOf } from './names.js';
 import {
   ACCESS_BITS,
   type Item,
@@ -39,6 +40,7 @@ export class PolicyEngine {
   private readonly tagPolicies = new Map<string, Policy[]>();
   private readonly roles: ReadonlyMap<string, { readonly users: Set<string>; readonly groups: Set<string> }>;
   private readonly userGroups: ReadonlyMap<string, readonly string[]>;
+  private readonly converters: Record<'user' | 'group', (name: string) => string> | undefined;
 
   constructor(set: PolicySet) {
     this.set = set;
@@ -54,13 +56,26 @@ export class PolicyEngine {
       set.roles.map(({ name, users, groups }) => [name, { users: new Set(users), groups: new Set(groups) }]),
     );
     this.userGroups = new Map(set.userGroups);
+    const { conversions } = set;
+    this.converters = conversions && { user: converterOf(conversions.users), group: converterOf(conversions.groups) };
+  }
+
+  /**
+   * The request with the names that its user and groups have in Ranger. As in Ranger, the owner is not converted.
+   * `decide` does this itself; the other methods expect a converted request.
+   */
+  convertNames(request: AccessRequest): AccessRequest {
+    const { converters } = this;
+    if (converters === undefined) return request;
+    return { ...request, user: converters.user(request.user), groups: request.groups.map(converters.group) };
   }
 
   /**
    * Evaluates a request; undefined if no policy decides. Each access type must be allowed, possibly by different
    * policies. If requested together with other types, `execute` only needs to be not denied.
    */
-  decide(request: AccessRequest): Verdict | undefined {
+  decide(original: AccessRequest): Verdict | undefined {
+    const request = this.convertNames(original);
     if (this.includes(this.set.privileged, request)) return PRIVILEGED;
     const tags = this.tagsOf(request);
     const candidates = this.candidatesFor(request, tags);

@@ -1,10 +1,12 @@
 // Decisions by Ranger's policies. The code is pure: the namespace calls it while it applies the log.
 export { PolicyEngine } from './engine.js';
+export { groupCountOf } from './names.js';
 export { matcherOf } from './paths.js';
 export type {
   AuditFilter,
   Condition,
   Item,
+  NameConversion,
   Policy,
   PolicySet,
   Principals,
@@ -13,6 +15,7 @@ export type {
   Resource,
   Role,
   Schedule,
+  Substitution,
   Tag,
 } from './policy-set.js';
 export { ACCESS_BITS, itemsOf, undecidablePolicies } from './policy-set.js';

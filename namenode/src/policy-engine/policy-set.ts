@@ -103,6 +103,20 @@ export interface AuditFilter extends Principals {
   readonly isAudited: boolean;
 }
 
+/** Replaces each match of a regular expression. */
+export interface Substitution {
+  /** In the syntax of RE2. */
+  readonly pattern: string;
+  /** Literal texts, and numbers of capturing groups. */
+  readonly replacement: readonly (string | number)[];
+}
+
+/** Converts a name to the form that it has in Ranger: first its case, and then with each substitution in turn. */
+export interface NameConversion {
+  readonly letterCase: 'none' | 'lower' | 'upper';
+  readonly substitutions: readonly Substitution[];
+}
+
 export interface PolicySet {
   readonly service: string;
   /** Ranger's `policyVersion`. */
@@ -121,6 +135,8 @@ export interface PolicySet {
   /** The groups that users have in Ranger. */
   readonly userGroups: readonly (readonly [user: string, groups: readonly string[]])[];
   readonly usesOnlyRangerGroups: boolean;
+  /** Absent if names are not converted. */
+  readonly conversions?: { readonly users: NameConversion; readonly groups: NameConversion };
   /** The first matching filter applies. */
   readonly auditFilters: readonly AuditFilter[];
   /** The parts of the documents that have no effect, for `rfs doctor`. Absent without any. */

@@ -17,16 +17,21 @@ export function readConfigDirectory(directory: string, isDaemon = false): readon
   if (found === undefined) throw ConfigError.ofSource(directory, 'the configuration directory does not exist');
   if (!found.isDirectory())
     throw ConfigError.ofSource(directory, 'expected the directory that contains this file, not the file itself');
-  return [
-    'hadoop-policy.xml',
-    ...(isDaemon ? ['ssl-server.xml', 'ranger-hdfs-security.xml', 'ranger-hdfs-audit.xml'] : []),
-    'ssl-client.xml',
-    'core-site.xml',
-    'hdfs-site.xml',
-  ]
-    .map((name) => join(directory, name))
-    .filter((path) => existsSync(path))
-    .flatMap((path) => readConfigFile(path));
+  const read = (...names: string[]): XmlProperty[] =>
+    names
+      .map((name) => join(directory, name))
+      .filter((path) => existsSync(path))
+      .flatMap((path) => readConfigFile(path));
+  const policy = read('hadoop-policy.xml');
+  const site = read('ssl-client.xml', 'core-site.xml', 'hdfs-site.xml');
+  if (!isDaemon) return [...policy, ...site];
+  // Ranger's plugin reads three general files, and then three for its service (RangerPluginConfig).
+  const readRanger = (prefix: string) =>
+    read(`${prefix}-audit.xml`, `${prefix}-security.xml`, `${prefix}-policymgr-ssl.xml`);
+  const ranger = readRanger('ranger-hdfs');
+  const service = [...ranger, ...site].findLast(({ name }) => name === 'ranger.plugin.hdfs.service.name');
+  const ofService = service === undefined ? [] : readRanger(`ranger-hdfs-${service.value.trim()}`);
+  return [...policy, ...read('ssl-server.xml'), ...ranger, ...ofService, ...site];
 }
 
 /**

@@ -7,8 +7,8 @@ const MAGIC = 0xfeedfeed;
 const VERSION = 2;
 const PRIVATE_KEY = 1;
 const TRUSTED_CERTIFICATE = 2;
-const DATE_BYTES = 8;
-const SHA1_BYTES = 20;
+export const DATE_BYTES = 8;
+export const SHA1_BYTES = 20;
 /** Java's default password. A trust store contains nothing secret and can be read without it. */
 const TRUST_STORE_PASSWORD = 'changeit';
 
@@ -36,8 +36,13 @@ export function jksTrustStore(der: Uint8Array): Uint8Array {
   writeUtf('X.509');
   writer.uint32(der.length);
   writer.bytes(der);
-  writer.bytes(hashOf(TRUST_STORE_PASSWORD).update('Mighty Aphrodite').update(writer.written()).digest());
+  writer.bytes(keystoreDigest(writer.written(), TRUST_STORE_PASSWORD));
   return writer.copy();
+}
+
+/** The digest at the end of a JKS or JCEKS file. */
+export function keystoreDigest(content: Uint8Array, password: string): Buffer {
+  return hashOf(password).update('Mighty Aphrodite').update(content).digest();
 }
 
 /** All certificates of a JKS file, as PEM. Throws when it is damaged. */

@@ -9,6 +9,7 @@ import {
 import { type Cluster, conditionsOf } from './conditions.js';
 import type { Findings } from './findings.js';
 import type { JsonObject } from './json.js';
+import { checkAddresses, checkPaths, checkRestriction, checkTags } from './mistakes.js';
 import { scheduleConditions } from './schedules.js';
 
 const { read, write, execute } = ACCESS_BITS;
@@ -19,15 +20,18 @@ const BITS = new Map<string, number>(
 const ACCESS_POLICY = 0;
 /** A simple policy takes 0.02 ms, and one with a time zone 1 ms. */
 const POLICIES_PER_SLICE = 64;
-/** An absolute path, or a wildcard, a macro or a script that can stand for its beginning. */
-const MATCHES_PATHS = /^[/*?{$]/;
 const SCRIPT = /\$\{\{.*\}\}/s;
+const USER_MACRO = /\{USER\}/;
+const EVERYBODY: Principals = { users: [], groups: ['public'], roles: [] };
+const UNKNOWN_NAME: Condition = { kind: 'undecidable', what: 'an unsupported name conversion' };
 
 /** What is needed to read the policies of one service. */
 export interface Service {
   readonly serviceDef: JsonObject;
   readonly cluster: Cluster;
   readonly resourceName: 'path' | 'tag';
+  /** False if rfs cannot convert names as Ranger does. Then it is undecidable whether a name is that of the caller. */
+  readonly knowsNames: boolean;
   readonly findings: Findings;
   /** Lets other work run. */
   readonly pause: () => Promise<void>;
@@ -38,23 +42,30 @@ export async function policiesIn(holder: JsonObject, service: Service, zone?: st
   const policies: Policy[] = [];
   for (const [at, json] of holder.objects('policies').entries()) {
     if (at % POLICIES_PER_SLICE === 0) await service.pause();
-    if (!json.flag('isEnabled', true) || json.number('policyType', ACCESS_POLICY) !== ACCESS_POLICY) continue;
-    policies.push(policyOf(json, json.number('id', at + 1), service, zone ?? json.text('zoneName')));
+    if (!json.flag('isEnabled', true)) continue;
+    if (json.number('policyType', ACCESS_POLICY) === ACCESS_POLICY)
+      policies.push(policyOf(json, json.number('id', at + 1), service, zone ?? json.text('zoneName')));
+    // A tag service also has the masking policies of other services.
+    else if (service.resourceName === 'path') service.findings.ignored(json, 'has a policyType other than 0 (access)');
   }
   return policies;
 }
 
 function policyOf(json: JsonObject, id: number, service: Service, zone: string): Policy {
-  const { serviceDef, cluster, resourceName } = service;
+  const { resourceName, knowsNames, findings } = service;
   const given = [json.object('resources'), ...json.objects('additionalResources')].map((each) => {
     const resource = resourceOf(each.object(resourceName));
     if (resource.values.length === 0) throw each.error(`names no ${resourceName}`);
-    if (resourceName === 'path') checkPaths(each, resource.values, service.findings);
+    (resourceName === 'path' ? checkPaths : checkTags)(each, resource, findings);
     return resource;
   });
-  const hasScript = given.some(({ values }) => values.some((value) => SCRIPT.test(value)));
-  const scripted: Condition[] = hasScript ? [{ kind: 'undecidable', what: `a script in a ${resourceName}` }] : [];
+  const has = (part: RegExp): boolean => given.some(({ values }) => values.some((value) => part.test(value)));
+  const scripted: Condition[] = has(SCRIPT) ? [{ kind: 'undecidable', what: `a script in a ${resourceName}` }] : [];
+  const hasUnknownUser = !knowsNames && has(USER_MACRO);
+  const resources = given.map((resource) => widened(resource, SCRIPT));
   const items = (name: string): Item[] => json.objects(name).map((item) => itemOf(item, service));
+  for (const item of [...json.objects('denyPolicyItems'), ...json.objects('allowExceptions')])
+    checkRestriction(item, principalsOf(item), findings);
   return {
     id,
     version: json.number('version', 1),
@@ -62,11 +73,12 @@ function policyOf(json: JsonObject, id: number, service: Service, zone: string):
     priority: json.number('policyPriority', 0),
     isAudited: json.flag('isAuditEnabled', true),
     zone,
-    resources: given.map(withoutScripts),
+    resources: hasUnknownUser ? resources.map((resource) => widened(resource, USER_MACRO)) : resources,
     conditions: [
       ...scripted,
+      ...(hasUnknownUser ? [UNKNOWN_NAME] : []),
       ...scheduleConditions(json.objects('validitySchedules')),
-      ...conditionsOf(json, serviceDef, cluster),
+      ...checkedConditions(json, service),
     ],
     allow: items('policyItems'),
     allowExceptions: items('allowExceptions'),
@@ -76,24 +88,22 @@ function policyOf(json: JsonObject, id: number, service: Service, zone: string):
   };
 }
 
-/** Reports values that no path can match, such as `hdfs://lake/sales`. */
-export function checkPaths(holder: JsonObject, values: readonly string[], findings: Findings): void {
-  for (const value of values.filter((each) => !MATCHES_PATHS.test(each)))
-    findings.ignored(
-      holder,
-      `has the path "${value}", which matches nothing: a path must begin with "/" and must not be a URI`,
-    );
+function checkedConditions(holder: JsonObject, { serviceDef, cluster, findings }: Service): Condition[] {
+  const conditions = conditionsOf(holder, serviceDef, cluster);
+  checkAddresses(holder, conditions, findings);
+  return conditions;
 }
 
-/** Widens a resource to all that it could match, whatever its scripts would return. */
-function withoutScripts(resource: Resource): Resource {
+/** Widens a resource to all that it could match, whatever text its `unknown` parts stand for. */
+function widened(resource: Resource, unknown: RegExp): Resource {
   const values = resource.isExcludes
-    ? resource.values.filter((value) => !SCRIPT.test(value))
-    : resource.values.map((value) => value.replace(SCRIPT, '*'));
+    ? resource.values.filter((value) => !unknown.test(value))
+    : resource.values.map((value) => value.split(unknown).join('*'));
   return { ...resource, values };
 }
 
-function itemOf(json: JsonObject, { serviceDef, cluster, resourceName, findings }: Service): Item {
+function itemOf(json: JsonObject, service: Service): Item {
+  const { serviceDef, resourceName, knowsNames, findings } = service;
   const types = json.objects('accesses').flatMap((each) => (each.flag('isAllowed', true) ? [each.text('type')] : []));
   const accessTypes = serviceDef.objects('accessTypes');
   // A tag policy also has the types of other services.
@@ -106,11 +116,13 @@ function itemOf(json: JsonObject, { serviceDef, cluster, resourceName, findings 
   const implied = accessTypes.flatMap((declared) =>
     types.includes(declared.text('name')) ? declared.texts('impliedGrants') : [],
   );
-  return {
+  const item = {
     ...principalsOf(json),
     access: accessOf([...types, ...implied]),
-    conditions: conditionsOf(json, serviceDef, cluster),
+    conditions: checkedConditions(json, service),
   };
+  if (knowsNames || item.groups.includes('public') || item.users.includes('{USER}')) return item;
+  return { ...item, ...EVERYBODY, conditions: [...item.conditions, UNKNOWN_NAME] };
 }
 
 /** The bits of access types. A tag policy writes them as `hdfs:read`, beside those of other services. */

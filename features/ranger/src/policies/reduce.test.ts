@@ -8,12 +8,13 @@ const DENIAL = { users: ['mallory'], accesses: [{ type: 'read' }] };
 const POLICY = { resources: { path: { values: ['/a'] } }, denyPolicyItems: [DENIAL] };
 
 function reduce(isStrict: boolean, policies: object, roles: object = {}): Promise<PolicySet> {
-  const read = async (kind: string) => new JsonObject(kind === 'roles' ? roles : policies, kind);
+  const read = async (kind: string) => new JsonObject({ policies, roles, tags: { tagVersion: 1 } }[kind], kind);
   return reducePolicies(read, { ...SETTINGS, isStrict, rangerGroups: 'none' });
 }
 
 const withPolicy = (fields: object) => ({ policies: [POLICY, { ...POLICY, ...fields }] });
 const withDenial = (fields: object) => withPolicy({ denyPolicyItems: [{ ...DENIAL, ...fields }] });
+const withPath = (path: string) => withPolicy({ resources: { path: { values: [path] } } });
 const MISTAKES: readonly (readonly [expected: RegExp, policies: object, roles?: object])[] = [
   [/policies\[1\] has the field "denyItems"/, withPolicy({ denyItems: [DENIAL] })],
   [/denyPolicyItems\[0\] has the field "user"/, withDenial({ user: ['eve'] })],
@@ -28,6 +29,35 @@ const MISTAKES: readonly (readonly [expected: RegExp, policies: object, roles?: 
     { ...withDenial({ accesses: [{ type: 'reed' }] }), serviceDef: { accessTypes: [{ name: 'read' }] } },
   ],
   [/has the field "members"/, withDenial({ roles: ['r'] }), { rangerRoles: [{ name: 'r', members: ['eve'] }] }],
+  [/empty component/, withPath('/a//b')],
+  [/empty component/, withPath('/a/../b')],
+  [/ends with white space/, withPath('/a ')],
+  [/remove the last/, withPath('/a/')],
+  [/reserved path/, withPath('/.reserved/raw/a')],
+  [/has a macro other/, withPath('/home/{user}')],
+  [/has no "accesses"/, withDenial({ accesses: null })],
+  [/allowExceptions.0. has no "accesses"/, withPolicy({ allowExceptions: [{ users: ['eve'] }] })],
+  [/"isAllowed": false/, withDenial({ accesses: [{ type: 'read', isAllowed: false }] })],
+  [/names no user/, withDenial({ users: [] })],
+  [/has the name "\*"/, withDenial({ users: ['*'] })],
+  [/names the role "r"/, withDenial({ roles: ['r'] }), { rangerRoles: [] }],
+  [/policyType other than 0/, withPolicy({ policyType: 1 })],
+  [
+    /has the address "10.0.0.0.8"/,
+    {
+      ...withDenial({ conditions: [{ type: 'ip', values: ['10.0.0.0/8'] }] }),
+      serviceDef: { policyConditions: [{ name: 'ip', evaluator: 'RangerIpMatcher' }] },
+    },
+  ],
+  [
+    /has the tag "PII\*"/,
+    { policies: [POLICY], tagPolicies: { policies: [{ resources: { tag: { values: ['PII*'] } } }] } },
+  ],
+  [/has the key ranger.plugin.new/, { policies: [POLICY], serviceConfig: { 'ranger.plugin.new': 'true' } }],
+  [
+    /refresh.synchronous/,
+    { policies: [POLICY], serviceConfig: { 'ranger.plugin.hdfs.policy.refresh.synchronous': 'true' } },
+  ],
 ];
 
 test('what Ranger would ignore is an error in a file, and a warning in a download', async () => {

@@ -9,9 +9,11 @@ import {
 import type { Cluster } from './conditions.js';
 import { Findings } from './findings.js';
 import { JsonObject, PolicyError } from './json.js';
+import { checkPaths } from './mistakes.js';
 import { MODEL, unknownFields } from './model.js';
-import { accessOf, checkPaths, policiesIn, principalsOf, resourceOf } from './policy.js';
+import { accessOf, policiesIn, principalsOf, resourceOf, type Service } from './policy.js';
 import { scheduleConditions } from './schedules.js';
+import { checkServiceConfig, conversionsIn } from './service-config.js';
 
 /** The documents that Ranger Admin has for a service. */
 export type DocumentKind = 'policies' | 'roles' | 'tags' | 'users';
@@ -29,6 +31,8 @@ export interface PluginSettings extends Cluster {
   readonly superGroups: readonly string[];
   /** Whether the groups that users have in Ranger count, beside their own ones or instead of them. */
   readonly rangerGroups: 'none' | 'added' | 'only';
+  /** Whether the name conversions in `serviceConfig` apply. */
+  readonly convertsNames?: boolean;
 }
 
 /** Checking the fields of an object takes about 1 µs. */
@@ -68,9 +72,13 @@ export async function reducePolicies(
   // Ranger Admin leaves out an empty list.
   if (settings.isStrict && !main.has('policies')) throw main.error('has no field "policies". Write [] for none');
   const config = main.object('serviceConfig');
-  const rules = await rulesOf(main, settings, findings, pause);
+  const conversions = settings.convertsNames ? conversionsIn(config, findings) : undefined;
+  const knowsNames = !settings.convertsNames || conversions !== undefined;
+  for (const each of [config, main.object('tagPolicies').object('serviceConfig')]) checkServiceConfig(each, findings);
+  const rules = await rulesOf(main, { cluster: settings, knowsNames, findings, pause });
   const auditFilters = usableAuditFilters(config, findings);
-  const principals = [...[...rules.policies, ...rules.tagPolicies].flatMap(itemsOf), ...auditFilters];
+  const items = [...rules.policies, ...rules.tagPolicies].flatMap(itemsOf);
+  const principals = [...items, ...auditFilters];
   const mapping = settings.rangerGroups === 'none' ? undefined : (await document('users')).object('userGroupMapping');
   const privileged = listedIn(config, 'ranger.plugin.super');
   const set: PolicySet = {
@@ -79,8 +87,8 @@ export async function reducePolicies(
     fallsBack: settings.fallsBack,
     utcOffsetMs: settings.utcOffsetMs,
     privileged: {
-      users: [...settings.superUsers, ...privileged.users],
-      groups: [...settings.superGroups, ...privileged.groups],
+      users: knowsNames ? [...settings.superUsers, ...privileged.users] : [],
+      groups: knowsNames ? [...settings.superGroups, ...privileged.groups] : [],
       roles: [],
     },
     ...rules,
@@ -88,8 +96,12 @@ export async function reducePolicies(
     roles: principals.some(({ roles }) => roles.length > 0) ? rolesIn(await document('roles')) : [],
     userGroups: mapping?.names.map((user) => [user, mapping.texts(user)]) ?? [],
     usesOnlyRangerGroups: settings.rangerGroups === 'only',
+    ...(conversions && { conversions }),
     auditFilters,
   };
+  const defined = new Set(set.roles.map(({ name }) => name));
+  for (const role of items.flatMap(({ roles }) => roles))
+    if (!defined.has(role)) findings.ignored(main, `names the role "${role}", which is not defined`);
   const { warnings } = findings;
   return warnings.length === 0 ? set : { ...set, warnings };
 }
@@ -109,11 +121,9 @@ function checkWhole(document: JsonObject, kind: DocumentKind): JsonObject {
 
 async function rulesOf(
   main: JsonObject,
-  cluster: Cluster,
-  findings: Findings,
-  pause: () => Promise<void>,
+  context: Omit<Service, 'serviceDef' | 'resourceName'>,
 ): Promise<Pick<PolicySet, 'policies' | 'tagPolicies' | 'zones'>> {
-  const service = { serviceDef: main.object('serviceDef'), cluster, findings, pause, resourceName: 'path' } as const;
+  const service = { ...context, serviceDef: main.object('serviceDef'), resourceName: 'path' } as const;
   for (const resource of service.serviceDef.objects('resources')) {
     const options = resource.object('matcherOptions');
     if (options.option('ignoreCase') === 'true' || options.option('wildCard') === 'false') {
@@ -124,8 +134,8 @@ async function rulesOf(
   const zones = byName.names.map((name) => {
     const zone = byName.object(name);
     const values = zone.objects('resources').flatMap((resource) => resource.texts('path'));
-    checkPaths(zone, values, findings);
     const resource = { values, isRecursive: true, isExcludes: false };
+    checkPaths(zone, resource, context.findings);
     return { name, resource, hasTagService: zone.flag('containsAssociatedTagService') };
   });
   let policies = await policiesIn(main, service);
@@ -154,7 +164,7 @@ function taggedIn(document: JsonObject, findings: Findings): PolicySet['tagged']
   };
   return document.objects('serviceResources').map((each) => {
     const resource = resourceOf(each.object('resourceElements').object('path'));
-    checkPaths(each, resource.values, findings);
+    checkPaths(each, resource, findings);
     return { resource, tags: tagIds.numbers(String(each.number('id', -1))).map(tagOf) };
   });
 }
@@ -174,7 +184,12 @@ function rolesIn(document: JsonObject): Role[] {
 
 /** The users, groups and roles in the settings `PREFIX.users` and so on. */
 function listedIn(config: JsonObject, prefix: string): Principals {
-  const listed = (kind: string): string[] => config.text(`${prefix}.${kind}`).match(/[^,\s]+/g) ?? [];
+  const listed = (kind: string): string[] =>
+    config
+      .text(`${prefix}.${kind}`)
+      .split(',')
+      .map((name) => name.trim())
+      .filter((name) => name !== '');
   return { users: listed('users'), groups: listed('groups'), roles: listed('roles') };
 }
 

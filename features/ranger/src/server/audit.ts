@@ -48,8 +48,11 @@ export class RangerAudit {
     decision: AuditedDecision,
     callerContext?: string,
   ): string | undefined {
-    const { request, resource, allowed, verdict } = decision;
-    const filter = engine.set.auditFilters.find((each) => this.matches(each, engine, operation, decision));
+    const { resource, allowed, verdict } = decision;
+    const request = engine.convertNames(decision.request);
+    const filter = engine.set.auditFilters.find((each) =>
+      this.matches(each, engine, operation, { ...decision, request }),
+    );
     if (!(filter?.isAudited ?? verdict?.isAudited ?? true)) return undefined;
     const number = this.count++;
     return JSON.stringify({

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { type Config, namenodeOptions } from '@rfs/base/config';
+import { namenodeOptions } from '@rfs/base/config';
 import type { AuditedOperation } from '@rfs/namenode/clients';
 import type { PolicyStatus } from '@rfs/namenode/endpoints';
 import { type Decision, policiesOf } from '@rfs/namenode/namespace';
@@ -9,7 +9,8 @@ import type { PolicyEngine } from '@rfs/namenode/policy-engine';
 import { undecidablePolicies } from '@rfs/namenode/policy-engine';
 import { rangerOptions as options } from '../settings.js';
 import { RangerAudit } from './audit.js';
-import { isRootGroup, PolicyPoller, type PollerSettings } from './poller.js';
+import { pluginSettingsOf } from './plugin-settings.js';
+import { isRootGroup, PolicyPoller } from './poller.js';
 import { policySourceOf } from './source.js';
 
 export const namenode: NamenodeFeature = {
@@ -31,7 +32,7 @@ async function openRangerAudit({ config, env: { log, random }, machine, metrics,
     () => file.lost,
   );
   const id = Buffer.from(random.fork('Ranger audit').bytes(16)).toString('hex');
-  const records = new RangerAudit({ hostName: hostname(), clusterName: config.get(options.rangerClusterName), id });
+  const records = new RangerAudit({ hostName: hostname(), clusterName: pluginSettingsOf(config).clusterName, id });
   const contextLength = config.get(namenodeOptions.callerContextLength);
   return ({ name, callerContext }: AuditedOperation, decision: Decision): void => {
     const policies = policiesOf(machine.tree);
@@ -71,6 +72,11 @@ function startPolicies({
       "Ranger's version of the access policies in effect; -1 before the first load",
       () => policiesOf(machine.tree)?.engine.set.version ?? -1,
     );
+    metrics.measure(
+      'rfs_policies_warnings',
+      'Unsupported settings and ineffective parts of the access policies in effect, up to 10',
+      () => policiesOf(machine.tree)?.engine.set.warnings?.length ?? 0,
+    );
     metrics.measureTotal(
       'rfs_policies_failed_polls_total',
       'Failed attempts of this namenode to update the access policies',
@@ -90,18 +96,5 @@ function startPolicies({
     undecidable.set(engine, found);
     const count = policies.length + tagPolicies.length;
     return { ...polling, inForce: { version, count, confirmedMs: header.confirmedMs, undecidable: found, warnings } };
-  };
-}
-
-function pluginSettingsOf(config: Config): PollerSettings['plugin'] {
-  const rangerGroups = config.get(options.usesRangerGroups) ? 'added' : 'none';
-  return {
-    fallsBack: config.get(options.rangerFallback) ?? config.get(options.policyFile) !== undefined,
-    isStrict: config.get(options.policyFile) !== undefined,
-    clusterName: config.get(options.rangerClusterName),
-    clusterType: config.get(options.rangerClusterType),
-    superUsers: config.get(options.rangerSuperUsers),
-    superGroups: config.get(options.rangerSuperGroups),
-    rangerGroups: config.get(options.usesOnlyRangerGroups) ? 'only' : rangerGroups,
   };
 }

@@ -7,7 +7,7 @@ import type { Group } from '@rfs/namenode/consensus/replicator';
 import { CommandKind, type CommandMessage, policiesOf, type StateMachine } from '@rfs/namenode/namespace';
 import type { Proposer } from '@rfs/namenode/runtime';
 import { type DocumentKind, type JsonObject, type PluginSettings, reducePolicies } from '../policies/index.js';
-import type { PolicySource } from '../sources/index.js';
+import type { ActiveDocument, PolicySource } from '../sources/index.js';
 
 /** The maximum retry interval while the Raft log has no policies yet, during which users are denied access. */
 const FIRST_RETRY_MS = 2000;
@@ -21,7 +21,7 @@ export interface PollerDeps {
   readonly machine: Pick<StateMachine, 'tree' | 'federation'>;
   readonly proposer: Pick<Proposer, 'proposeInternal'>;
   readonly clock: Clock;
-  readonly log: Pick<Logger, 'info' | 'error'>;
+  readonly log: Pick<Logger, 'info' | 'warn' | 'error'>;
 }
 
 export interface PollerSettings {
@@ -31,7 +31,7 @@ export interface PollerSettings {
   readonly plugin: Omit<PluginSettings, 'utcOffsetMs'>;
 }
 
-/** The documents of the last successful poll, and the policies derived from them. */
+/** The documents of a poll, and the policies derived from them. */
 interface Polled {
   readonly documents: ReadonlyMap<DocumentKind, JsonObject>;
   readonly utcOffsetMs: number;
@@ -54,7 +54,9 @@ export class PolicyPoller {
   private readonly deps: PollerDeps;
   private readonly settings: PollerSettings;
   private readonly unwatch: () => void;
+  /** The last poll whose policies the log has accepted. */
   private polled: Polled | undefined;
+  private readonly active = new Map<DocumentKind, ActiveDocument>();
   private timer: Timer | undefined;
   /** Set while this node leads, and aborted when it loses leadership. */
   private term: AbortController | undefined;
@@ -100,7 +102,8 @@ export class PolicyPoller {
     const { machine, proposer, log } = this.deps;
     const { source } = this.settings;
     if (!isRootGroup(machine)) return undefined;
-    const command = source === undefined ? { digest: '' } : await this.read(source, term);
+    const polled = source && (await this.read(source, term));
+    const command = polled?.command ?? { digest: '' };
     term.throwIfAborted();
     const { digest } = command;
     const isNew = digest !== (policiesOf(machine.tree)?.header.digest ?? '');
@@ -111,43 +114,47 @@ export class PolicyPoller {
       }),
     );
     if (isFailure(result)) return result.message;
-    if (isNew) log.info('the access policies have changed', { version: policiesOf(machine.tree)?.engine.set.version });
+    if (polled !== undefined) this.activate(polled);
+    const { version, warnings } = policiesOf(machine.tree)?.engine.set ?? {};
+    if (isNew) log.info('the access policies have changed', { version });
+    if (isNew && warnings) log.warn('parts of the access policies have no effect', { warnings });
     return undefined;
   }
 
-  private async read(source: PolicySource, term: AbortSignal): Promise<Command> {
+  private activate(polled: Polled): void {
+    this.polled = polled;
+    const activatedMs = Math.floor(this.deps.clock.nowMs());
+    for (const [kind, document] of polled.documents)
+      if (this.active.get(kind)?.document !== document) this.active.set(kind, { document, activatedMs });
+  }
+
+  private async read(source: PolicySource, term: AbortSignal): Promise<Polled> {
     const before = this.polled;
     const documents = new Map<DocumentKind, JsonObject>();
     const read = async (kind: DocumentKind): Promise<JsonObject> => {
-      const document = documents.get(kind) ?? (await this.readOne(source, kind, before?.documents.get(kind), term));
+      const document = documents.get(kind) ?? (await this.readOne(source, kind, term));
       documents.set(kind, document);
       return document;
     };
     const utcOffsetMs = -new Date(this.deps.clock.nowMs()).getTimezoneOffset() * 60_000;
     let isSame = before?.utcOffsetMs === utcOffsetMs;
     for (const [kind, document] of before?.documents ?? []) isSame &&= (await read(kind)) === document;
-    if (before !== undefined && isSame) return before.command;
+    if (before !== undefined && isSame) return before;
     const pause = (): Promise<void> => new Promise((resume) => this.deps.clock.setTimer(0, resume));
     const set = await reducePolicies(read, { ...this.settings.plugin, utcOffsetMs }, pause);
     const policies = Buffer.from(JSON.stringify(set));
     const command = { digest: Buffer.from(blake3(policies)).toString('hex'), policies };
-    this.polled = { documents, utcOffsetMs, command };
-    return command;
+    return { documents, utcOffsetMs, command };
   }
 
-  private async readOne(
-    source: PolicySource,
-    kind: DocumentKind,
-    known: JsonObject | undefined,
-    term: AbortSignal,
-  ): Promise<JsonObject> {
+  private async readOne(source: PolicySource, kind: DocumentKind, term: AbortSignal): Promise<JsonObject> {
     term.throwIfAborted();
     const reading = new AbortController();
     const abort = (): void => reading.abort(new Error(`no response within ${READ_TIMEOUT_MS / 1000} s`));
     const timer = this.deps.clock.setTimer(READ_TIMEOUT_MS, abort);
     term.addEventListener('abort', abort);
     try {
-      return await source.read(kind, known, reading.signal);
+      return await source.read(kind, this.active.get(kind), reading.signal);
     } finally {
       timer.cancel();
       term.removeEventListener('abort', abort);

@@ -1,13 +1,22 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { type Config, httpsOptions, loadConfig, readConfigFile } from '@rfs/base/config';
+import { type Config, ConfigError, httpsOptions, loadConfig, readConfigFile } from '@rfs/base/config';
+import { readCredential } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
 import type { NamenodeEnv } from '@rfs/namenode/node';
+import { unsupportedSettings } from '../plugin-keys.js';
 import { rangerOptions as options } from '../settings.js';
 import { AdminSource, FileSource, type PolicySource } from '../sources/index.js';
+import { pluginSettingsOf } from './plugin-settings.js';
+
+const TRUST_STORE = 'xasecure.policymgr.clientssl.truststore';
+const TRUST_STORE_ALIAS = 'sslTrustStore';
 
 /** The source of policies that the settings name, if any. It is not contacted yet. */
-export function policySourceOf(config: Config, { user, credentials }: NamenodeEnv): PolicySource | undefined {
+export function policySourceOf(
+  config: Config,
+  { user, credentials }: Pick<NamenodeEnv, 'user' | 'credentials'>,
+): PolicySource | undefined {
   const file = config.get(options.policyFile);
   if (file !== undefined) return new FileSource(resolve(file));
   const [urls, service] = [config.get(options.rangerUrls), config.get(options.rangerService)];
@@ -19,7 +28,7 @@ export function policySourceOf(config: Config, { user, credentials }: NamenodeEn
   return new AdminSource({
     urls,
     service,
-    clusterName: config.get(options.rangerClusterName),
+    clusterName: pluginSettingsOf(config).clusterName,
     hostName: hostname(),
     logsIn: name !== undefined || credentials?.kerberos() !== undefined,
     fetch: (url, init) =>
@@ -29,15 +38,31 @@ export function policySourceOf(config: Config, { user, credentials }: NamenodeEn
   });
 }
 
-/** The settings with the trust store for Ranger Admin. */
+/** The settings with the trust store for Ranger Admin. Throws ConfigError. */
 function trustOf(config: Config): Config {
   const file = config.get(options.rangerSslFile);
-  if (file === undefined) return config;
+  const ssl = loadConfig({}, { xml: file === undefined ? [] : readConfigFile(file) });
+  const unsupported = unsupportedSettings(ssl, {});
+  if (unsupported.length > 0) throw new ConfigError(unsupported);
+  const setting = (key: string): string => ssl.raw(key) ?? config.raw(key) ?? '';
+  if (setting(TRUST_STORE) === '') return config;
+  const provider = setting(`${TRUST_STORE}.credential.file`);
   const { truststore, truststorePassword } = httpsOptions;
-  const given = loadConfig({}, { xml: readConfigFile(file) });
   const properties = {
-    [truststore.key]: given.raw('xasecure.policymgr.clientssl.truststore') ?? '',
-    [truststorePassword.key]: given.raw('xasecure.policymgr.clientssl.truststore.password') ?? '',
+    [truststore.key]: setting(TRUST_STORE),
+    [truststorePassword.key]: provider === '' ? setting(`${TRUST_STORE}.password`) : passwordIn(provider, config),
   };
   return loadConfig({ truststore, truststorePassword }, { properties });
+}
+
+function passwordIn(provider: string, config: Config): string {
+  try {
+    return readCredential(provider, TRUST_STORE_ALIAS, config.get(options.credentialFilePassword));
+  } catch (error) {
+    throw ConfigError.ofSource(
+      `${provider} (${TRUST_STORE}.credential.file)`,
+      `${(error as Error).message}. Run "hadoop credential create ${TRUST_STORE_ALIAS}" for this file, or replace the ` +
+        `key with ${TRUST_STORE}.password`,
+    );
+  }
 }

@@ -1,5 +1,5 @@
 import { type DocumentKind, JsonObject, PolicyError } from '../policies/index.js';
-import { MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
+import { type ActiveDocument, MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
 
 export interface AdminSettings {
   /** Instances of one Ranger Admin. */
@@ -34,13 +34,13 @@ export class AdminSource implements PolicySource {
     this.name = `the service ${settings.service} of Ranger Admin at ${settings.urls.map(({ origin }) => origin).join(', ')}`;
   }
 
-  async read(kind: DocumentKind, known: JsonObject | undefined, signal: AbortSignal): Promise<JsonObject> {
+  async read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObject> {
     const { urls } = this.settings;
     const reasons: string[] = [];
     while (reasons.length < urls.length) {
       const base = urls[this.current] as URL;
       try {
-        return await this.download(base, kind, known, signal);
+        return await this.download(base, kind, active, signal);
       } catch (error) {
         const { message, cause } = error as Error;
         reasons.push(`${base.origin}: ${cause instanceof Error ? cause.message : message}`);
@@ -54,7 +54,7 @@ export class AdminSource implements PolicySource {
   private async download(
     base: URL,
     kind: DocumentKind,
-    known: JsonObject | undefined,
+    active: ActiveDocument | undefined,
     signal: AbortSignal,
   ): Promise<JsonObject> {
     const { service, clusterName, hostName, logsIn } = this.settings;
@@ -63,8 +63,8 @@ export class AdminSource implements PolicySource {
     const url = new URL(`${base.pathname.replace(/\/$/, '')}/${path}`, base.origin);
     url.search = String(
       new URLSearchParams({
-        [parameter]: String(known?.number(field, -1) ?? -1),
-        lastActivationTime: '0',
+        [parameter]: String(active?.document.number(field, -1) ?? -1),
+        lastActivationTime: String(active?.activatedMs ?? 0),
         pluginId: `hdfs@${hostName}-${service}`,
         clusterName,
         supportsPolicyDeltas: 'false',
@@ -74,7 +74,7 @@ export class AdminSource implements PolicySource {
     const response = await this.settings.fetch(url, { headers: { accept: 'application/json' }, signal });
     if (response.status !== 200) {
       await response.body?.cancel();
-      if (response.status === NOT_MODIFIED && known !== undefined) return known;
+      if (response.status === NOT_MODIFIED && active !== undefined) return active.document;
       throw new PolicyError(`the response has status ${response.status}`);
     }
     const document = JsonObject.parse(await textOf(response), 'the response');

@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { type DocumentKind, JsonObject, PolicyError } from '../policies/index.js';
-import { MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
+import { type ActiveDocument, MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
 
 /**
  * The file name suffixes of the other documents in the cache directory of Ranger's plugin, relative to the policy file.
@@ -20,15 +20,29 @@ export class FileSource implements PolicySource {
     this.name = path;
   }
 
-  async read(kind: DocumentKind, known: JsonObject | undefined, signal: AbortSignal): Promise<JsonObject> {
+  async read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObject> {
     const path = kind === 'policies' ? this.name : this.name.replace(/\.json$/, '') + SUFFIXES[kind];
     const text = await textOf(path, signal).catch(({ message }: Error) => {
       throw new PolicyError(`${path} cannot be read: ${message}`);
     });
-    if (known !== undefined && this.texts.get(known) === text) return known;
+    if (active !== undefined && this.texts.get(active.document) === text) return active.document;
     const document = JsonObject.parse(text, path);
+    checkUniqueFields(text, path);
     this.texts.set(document, text);
     return document;
+  }
+}
+
+/** JSON.parse keeps only the last of two fields with the same name, which could drop denials. `text` is valid JSON. */
+function checkUniqueFields(text: string, path: string): void {
+  const objects: Set<string>[] = [];
+  for (const [token, name = '', colon] of text.matchAll(/[{}]|("[^"\\]*(?:\\.[^"\\]*)*")\s*(:)?/g)) {
+    if (token === '{') objects.push(new Set());
+    if (token === '}') objects.pop();
+    if (colon === undefined) continue;
+    if (objects.at(-1)?.has(name))
+      throw new PolicyError(`${path} has the field ${name} twice in one object. Merge them`);
+    objects.at(-1)?.add(name);
   }
 }
 

@@ -1,13 +1,19 @@
 import type { DocumentKind, JsonObject } from '../policies/index.js';
 
+/** A document that is in effect. */
+export interface ActiveDocument {
+  readonly document: JsonObject;
+  /** When it took effect, in ms since the epoch. Ranger Admin updates its plugin status only if this time changes. */
+  readonly activatedMs: number;
+}
+
 export interface PolicySource {
   /** For messages. It has no password. */
   readonly name: string;
   /**
-   * The present document of a kind. Returns `known` itself if that is still the present one. Throws PolicyError.
-   * @param known an earlier result for this kind
+   * The present document of a kind. Returns the `active` document itself if it has not changed. Throws PolicyError.
    */
-  read(kind: DocumentKind, known: JsonObject | undefined, signal: AbortSignal): Promise<JsonObject>;
+  read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObject>;
 }
 
 /** A larger document is refused before it is parsed. */

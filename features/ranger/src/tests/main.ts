@@ -41,7 +41,7 @@ process.stdout.write(`${A} allowed, ${D} denied and ${U} undecided by both; ${do
 
 async function engineOf({ policies, roles, tags }: RandomCase): Promise<PolicyEngine> {
   const documents = { policies, roles, tags, users: {} };
-  const settings = { ...SETTINGS, rangerGroups: 'none' } as const;
+  const settings = { ...SETTINGS, rangerGroups: 'none', convertsNames: true } as const;
   return new PolicyEngine(await reducePolicies(async (kind) => new JsonObject(documents[kind], kind), settings));
 }
 

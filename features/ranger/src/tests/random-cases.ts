@@ -1,7 +1,14 @@
 import type { Random } from '@rfs/base/env';
 import type { AccessRequest } from '@rfs/namenode/policy-engine';
 
-const GROUPS: Readonly<Record<string, string[]>> = { alice: ['eng'], bob: ['eng', 'ops'], carol: ['ops'], dave: [] };
+const GROUPS: Readonly<Record<string, string[]>> = {
+  alice: ['eng'],
+  bob: ['eng', 'ops'],
+  carol: ['ops'],
+  dave: [],
+  Bob: ['ENG'],
+  'alice@X': ['x-ops'],
+};
 const USERS = Object.keys(GROUPS);
 const NAMES = ['a', 'b', 'ab', 'alice', 'bob', 'a.txt'];
 const PATTERNS = [
@@ -17,6 +24,16 @@ const PATTERNS = [
   '{OWNER}',
   '{FILENAME}',
   '{BASE_FILENAME}.*',
+];
+const NAME_RULES = [
+  's/@.*//',
+  's/^x-(\\w+)$/$1/g',
+  's/(?i)B/b/',
+  's/x*-?//',
+  's/dave|(c)arol/$1\\bob/',
+  's/@.*/a/',
+  's/.*/bob/',
+  'no rule',
 ];
 const TYPES = ['read', 'write', 'execute'];
 const TAGS = ['PII', 'GOLD', 'OLD'];
@@ -68,6 +85,7 @@ export class RandomCases {
     return {
       policies: {
         ...{ serviceName: 'test', policyVersion: 1, serviceDef: { policyConditions } },
+        serviceConfig: this.oneIn(2) ? {} : { ...this.conversion('username'), ...this.conversion('groupname') },
         policies: this.some(1, 10, () => this.pathPolicy('')),
         securityZones: Object.fromEntries(zones.map((zone) => [zone.zoneName, zone])),
         tagPolicies: { serviceName: 'tags', serviceDef: { policyConditions, accessTypes }, policies: tagPolicies },
@@ -75,6 +93,17 @@ export class RandomCases {
       roles: this.roles(),
       tags: this.tags(),
       requests: this.some(requestCount, requestCount, () => this.request()),
+    };
+  }
+
+  private conversion(kind: string): object {
+    const mapping = 'ranger.plugins.conf.mapping';
+    const rules = this.some(0, 3, () => this.pick(NAME_RULES));
+    return {
+      [`ranger.plugins.conf.ldap.${kind}.caseconversion`]: this.pick(['none', 'lower', 'LOWER', 'upper']),
+      [`${mapping}.${kind}.handler`]: 'org.apache.ranger.ugsyncutil.transform.RegEx',
+      [`${mapping}.regex.separator`]: '/',
+      ...Object.fromEntries(rules.map((rule, at) => [`${mapping}.${kind}.regex${at === 0 ? '' : `.${at}`}`, rule])),
     };
   }
 

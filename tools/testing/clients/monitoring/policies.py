@@ -1,4 +1,4 @@
-"""policies.py PROJECT WORK DESCRIPTION: the alert about old access policies (see policies.sh)."""
+"""policies.py PROJECT WORK DESCRIPTION: the alerts about access policies (see policies.sh)."""
 import json
 import sys
 from pathlib import Path
@@ -13,5 +13,7 @@ try:
     wait_for("the alert fires while they cannot be read", lambda: "RfsPoliciesOld" in prometheus.firing())
     (work / "away").rename(work / "policies.json")
     wait_for("it ends when they can", lambda: "RfsPoliciesOld" not in prometheus.firing())
+    (work / "policies.json").write_text('{"policies": [], "serviceConfig": {"ranger.plugin.audit.filters": "["}}')
+    wait_for("a setting without effect raises an alert", lambda: "RfsPoliciesPartlyIgnored" in prometheus.firing())
 finally:
     prometheus.stop()

@@ -42,6 +42,7 @@ public class RangerOracle {
     options.disablePolicyRefresher = options.disableTagRetriever = options.disableUserStoreRetriever = true;
     RangerPluginConfig config = new RangerPluginConfig("hdfs", policies.getServiceName(), "hdfs", null, null, options);
     config.setBoolean("ranger.plugin.hdfs.is.fallback.supported", true);
+    config.setBoolean("ranger.plugin.hdfs.supports.name.transformation", true);
     config.setIsFallbackSupported(true);
     return new RangerBasePlugin(config, policies, JSON.treeToValue(given.get("tags"), ServiceTags.class),
         JSON.treeToValue(given.get("roles"), RangerRoles.class));

@@ -87,6 +87,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/protocol/exceptions',
   '@rfs/protocol/messages',
   '@rfs/protocol/types',
+  're2js',
 ];
 
 /** The upper layers of the namenode, from the top down. `node` is above them all. */
@@ -155,6 +156,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
 /** Libraries that are wrapped in one place. All other code uses the wrapper. */
 export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly string[]; readonly instead: string }>> = {
   lmdb: { homes: ['namenode/src/store'], instead: 'use the store contract of @rfs/base/store' },
+  re2js: { homes: ['namenode/src/policy-engine'], instead: 'use @rfs/namenode/policy-engine' },
   pg: { homes: ['features/remote-store/src/engines'], instead: 'use a RemoteEngine' },
   fastify: {
     homes: [

@@ -1,0 +1,60 @@
+// The files of `hadoop credential` (JavaKeyStoreProvider): JCEKS keystores whose secret keys are passwords.
+import { createDecipheriv, createHash, hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { ByteReader } from '../bytes/index.js';
+import { memberOf, valuesOf } from './der.js';
+import { readJavaObject, readUtf } from './java-object.js';
+import { DATE_BYTES, keystoreDigest, SHA1_BYTES } from './jks.js';
+
+/** The magic number and the version. */
+const HEADER = Buffer.from('cececece00000002', 'hex');
+const SECRET_KEY = 3;
+const MD5_BYTES = 16;
+/** Java's own limit. */
+const MAX_ROUNDS = 5_000_000;
+
+/**
+ * Reads one password from a credential file. Throws an Error that says what is wrong.
+ * @param provider such as `jceks://file/etc/ranger/cred.jceks`
+ * @param password that of the file itself
+ */
+export function readCredential(provider: string, alias: string, password: string): string {
+  const [, path] = /^(?:local)?jceks:\/\/file(\/.*)$/.exec(provider) ?? [];
+  if (path === undefined) throw new Error('only a local JCEKS file is supported, as in jceks://file/PATH');
+  const file = readFileSync(decodeURIComponent(path));
+  if (!HEADER.equals(file.subarray(0, HEADER.length))) throw new Error('it is not a JCEKS file');
+  if (!keystoreDigest(file.subarray(0, -SHA1_BYTES), password).equals(file.subarray(-SHA1_BYTES)))
+    throw new Error('it is damaged, or its password is not the one in HADOOP_CREDSTORE_PASSWORD');
+  const reader = new ByteReader(file, HEADER.length);
+  for (let left = reader.uint32(); left > 0; left--) {
+    if (reader.uint32() !== SECRET_KEY) throw new Error('it has an entry that is not a password');
+    const name = readUtf(reader);
+    reader.skip(DATE_BYTES);
+    const sealed = readJavaObject(reader);
+    if (name !== alias.toLowerCase()) continue;
+    const { key } = readJavaObject(new ByteReader(unseal(sealed, password)));
+    if (Buffer.isBuffer(key)) return key.toString();
+  }
+  throw new Error(`it has no password with the alias ${alias}`);
+}
+
+/** Decrypts a SealedObject. Each half of the salt is hashed into one half of the key and the IV. */
+function unseal({ sealAlg, encodedParams, encryptedContent }: Record<string, unknown>, password: string): Uint8Array {
+  if (sealAlg !== 'PBEWithMD5AndTripleDES') throw new Error(`its encryption ${sealAlg} is not supported`);
+  const [parameters] = valuesOf(encodedParams as Buffer);
+  const [salt, count] = [memberOf(parameters, 0).bytes, memberOf(parameters, 1).bytes];
+  const rounds = count.readUIntBE(0, count.length);
+  if (rounds > MAX_ROUNDS) throw new Error(`its encryption has more than ${MAX_ROUNDS} rounds`);
+  const secret = Buffer.from(password);
+  const derived = Buffer.alloc(2 * MD5_BYTES);
+  const input = Buffer.alloc(MD5_BYTES + secret.length);
+  input.set(secret, MD5_BYTES);
+  for (const [at, half] of [salt.subarray(0, 4), salt.subarray(4)].entries()) {
+    input.set(createHash('md5').update(half).update(secret).digest());
+    // PERF: Java uses 200,000 rounds, and a string is cheaper to allocate than a Buffer.
+    for (let round = 1; round < rounds; round++) input.write(hash('md5', input, 'hex'), 'hex');
+    input.copy(derived, at * MD5_BYTES, 0, MD5_BYTES);
+  }
+  const cipher = createDecipheriv('des-ede3-cbc', derived.subarray(0, 24), derived.subarray(24));
+  return Buffer.from(cipher.update(encryptedContent as Buffer, undefined, 'hex') + cipher.final('hex'), 'hex');
+}
