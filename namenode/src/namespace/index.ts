@@ -113,6 +113,7 @@ export type { Decision } from './permissions/decisions.js';
 export { modeText } from './permissions/modes.js';
 export { checkSuperuser, mayAccess, mayFind, mayList } from './permissions/permissions.js';
 export { protectedPaths } from './permissions/protected.js';
+export { readableXAttrs } from './permissions/readable-xattrs.js';
 export { isStillValid } from './permissions/subtree-check.js';
 export { SubtreeAccessScan } from './permissions/subtree-scan.js';
 export { policiesOf } from './policies/stored-policies.js';
@@ -163,7 +164,7 @@ export { isInMirrorTarget } from './reads/mirror-target.js';
 export { QuotaScan } from './reads/quotas.js';
 export { ReadableUsage } from './reads/readable-usage.js';
 export { type MeasuredEntry, RetainedWalk } from './reads/retained-walk.js';
-export { type Comparison, compareSnapshots, readersOf } from './reads/snapshots/compare.js';
+export { type Comparison, compareSnapshots, readersOf, visibleChanges } from './reads/snapshots/compare.js';
 export { listSnapshots, listSnapshottable } from './reads/snapshots/listings.js';
 export type { Change } from './reads/snapshots/snapshot-diff.js';
 export { SnapshotSummary } from './reads/snapshots/snapshot-summary.js';
@@ -181,7 +182,7 @@ export {
   getFileOfHolder,
   mayUseBlocks,
 } from './reads/writing.js';
-export { accessListText, getXAttrs, readableXAttrs } from './reads/xattrs.js';
+export { accessListText, getXAttrs } from './reads/xattrs.js';
 export type { Refusal } from './refusal.js';
 export { safeModeRefusal } from './refusal.js';
 export { RETRY_EXPIRY_MS } from './retry-cache/retry-cache.js';

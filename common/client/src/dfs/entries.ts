@@ -7,6 +7,8 @@ import {
   type RfsEntryProto,
   type RfsKeyRangeProto,
   type RfsPlannedWriteProto,
+  type XAttrProto,
+  XAttrSetFlagProto,
 } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -88,6 +90,16 @@ export class DfsEntries {
     const version = await publishFile(this.namenodes, staged, publication);
     if (version === undefined) throw new FailureError(failure('IOException', `${path} is not complete`));
     return version;
+  }
+
+  /**
+   * Sets an attribute in the user namespace, and atomically sets or removes others. Throws InvalidPathHandleException
+   * unless the entry has this version.
+   * @param others an attribute without a value is removed, if it exists
+   */
+  async setXAttrs(path: string, version: string, xAttr: XAttrProto, others: XAttrProto[]): Promise<void> {
+    const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
+    await this.namenodes.call('setXAttr', { src: path, xAttr, flag, rfsBatch: { xAttrs: others, ifVersion: version } });
   }
 
   /** Deletes a file or an empty directory. Throws InvalidPathHandleException unless it has this version. */

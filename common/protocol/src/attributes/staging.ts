@@ -13,6 +13,8 @@ export const UPLOAD_ATTRIBUTE = 's3.upload';
 export const OBJECT_ATTRIBUTE = 's3.object';
 /** The user attribute that marks an implicit directory, which is not listed as an S3 object when it is empty. */
 export const IMPLICIT_ATTRIBUTE = 's3.implicit';
+/** The user attribute that lets the S3 gateway serve an object without a signature. */
+export const PUBLIC_ATTRIBUTE = 's3.public';
 
 /** True for the name of a staged file or an upload of any gateway. */
 export function isStaging(name: string): boolean {

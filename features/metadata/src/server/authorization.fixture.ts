@@ -6,6 +6,7 @@ const exported = (table: string, path: string): Request => get(`/api/v1/export?f
 
 export const ROWS: Rows = {
   '/api/v1/export': read('directory', (t) => exported('files', t.dir), 'name'),
+  '/api/v1/export of attributes': filtered((t) => exported('files', t.parent), 'attribute'),
   '/api/v1/export of directories': filtered((t) => exported('directories', t.parent), 'name'),
   '/api/v1/export of blocks': filtered((t) => exported('blocks', t.parent), 'digest'),
   '/api/v1/query': filtered((t) => ['POST', '/api/v1/query', { sql: 'from files', path: t.parent }], 'name'),

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Access, CommandKind } from '@rfs/namenode/namespace';
+import { Harness } from '@rfs/namenode/namespace/harness.fixture';
+import { policiesCommand } from '@rfs/namenode/namespace/policies/policies.fixture';
 import { TestGroup } from '@rfs/namenode/node/group.fixture';
 import {
   IMPLICIT_ATTRIBUTE,
@@ -53,7 +56,15 @@ function setUp() {
       },
     };
     const trash = { retentionMs, homes: '/user', besideSnapshots: true };
-    const deps = { service, machine: node.machine, clock: group.clock, defer: setImmediate, trash, umask: 0o022 };
+    const deps = {
+      service,
+      machine: node.machine,
+      clock: group.clock,
+      defer: setImmediate,
+      trash,
+      umask: 0o022,
+      superuser: 'root',
+    };
     const tell = (what: string) => void told.push(what);
     const job = { isWanted: () => true, skips: () => false, removed: tell, failed: tell };
     await new ExpirationPass(deps, job, '/d', { owner: 'alice', rules }).run();
@@ -188,6 +199,27 @@ test('abandoned uploads are removed by their keys, and a directory that only has
     'upload',
   ]);
   assert.deepEqual(['old', 'other/part', 'busy/part', 'fake/part'].map(staged).map(exists), [false, true, true, true]);
+});
+
+test("under access policies, another user's upload is aborted unless it is denied or has a subdirectory", async () => {
+  const { node, write, exists, pass, age } = setUp();
+  const source = Harness.made();
+  const policies = policiesCommand([
+    { path: '/d', allow: { groups: ['public'], access: Access.ALL } },
+    { path: '/d/*denied', deny: { users: ['alice'], access: Access.WRITE } },
+  ]);
+  source.run('root', CommandKind.SET_POLICIES, policies);
+  node.machine.tree.authorizer = source.machine.tree.authorizer;
+  const uploads = ['denied', 'nested', 'plain'].map((name) => `/d/${STAGING_PREFIX}${name}`);
+  for (const src of uploads) {
+    write(src.endsWith('nested') ? `${src}/tree/file` : `${src}/part`, { user: 'bob' });
+    const xAttr = { namespace: 0, name: UPLOAD_ATTRIBUTE, value: Buffer.from('{"key": "k"}') } as const;
+    node.call('setXAttr', { src, xAttr, flag: 1 }, { user: 'bob' });
+  }
+  age();
+  const told = await pass([{ id: 'u', isEnabled: true, prefix: '', abortUploadsAfterMs: HOUR_MS }]);
+  assert.match(String(told), /Permission denied.*has subdirectories,upload$/);
+  assert.deepEqual(uploads.map(exists), [true, true, false]);
 });
 
 test('only the owner and superusers set rules, only for the owner, and copying all attributes leaves them out', () => {

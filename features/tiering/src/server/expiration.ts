@@ -32,6 +32,8 @@ export interface ExpirationDeps {
   readonly trash: Pick<TrashSettings, 'retentionMs' | 'homes' | 'besideSnapshots'>;
   /** Distinguishes the default mode of a directory from one that a user has set. */
   readonly umask: number;
+  /** Inspects uploads, which the owner of the rules may be allowed to delete but not to read. */
+  readonly superuser: string;
 }
 
 /** The interface between an expiration pass and the service that runs it. */
@@ -116,7 +118,8 @@ export class ExpirationPass {
     if (entry?.version !== version || entry.childCount > 0 || has(OBJECT_ATTRIBUTE)) return;
     const isBucket = posix.dirname(src) === '/';
     if (isBucket) return;
-    if (!entry.hasOwnSettings) await this.call('delete', { src, recursive: false, rfsIfVersion: version });
+    if (!entry.hasOwnSettings)
+      await this.call('delete', { src, recursive: false, rfsIfVersion: entry.attributesVersion });
     else if (!has(IMPLICIT_ATTRIBUTE)) {
       const xAttr = { namespace: XAttrNamespace.USER, name: IMPLICIT_ATTRIBUTE, value: Buffer.from('true') };
       await this.call('setXAttr', { src, xAttr, flag: CREATE_OR_REPLACE });
@@ -178,41 +181,44 @@ export class ExpirationPass {
 
   /**
    * Removes a staged file, or a multipart upload with its parts. The name is no proof, because a user can rename a tree
-   * that they may not delete. So only a directory with the attribute of an upload is emptied, and only of files.
+   * that they may not delete. So only a directory with the attribute of an upload is removed, and only if it has no subdirectories.
    */
   private async abortIfAbandoned(ownKey: string, path: string, staged: RfsEntryProto): Promise<void> {
     const isFile = staged.fileType === FileType.IS_FILE;
-    const key = isFile ? ownKey : fieldsOf(staged.xattrs[0]?.value).key;
+    // Address an upload by inode id, because another directory could take its name.
+    const upload = inodePath(staged.fileId);
+    const key = isFile ? ownKey : await this.keyOfUpload(upload);
     const isAbandoned = this.lifecycle.rules.some(
       (rule) =>
         typeof key === 'string' && key.startsWith(rule.prefix) && this.isOlder(staged, rule.abortUploadsAfterMs),
     );
     if (!isAbandoned) return;
-    if (isFile) await this.delete(path, staged);
-    else {
-      // Address the directory by inode id, because another directory could take its name.
-      const directory = inodePath(staged.fileId);
-      for await (const part of this.entriesOf(directory)) {
-        // A part that is newer than the listing of the upload shows that its client is back.
-        if (part.isOpen || !this.lifecycle.rules.some((rule) => this.isOlder(part, rule.abortUploadsAfterMs))) return;
-        if (part.fileType === FileType.IS_FILE) await this.delete(`${directory}/${part.name}`, part);
-      }
-      await this.call('delete', { src: path, recursive: false, rfsIfVersion: staged.version });
+    for await (const part of isFile ? [] : this.entriesOf(upload, this.deps.superuser)) {
+      // A part that is newer than the listing of the upload shows that its client is back.
+      if (part.isOpen || !this.lifecycle.rules.some((rule) => this.isOlder(part, rule.abortUploadsAfterMs))) return;
     }
+    if (!this.job.isWanted()) return;
+    await this.delete(path, staged);
     this.job.removed('upload');
   }
 
+  private async keyOfUpload(src: string): Promise<unknown> {
+    const query = { xattrNames: [UPLOAD_ATTRIBUTE] };
+    const { entry } = await this.call('rfsGetEntry', { src, query }, this.deps.superuser);
+    return fieldsOf(entry?.xattrs[0]?.value).key;
+  }
+
   private async delete(src: string, seen: RfsEntryProto): Promise<void> {
-    await this.call('delete', { src, recursive: false, rfsIfUnchanged: seen });
+    await this.call('delete', { src, recursive: seen.childCount > 0, rfsIfUnchanged: seen });
   }
 
   /** The entries of a directory, as long as the pass is wanted. */
-  private async *entriesOf(src: string): AsyncGenerator<RfsEntryProto, void> {
+  private async *entriesOf(src: string, user?: string): AsyncGenerator<RfsEntryProto, void> {
     for (let from = '', hasMore = true; hasMore && this.job.isWanted(); ) {
       // Reads complete synchronously, so this yields to the calls of clients.
       await new Promise<void>((resolve) => this.deps.defer(resolve));
-      const range = { query: { xattrNames: [UPLOAD_ATTRIBUTE] }, prefix: '', from, limit: PAGE_ENTRIES };
-      const { page } = await this.call('rfsListEntries', { src, range });
+      const range = { query: { xattrNames: [] }, prefix: '', from, limit: PAGE_ENTRIES };
+      const { page } = await this.call('rfsListEntries', { src, range }, user);
       for (const entry of page?.entries ?? []) {
         if (!this.job.isWanted()) return;
         from = `${entry.name}${entry.fileType === FileType.IS_DIR ? '/' : ''}\0`;
@@ -233,9 +239,13 @@ export class ExpirationPass {
   }
 
   /** Throws FailureError. Removals are written to the audit log. */
-  private async call<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+  private async call<M extends ClientMethod>(
+    method: M,
+    request: RequestOf<M>,
+    user = this.lifecycle.owner,
+  ): Promise<ResponseOf<M>> {
     const address = method === 'delete' || method === 'rename2' ? '127.0.0.1' : undefined;
-    const client = { service: this.deps.service, user: this.lifecycle.owner, address };
+    const client = { service: this.deps.service, user, address };
     return orThrow(await callInternally(client, method, request));
   }
 }

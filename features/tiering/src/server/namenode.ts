@@ -31,6 +31,7 @@ function startTiering({
       clock,
       defer,
       trash: trashSettings(config),
+      superuser: user,
       umask: clientSettings(config).umask,
       log,
       metrics,

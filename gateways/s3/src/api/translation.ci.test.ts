@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash, createHmac } from 'node:crypto';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe, type TestContext, test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { callRfs, ProcessCluster } from '@rfs/testing/cluster';
@@ -30,6 +30,58 @@ const keysIn = async (bucket: string, prefix = '') => (await s3.ok('GET', bucket
 const touch = async (path: string) => (await s3.hdfs().create(path)).close();
 const WITH_CHECKSUM = { 'x-amz-checksum-mode': 'ENABLED' };
 const WITH_SHA256 = { 'x-amz-checksum-algorithm': 'SHA256' };
+
+describe('a request that another one overtakes', () => {
+  before(() => s3.ok('PUT', '/races'));
+  const tagged = (value: string) => ({ headers: { 'x-amz-tagging': `k=${value}`, 'x-amz-meta-m': value } });
+  const stateOf = async (path: string) => [
+    (await s3.ok('HEAD', path)).headers['x-amz-meta-m'],
+    ...(await s3.ok('GET', path, { query: { tagging: '' } })).all('Value'),
+  ];
+
+  /** Runs `other` once, right after the gateway has read the entry at `path`. */
+  function overtake(t: TestContext, path: string, other: () => Promise<unknown>): void {
+    const { entries } = s3.hdfs();
+    const get = entries.get.bind(entries);
+    const { mock } = t.mock.method(entries, 'get', async (...request: Parameters<typeof get>) => {
+      const entry = await get(...request);
+      if (request[0] !== path.replace(/\/$/, '')) return entry;
+      mock.restore();
+      await other();
+      return entry;
+    });
+  }
+
+  for (const path of ['/races/file', '/races/directory/']) {
+    test(`a copy of ${path} to itself keeps the tags of a concurrent PutObjectTagging`, async (t) => {
+      await s3.ok('PUT', path, tagged('old'));
+      const body = '<Tagging><TagSet><Tag><Key>k</Key><Value>new</Value></Tag></TagSet></Tagging>';
+      overtake(t, path, () => s3.ok('PUT', path, { query: { tagging: '' }, body }));
+      const headers = { 'x-amz-copy-source': path, 'x-amz-metadata-directive': 'REPLACE', 'x-amz-meta-m': 'copied' };
+      await s3.ok('PUT', path, { headers });
+      assert.deepEqual(await stateOf(path), ['copied', 'new']);
+    });
+  }
+
+  test('Puts and Deletes of a key with a trailing slash do not mix their metadata', async (t) => {
+    const path = '/races/parent/';
+    await s3.ok('PUT', `${path}child`);
+    overtake(t, path, () => s3.ok('PUT', path, tagged('first')));
+    await s3.ok('PUT', path, { headers: { 'x-amz-meta-m': 'second' } });
+    assert.deepEqual(await stateOf(path), ['second']);
+    overtake(t, path, () => s3.ok('PUT', path, tagged('third')));
+    await s3.ok('DELETE', path);
+    assert.deepEqual((await s3.hdfs().entries.get('/races/parent', ['s3.object', 's3.tags']))?.xattrs, []);
+  });
+
+  test('an emptied directory is not pruned if a concurrent Put makes it an object', async (t) => {
+    const path = '/races/emptied/';
+    await s3.ok('PUT', `${path}child`);
+    overtake(t, path, () => s3.ok('PUT', path, tagged('kept')));
+    await s3.ok('DELETE', `${path}child`);
+    assert.deepEqual(await stateOf(path), ['kept', 'kept']);
+  });
+});
 
 describe('files that other protocols change', () => {
   before(() => s3.ok('PUT', '/mixed'));

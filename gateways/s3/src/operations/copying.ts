@@ -4,6 +4,7 @@ import { isUnavailable, S3Error } from '../errors/index.js';
 import { cut, parseQuery, type Reply, type S3Request, uriDecode, type XmlFields, xmlDocument } from '../http/index.js';
 import { declaredChecksum } from '../signature/index.js';
 import {
+  attributesVersionOf,
   Bucket,
   type Content,
   changedMeanwhile,
@@ -52,7 +53,7 @@ export async function copyObject(call: Call): Promise<Reply> {
       tags: (newTags ? given : stored).tags,
     };
     const content = await copyOf(call, source, { offset: 0, lengthBytes }, asked ?? old?.algorithm);
-    const conditions = { ...conditionsOf(request), basedOn: isToItself ? entry.version : undefined };
+    const conditions = { ...conditionsOf(request), basedOn: isToItself ? attributesVersionOf(entry) : undefined };
     return putObject(bucket, request.key, content, metadata, conditions);
   });
   const ChecksumType = digest.checksum && checksumTypeOf(digest.checksum);
@@ -70,7 +71,7 @@ export async function uploadPartCopy(call: Call): Promise<Reply> {
 }
 
 /**
- * Runs a copy. If the copy fails because its source was replaced or deleted, it is retried, and the source conditions
+ * Runs a copy. If the copy fails because its source was changed or deleted, it is retried, and the source conditions
  * are evaluated again.
  */
 async function withSource(call: Call, copy: (source: Source) => Promise<Digest>): Promise<Digest> {
@@ -80,7 +81,8 @@ async function withSource(call: Call, copy: (source: Source) => Promise<Digest>)
     try {
       return await copy(source);
     } catch (error) {
-      if (isUnavailable(error) || (await source.bucket.entry(key))?.version === entry.version) throw error;
+      if (isUnavailable(error)) throw error;
+      if ((await source.bucket.entry(key, ['s3.tags']))?.attributesVersion === entry.attributesVersion) throw error;
       if (attempt === MAX_ATTEMPTS) throw tooManyAttempts(key);
     }
   }

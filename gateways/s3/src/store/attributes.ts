@@ -1,7 +1,9 @@
+import { assert } from '@rfs/base/assert';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { RfsEntryProto, XAttrProto } from '@rfs/protocol/messages';
 import { XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
 import { type Algorithm, type Checksum, type ChecksumType, isAlgorithm } from '../checksums/index.js';
+import { succeeds } from '../errors/index.js';
 
 /** Names and values, in their order. */
 export type Pairs = readonly (readonly [string, string])[];
@@ -136,6 +138,31 @@ export function setAttribute<N extends AttributeName>(
 /** An attribute in the form in which it is stored. */
 export function xattrOf<N extends AttributeName>(name: N, value: Attributes[N]): XAttrProto {
   return { namespace: USER, name, value: Buffer.from(JSON.stringify(value)) };
+}
+
+/** The version of an entry's content and attributes. The entry must have been requested with an attribute. */
+export function attributesVersionOf({ attributesVersion }: RfsEntryProto): string {
+  assert(attributesVersion !== undefined, 'the entry was requested without attributes');
+  return attributesVersion;
+}
+
+/**
+ * Atomically replaces the description, the tags and the public mark of a directory with `xattrs`. Returns false if the
+ * directory is gone, or no longer has this version.
+ */
+export function replaceObjectAttributes(
+  client: DfsClient,
+  path: string,
+  version: string,
+  xattrs: readonly XAttrProto[],
+): Promise<boolean> {
+  const [first, ...others] = xattrs;
+  assert(first !== undefined, 'at least one attribute must be set');
+  const removals = ['s3.object', 's3.tags', 's3.public']
+    .filter((name) => !xattrs.some((xattr) => xattr.name === name))
+    .map((name) => ({ namespace: USER, name }));
+  const change = client.entries.setXAttrs(path, version, first, [...others, ...removals]);
+  return succeeds(change, 'FileNotFoundException', 'InvalidPathHandleException');
 }
 
 /** Removes an attribute, if the entry at the path has it. */

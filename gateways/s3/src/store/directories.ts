@@ -1,17 +1,12 @@
 import type { DfsClient } from '@rfs/client/dfs';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { S3Error, succeeds } from '../errors/index.js';
-import { attributeOf, setAttribute } from './attributes.js';
-import { type Bucket, isDirectory } from './bucket.js';
+import { isRefusal, S3Error, succeeds } from '../errors/index.js';
+import { attributeOf, attributesVersionOf, setAttribute } from './attributes.js';
+import { type Bucket, isDirectory, MAX_ATTEMPTS } from './bucket.js';
 import { ancestorsOf } from './keys.js';
 
 /** The errors of a directory deletion that are tolerated: the directory is kept. */
-const KEPT = [
-  'InvalidPathHandleException',
-  'PathIsNotEmptyDirectoryException',
-  'AccessControlException',
-  'SnapshotException',
-] as const;
+const KEPT = ['PathIsNotEmptyDirectoryException', 'AccessControlException', 'SnapshotException'] as const;
 
 /** The key of the deepest directory above a key that exists. Throws NoSuchBucket and ObjectParentIsFile. */
 export async function nearestDirectory(bucket: Bucket, key: string): Promise<string> {
@@ -62,17 +57,32 @@ async function prune(
   directoryKeys: readonly string[],
   isWanted: (entry: RfsEntryProto) => boolean,
 ): Promise<void> {
-  const { client, env } = bucket;
-  for (const directoryKey of directoryKeys.slice(1).reverse()) {
-    const path = bucket.pathOf(directoryKey);
+  for (const directoryKey of directoryKeys.slice(1).reverse())
+    if (!(await pruneOne(bucket, bucket.pathOf(directoryKey), isWanted))) return;
+}
+
+/** Returns true if the directory is gone. */
+async function pruneOne(
+  { client, env }: Bucket,
+  path: string,
+  isWanted: (entry: RfsEntryProto) => boolean,
+): Promise<boolean> {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const entry = await client.entries.get(path, ['s3.implicit', 's3.object'], client.settings.umask);
-    if (entry === undefined) continue;
-    if (!isDirectory(entry) || entry.childCount > 0 || attributeOf(entry, 's3.object') || !isWanted(entry)) return;
+    if (entry === undefined) return true;
+    if (!isDirectory(entry) || entry.childCount > 0 || attributeOf(entry, 's3.object') || !isWanted(entry)) break;
     const mustStay = entry.hasOwnSettings || [...env.buckets.values()].includes(path);
-    if (!mustStay && (await succeeds(client.entries.delete(path, entry.version), ...KEPT))) continue;
+    try {
+      if (!mustStay && (await succeeds(client.entries.delete(path, attributesVersionOf(entry)), ...KEPT))) return true;
+    } catch (error) {
+      // A concurrent Put may have made the directory an object.
+      if (isRefusal(error, 'InvalidPathHandleException')) continue;
+      throw error;
+    }
     if (!attributeOf(entry, 's3.implicit')) await markImplicit(client, path);
-    return;
+    break;
   }
+  return false;
 }
 
 /** The call is refused if the directory is another user's, or is gone. */

@@ -10,6 +10,7 @@ export {
 export {
   type AttributeName,
   attributeOf,
+  attributesVersionOf,
   type CorsRule,
   isHeaderValue,
   isObjectHeader,

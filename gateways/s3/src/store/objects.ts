@@ -2,7 +2,14 @@ import type { DfsInputStream } from '@rfs/client/dfs';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { md5Hex } from '../checksums/index.js';
 import { isRefusal, S3Error, succeeds } from '../errors/index.js';
-import { type AttributeName, attributeOf, type Details, removeAttribute } from './attributes.js';
+import {
+  type AttributeName,
+  attributeOf,
+  attributesVersionOf,
+  type Details,
+  replaceObjectAttributes,
+  xattrOf,
+} from './attributes.js';
 import { type Bucket, isDirectory, isFile, MAX_ATTEMPTS, tooManyAttempts } from './bucket.js';
 import { detailsOf, type Metadata, type StoredDigest } from './description.js';
 import { pruneEmptied } from './directories.js';
@@ -17,7 +24,6 @@ export interface S3Object extends StoredDigest, Details {
 
 /** The attributes that `objectOf` needs. */
 export const LISTED: AttributeName[] = ['s3.object', 's3.implicit'];
-const ALL: AttributeName[] = [...LISTED, 's3.tags', 's3.public'];
 
 const EMPTY_ETAG = md5Hex('');
 
@@ -114,18 +120,19 @@ export async function deleteObject(bucket: Bucket, key: string, condition: Delet
   const path = bucket.pathOf(key);
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     // A file can be deleted without the right to read it.
-    const entry = await bucket.entry(key, isDirectoryKey(key) || condition !== undefined ? ALL : []);
+    const entry = await bucket.entry(key, isDirectoryKey(key) || condition !== undefined ? LISTED : []);
     const object = entry && objectOf(key, entry);
     if (entry === undefined || object === undefined) return void (await bucket.require());
     // A file that is being written can grow without the namenode, so no condition is known to hold for it.
     if (condition !== undefined && (entry.isOpen || !condition(object))) throw preconditionFailed();
+    // A directory keeps its content version when it becomes an object, or ceases to be one.
+    const version = isDirectory(entry) ? attributesVersionOf(entry) : entry.version;
     if (entry.childCount > 0) {
-      for (const name of ['s3.object', 's3.tags', 's3.public'] as const)
-        await removeAttribute(client, path, entry, name);
+      if (!(await replaceObjectAttributes(client, path, version, [xattrOf('s3.implicit', true)]))) continue;
       // Its last child may have been deleted meanwhile.
       return pruneEmptied(bucket, [...ancestorsOf(key), key]);
     }
-    const deletion = client.entries.delete(path, entry.version);
+    const deletion = client.entries.delete(path, version);
     if (await succeeds(deletion, 'InvalidPathHandleException', 'PathIsNotEmptyDirectoryException'))
       return pruneEmptied(bucket, ancestorsOf(key));
   }

@@ -1,8 +1,7 @@
-import { type RfsEntryProto, type XAttrProto, XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { Digest } from '../checksums/index.js';
 import { isRefusal, S3Error, succeeds } from '../errors/index.js';
 import { applyAcl, initialMode } from './acls.js';
-import { removeAttribute } from './attributes.js';
+import { attributesVersionOf, replaceObjectAttributes } from './attributes.js';
 import { type Bucket, isDirectory, MAX_ATTEMPTS, tooManyAttempts } from './bucket.js';
 import { type Describing, describing, type Metadata, type StoredDigest, storedDigest } from './description.js';
 import { makeImplicit, makeParents, parentIsFile, pruneAbove } from './directories.js';
@@ -14,7 +13,7 @@ import { besideKey, removedMeanwhile, StagedFile } from './staging.js';
 export interface Conditions {
   readonly mustBeNew: boolean;
   readonly ifMatch: string | undefined;
-  /** For a copy of an object onto itself: the source's content version, which must still be current. */
+  /** For a copy of an object onto itself: the version of the source's content and attributes, which must still be current. */
   readonly basedOn?: string | undefined;
 }
 
@@ -127,47 +126,26 @@ async function putDirectory(
 ): Promise<StoredDigest> {
   for await (const piece of content.pieces) if (piece.length > 0) throw directoryWithData(key);
   const digest = { ...content.digest(), isEncrypted: false };
+  const { mustBeNew, ifMatch, basedOn } = conditions;
+  const isConditional = mustBeNew || (ifMatch ?? basedOn) !== undefined;
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    const entry = await bucket.entry(key, ['s3.tags', 's3.public']);
-    if (conditions.basedOn !== undefined && entry?.version !== conditions.basedOn) throw changedMeanwhile(key);
+    const entry = await bucket.entry(key, LISTED);
+    if (basedOn !== undefined && entry?.attributesVersion !== basedOn) throw changedMeanwhile(key);
+    await checkConditions(bucket, key, conditions);
     if (entry === undefined) {
-      await checkConditions(bucket, key, conditions);
       await makeParents(bucket, key);
       await makeImplicit(bucket, key);
       continue;
     }
     if (!isDirectory(entry)) throw parentIsFile(key);
-    const description = describeDirectory(bucket, key, entry, digest, metadata, conditions);
-    if (await succeeds(description, 'FileNotFoundException')) return digest;
+    if (isConditional) await bucket.checkReadable(key, entry, 's3.object');
+    // The ACL is set first, because only the directory's owner can set it.
+    if (metadata.acl && !(await succeeds(applyAcl(bucket, key, metadata.acl), 'FileNotFoundException'))) continue;
+    const version = isConditional ? attributesVersionOf(entry) : entry.version;
+    const xattrs = describing(bucket, undefined, digest, metadata)(entry.version);
+    if (await replaceObjectAttributes(bucket.client, bucket.pathOf(key), version, xattrs)) return digest;
   }
   throw tooManyAttempts(key);
-}
-
-/**
- * Stores the ACL and attributes of a directory object. The ACL is set first, because only the directory's owner can set
- * it. The entry must have been fetched with `s3.tags` and `s3.public`.
- */
-async function describeDirectory(
-  bucket: Bucket,
-  key: string,
-  entry: RfsEntryProto,
-  digest: Digest,
-  metadata: Metadata,
-  conditions: Conditions,
-): Promise<void> {
-  const [{ client }, path] = [bucket, bucket.pathOf(key)];
-  if (metadata.acl !== undefined) await applyAcl(bucket, key, metadata.acl);
-  const [object, ...others] = describing(bucket, undefined, digest, metadata)(entry.version);
-  try {
-    // The first attribute makes the directory an object, so the namenode decides `If-None-Match` with it.
-    const flag = conditions.mustBeNew ? XAttrSetFlagProto.XATTR_CREATE : undefined;
-    await client.attributes.setXAttr(path, object as XAttrProto, flag);
-  } catch (error) {
-    if (isRefusal(error, 'IOException')) await checkConditions(bucket, key, conditions);
-    throw error;
-  }
-  for (const name of ['s3.tags', 's3.public'] as const) await removeAttribute(client, path, entry, name);
-  for (const xattr of others) await client.attributes.setXAttr(path, xattr);
 }
 
 /** The error of a request whose object another client has changed, or is changing. */

@@ -48,8 +48,15 @@ function checkSize({ name, value }: XAttrProto, { config }: XAttrDeps): Refusal 
 }
 
 /** Refuses an attribute that the settings do not allow. */
-export function checkSettable(xAttr: XAttrProto, deps: XAttrDeps): Refusal | undefined {
+function checkSettable(xAttr: XAttrProto, deps: XAttrDeps): Refusal | undefined {
   return checkEnabled(deps) ?? checkSize(xAttr, deps);
+}
+
+/** Like `checkSettable`, for attributes that must all be in the user namespace. */
+export function checkUserXAttrs(xAttrs: readonly XAttrProto[], deps: XAttrDeps): Refusal | undefined {
+  const other = xAttrs.find(({ namespace }) => namespace !== XAttrNamespace.USER);
+  if (other === undefined) return xAttrs.map((xAttr) => checkSettable(xAttr, deps)).find(isFailure);
+  return failure('HadoopIllegalArgumentException', `The attribute ${other.name} is not in the user namespace`);
 }
 
 /** Setting this attribute has the same effect as satisfyStoragePolicy. */
@@ -85,14 +92,18 @@ export const xattrs = {
     handler: handle({
       kind: CommandKind.SET_XATTR,
       what: ({ src }) => `Cannot set XAttr on ${src}`,
-      check: ({ xAttr = UNNAMED }, deps, caller) => checkSettable(xAttr, deps) ?? checkSatisfy(xAttr, deps, caller),
-      command: ({ src, xAttr = UNNAMED, flag = 0 }, { config }) => ({
+      check: ({ xAttr = UNNAMED, rfsBatch }, deps, caller) =>
+        checkSettable(xAttr, deps) ??
+        checkUserXAttrs(rfsBatch?.xAttrs ?? [], deps) ??
+        checkSatisfy(xAttr, deps, caller),
+      command: ({ src, xAttr = UNNAMED, flag = 0, rfsBatch }, { config }) => ({
         path: src,
         namespace: xAttr.namespace,
         name: xAttr.name,
         value: xAttr.value,
         flags: flag,
         limit: config.maxXAttrs,
+        batch: rfsBatch && { xattrs: rfsBatch.xAttrs, ifVersion: rfsBatch.ifVersion },
       }),
       respond: nothing,
     }),

@@ -7,6 +7,7 @@ import {
   type Refusal,
   readersOf,
   type StateMachine,
+  visibleChanges,
 } from '../../namespace/index.js';
 import { SCAN_ENTRIES, type ScanScheduler, type SlicedWork } from '../../runtime/index.js';
 
@@ -58,12 +59,13 @@ export class SnapshotDiffs {
     comparison: Comparison | Refusal,
     done: (found: SnapshotDiff | Refusal) => void,
   ): SlicedWork {
+    const pending = [...checks];
     return {
       step: () => {
-        const scan = checks.at(-1);
+        const scan = pending.at(-1);
         if (scan !== undefined) {
           if (!scan.step(SCAN_ENTRIES)) return false;
-          checks.pop();
+          pending.pop();
           if (scan.refusal === undefined) return false;
           done(scan.refusal);
           return true;
@@ -74,7 +76,8 @@ export class SnapshotDiffs {
         }
         const known = this.last !== undefined && this.last.key === comparison.key ? this.last.compared : undefined;
         if (known === undefined && comparison.difference?.step() === false) return false;
-        done(known ?? comparison.difference?.refusal ?? this.cache(comparison));
+        const diff = known ?? comparison.difference?.refusal ?? this.cache(comparison);
+        done(isFailure(diff) ? diff : { ...diff, changes: visibleChanges(diff.changes, checks) });
         return true;
       },
     };

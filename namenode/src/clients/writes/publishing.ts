@@ -1,18 +1,10 @@
-import type { Failure } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
-import { XAttrProto_XAttrNamespaceProto as XAttrNamespace, type XAttrProto } from '@rfs/protocol/messages';
 import type { ReplySink, ResponseOf } from '@rfs/protocol/service';
 import { CommandKind, checkPathLength, type Published } from '../../namespace/index.js';
 import { ReplyingSink } from '../../runtime/index.js';
-import { checkSettable, type XAttrDeps } from '../attributes/xattrs.js';
+import { checkUserXAttrs, type XAttrDeps } from '../attributes/xattrs.js';
 import type { Calls } from '../call.js';
 import { beginRepair, type RepairDeps } from '../repair.js';
 import { type BlockWriteDeps, whenReplicated } from './blocks.js';
-
-function checkXAttr(xAttr: XAttrProto, deps: XAttrDeps): Failure | undefined {
-  if (xAttr.namespace === XAttrNamespace.USER) return checkSettable(xAttr, deps);
-  return failure('HadoopIllegalArgumentException', `The attribute ${xAttr.name} is not in the user namespace`);
-}
 
 /** A refusal of a later step is the response to the whole call. */
 function answering(sink: ReplySink<ResponseOf<'rfsPublish'>>): ReplySink<Published> {
@@ -38,7 +30,7 @@ export const publishing = {
       const { src, dst: target, mode, ifVersion, xAttrs: xattrs, blockSize: blockSizeBytes } = request;
       const refusal =
         checkPathLength(target, 'publish') ??
-        xattrs.map((xAttr) => checkXAttr(xAttr, deps)).find((found) => found !== undefined) ??
+        checkUserXAttrs(xattrs, deps) ??
         deps.checkStartup(() => `Cannot publish ${src}`) ??
         (request.isRepair ? beginRepair(deps, caller, target, ifVersion) : undefined);
       if (refusal !== undefined) {

@@ -263,6 +263,14 @@ const messages: Messages = {
       ),
     ),
     flags: fc.constantFrom(1, 2, 3, 3, 0),
+    batch: mostly(
+      fc.constant(undefined),
+      fc.record({
+        xattrs: fc.array(fc.record({ name: xattr.name, value: maybe(fc.uint8Array()) }), { maxLength: 3 }),
+        ifVersion,
+      }),
+      3,
+    ),
     limit: mostly(fc.constantFrom(1, 2, 5), edge),
   }),
   [CommandKind.REMOVE_XATTR]: fc.record({ path, ...xattr }),

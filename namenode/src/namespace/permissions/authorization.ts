@@ -9,7 +9,7 @@ import type { ResolvedPath } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
 import { Access } from './access.js';
 import type { Caller } from './caller.js';
-import { type Decision, verdictFor } from './decisions.js';
+import { type Decision, stagingDenial, verdictFor } from './decisions.js';
 import { denied, permissionDenied } from './modes.js';
 
 /** An inode that is checked. */
@@ -51,11 +51,12 @@ export function authorizeTraversal(tree: Tree, caller: Caller, path: ResolvedPat
 export function traversalOutcome(tree: Tree, caller: Caller, path: ResolvedPath): Outcome {
   const { last, dirs, text: resource } = path;
   const authorizer = tree.authorizer as Authorizer;
-  const request =
-    last === undefined || last.kind === InodeKind.FILE
-      ? requestFor(tree, caller, dirs.at(-1) as Directory, joinPath(path.components, dirs.length - 1), Access.EXECUTE)
-      : requestFor(tree, caller, last, resource, Access.EXECUTE);
-  const verdict = verdictFor(authorizer, request);
+  const isAboutAncestor = last === undefined || last.kind === InodeKind.FILE;
+  const request = isAboutAncestor
+    ? requestFor(tree, caller, dirs.at(-1) as Directory, joinPath(path.components, dirs.length - 1), Access.EXECUTE)
+    : requestFor(tree, caller, last, resource, Access.EXECUTE);
+  // The name of a part contains its MD5, so a lookup in another user's upload would confirm a guess of the content.
+  const verdict = (isAboutAncestor ? stagingDenial(request) : undefined) ?? verdictFor(authorizer, request);
   const allowed = verdict?.allowed ?? authorizer.fallsBack;
   const refusal = allowed ? undefined : permissionDenied(caller.user, Access.EXECUTE, resource);
   return { request, resource, allowed, verdict, refusal };

@@ -40,14 +40,17 @@ const STAGED: Verdict = {
 };
 
 /**
- * Decides a request. The gateways stage data under temporary names, which the policies for its destination need not
- * match. So only the owner may read or write a staged file or an upload, regardless of the policies.
+ * The gateways stage data under temporary names, which the policies for its destination need not match. So a staged
+ * file or an upload is private to its owner. Returns the denial for any other user.
  */
+export function stagingDenial({ path, user, owner }: AccessRequest): Verdict | undefined {
+  return user !== owner && path.includes(STAGING_INFIX) && path.split('/').some(isStaging) ? STAGED : undefined;
+}
+
+/** Decides a request. Only the owner may read or write staged data, regardless of the policies. */
 export function verdictFor(authorizer: Authorizer, request: AccessRequest): Verdict | undefined {
-  const { path, user, owner, access } = request;
-  const isForeign = user !== owner && (access & ~Access.EXECUTE) !== 0;
-  if (isForeign && path.includes(STAGING_INFIX) && path.split('/').some(isStaging)) return STAGED;
-  return policyVerdictFor(authorizer, request);
+  const denial = (request.access & ~Access.EXECUTE) === 0 ? undefined : stagingDenial(request);
+  return denial ?? policyVerdictFor(authorizer, request);
 }
 
 /** The verdict of the policies alone. Unlike in Ranger, a denial of `/a/x` also covers `/a/.snapshot/s/x`. */

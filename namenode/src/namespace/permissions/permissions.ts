@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import type { Failure } from '@rfs/base/failure';
 import { type ExceptionCode, failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { type Directory, type Inode, InodeKind, STICKY_BIT } from '../inodes/inode.js';
@@ -19,6 +20,10 @@ type Refusal = Failure<ExceptionCode> | undefined;
 export function mayAccess(tree: Tree, caller: Caller, inode: Inode, access: Access): boolean {
   if (caller.superuser) return true;
   if (tree.authorizer === undefined) return caller.mayByMode(inode, access, tree);
+  assert(
+    inode.parent === null || inode.name !== '',
+    'policies match paths, so a scan must decode the name of an inode',
+  );
   const path = resolvedOf(inode);
   if (authorizeTraversal(tree, caller, path) !== undefined) return false;
   return authorize(tree, caller, subjectIn(path, path.depth, inode), access).allowed;

@@ -8,7 +8,7 @@ import type { Tree } from '../tree/tree.js';
 import { Access } from './access.js';
 import { authorize, checkFallback, denialAt, enforce, firstClosed } from './authorization.js';
 import type { Caller } from './caller.js';
-import { policyVerdictFor } from './decisions.js';
+import { policyVerdictFor, stagingDenial } from './decisions.js';
 import { denied } from './modes.js';
 import { checkSticky } from './permissions.js';
 
@@ -37,6 +37,8 @@ export class SubtreeAccessScan {
   private readonly caller: Caller;
   private readonly access: Access;
   private readonly isRemoval: boolean;
+  /** The path of the top directory; empty for the root. */
+  private readonly topPath: string;
   private readonly waiting: Waiting[];
   private readonly keys = new Keys();
   private current: Waiting | undefined;
@@ -47,6 +49,11 @@ export class SubtreeAccessScan {
   private fallbackRefusal: Failure<ExceptionCode> | undefined;
   /** The id of the directory at which the scan began. */
   readonly inodeId: number;
+  /**
+   * The uploads of other users, which pass the check although their entries are private. Maps each inode id to the rest
+   * of the path after that of the top directory, such as `/a/b`.
+   */
+  readonly privateDirectories = new Map<number, string>();
   refusal: Failure<ExceptionCode> | undefined;
 
   /** `store` may be a snapshot of the tree's store, if the scan continues over several event-loop iterations. */
@@ -68,7 +75,8 @@ export class SubtreeAccessScan {
     this.needsModes = purpose === 'summary' && tree.isSnapshot;
     const ancestors = tree.authorizer === undefined ? [] : resolvedOf(top).dirs;
     const closed = firstClosed(tree, caller, ancestors[0]?.id === RETAINED_ROOT_ID ? ancestors.slice(1) : ancestors);
-    this.waiting = caller.superuser ? [] : [{ directory: top, path: path === '/' ? '' : path, closed }];
+    this.topPath = path === '/' ? '' : path;
+    this.waiting = caller.superuser ? [] : [{ directory: top, path: this.topPath, closed }];
   }
 
   /** Checks about `budget` entries. Returns true when the scan has ended and `refusal` is final. */
@@ -113,8 +121,9 @@ export class SubtreeAccessScan {
         : denied(tree.names, caller, directory, path, access);
     }
     const subject = { inode: directory, path, resource: path, dirs: closed === undefined ? [] : [closed] };
-    // Another user's upload must not stop a recursive delete or a content summary.
+    // Another user's upload must not stop a recursive delete, a content summary or a snapshot diff.
     let outcome = authorize(tree, caller, subject, access, policyVerdictFor);
+    if (stagingDenial(outcome.request)) this.privateDirectories.set(directory.id, prefix.slice(this.topPath.length));
     // As in Ranger, modes and ACLs must allow a whole removal if one directory is undecided. Unlike in Ranger, denials
     // below that directory also apply.
     if ((this.isRemoval || this.needsModes) && outcome.allowed) {

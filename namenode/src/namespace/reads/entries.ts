@@ -12,13 +12,13 @@ import { XAttrNamespace } from '../inodes/xattr.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess } from '../permissions/permissions.js';
+import { attributesVersion, readableXAttrs } from '../permissions/readable-xattrs.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import type { Refusal } from '../refusal.js';
 import { HARD_NAME_BYTES, nameInKey, Table } from '../rows/keys.js';
 import { contentVersion } from '../tree/content-version.js';
 import type { Tree } from '../tree/tree.js';
 import { hasOwnSettings } from './own-settings.js';
-import { readableXAttrs } from './xattrs.js';
 
 /** A page ends when its attributes have this size. */
 const PAGE_XATTR_BYTES = 1 << 20;
@@ -38,9 +38,10 @@ export function getEntry(
   if (isFailure(resolved)) return MISSING.has(resolved.code) ? undefined : resolved;
   const { last } = resolved;
   if (last === undefined) return undefined;
-  const isRead = last.kind === InodeKind.FILE && query.xattrNames.length > 0;
+  if (query.xattrNames.length === 0) return entryOf(tree, caller, last, '', query);
+  const denied = last.kind === InodeKind.FILE ? checkAccess(tree, caller, resolved, Access.READ) : undefined;
   return (
-    (isRead ? checkAccess(tree, caller, resolved, Access.READ) : undefined) ?? entryOf(tree, caller, last, '', query)
+    denied ?? { ...entryOf(tree, caller, last, '', query), attributesVersion: attributesVersion(tree, caller, last) }
   );
 }
 

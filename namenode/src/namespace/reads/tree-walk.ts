@@ -5,7 +5,7 @@ import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { mayAccess } from '../permissions/permissions.js';
 import { startAfter } from '../permissions/subtree-scan.js';
-import { HARD_NAME_BYTES, NAME_IN_KEY, Table } from '../rows/keys.js';
+import { HARD_NAME_BYTES, NAME_IN_KEY, nameInKey, Table } from '../rows/keys.js';
 import { decodeInode } from '../rows/records.js';
 import type { Tree } from '../tree/tree.js';
 
@@ -127,9 +127,11 @@ export class TreeWalk {
   /** Visits up to `budget` entries of a directory without child directories. Returns their number. */
   private stream(walked: WalkedDirectory, budget: number): number {
     let seen = 0;
+    // PERF: only access policies need the name of a file as a string.
+    const needsNames = this.tree.authorizer !== undefined && !this.caller.superuser;
     this.locate(walked);
     this.range(walked, (key, value) => {
-      this.show(walked, this.decode(walked, '', value), key, NAME_IN_KEY);
+      this.show(walked, this.decode(walked, needsNames ? nameInKey(key) : '', value), key, NAME_IN_KEY);
       if (++seen < budget) return true;
       walked.after = this.bytes.toString('utf8', this.nameAt, this.end);
       return false;
@@ -179,7 +181,6 @@ export class TreeWalk {
     store.range(startAfter(keys, id, walked.after), keys.to(Table.ENTRIES, id), visit);
   }
 
-  /** PERF: the names of files are only needed as bytes. */
   private decode({ directory }: WalkedDirectory, name: string, value: Uint8Array): Inode {
     this.reader.reset(value);
     return decodeInode(this.reader, directory, name);

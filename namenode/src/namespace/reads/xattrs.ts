@@ -7,9 +7,7 @@ import type { Inode } from '../inodes/inode.js';
 import { InodeFlag } from '../inodes/inode.js';
 import type { XAttr, XAttrId } from '../inodes/xattr.js';
 import { isSameXAttr, MAX_XATTRS_BYTES, totalXAttrSize } from '../inodes/xattr.js';
-import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
-import { mayAccess } from '../permissions/permissions.js';
 import { checkVisible, isVisible } from '../permissions/xattr-filter.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { ZONE_XATTR, zoneRowOf } from '../tree/encryption.js';
@@ -58,11 +56,4 @@ export function getXAttrs(
 export function accessListText(tree: Tree, inode: Inode): string | null {
   if ((inode.flags & InodeFlag.HAS_ACL) === 0) return null;
   return aclOf(tree, inode).entries.map(aclEntryText).join(',');
-}
-
-/** The extended attributes of an inode that the caller may read, assuming that the caller may traverse to the inode. */
-export function readableXAttrs(tree: Tree, caller: Caller, inode: Inode): readonly XAttr[] {
-  if ((inode.flags & InodeFlag.HAS_XATTRS) === 0) return [];
-  if (!mayAccess(tree, caller, inode, Access.READ)) return [];
-  return xattrsOf(tree, inode).filter((xattr) => isVisible(caller, '', xattr));
 }

@@ -49,11 +49,14 @@ export function extendsVersion(tree: Tree, file: File, version: string): boolean
 
 /**
  * Refuses a conditional removal if the path was replaced, written, touched or opened since the caller read its status.
+ * A directory's modification time does not cover its subdirectories, so a directory that has any is refused too.
  */
 export function checkUnchanged(tree: Tree, path: ResolvedPath, seen: Unchanged | undefined): Refusal | undefined {
   if (seen === undefined) return undefined;
   const { last } = path;
   if (last?.mtimeMs !== seen.modifiedMs || (last.kind === InodeKind.FILE && last.underConstruction))
     return failure('InvalidPathHandleException', `${path.text} has changed, or is open for writing`);
+  if (last.kind === InodeKind.DIRECTORY && last.directoryCount > 0)
+    return failure('IOException', `${path.text} is not removed, because it has subdirectories`);
   return checkVersion(tree, path, seen.version);
 }

@@ -1,7 +1,7 @@
 import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
 import type { Right } from './answer.fixture.js';
 import { DEEP_DIRECTORY, OPEN_DIRECTORY, USER } from './site.fixture.js';
-import { FILE, SECOND_FILE, type TreeOptions, userEntry } from './tree.fixture.js';
+import { FILE, LEAF_FILE, SECOND_FILE, type TreeOptions, userEntry } from './tree.fixture.js';
 
 /** How a cluster decides: by modes and ACLs alone, or by policies with or without the fallback to them. */
 export type Regime = 'modes' | 'policies with the fallback' | 'policies without the fallback';
@@ -59,7 +59,9 @@ export const COLUMNS: readonly Column[] = [
     },
   },
   byPolicy('directory-policy', ALL, (dir) => [deny(dir)]),
-  byPolicy('file-policy', ['file'], (dir) => [FILE, SECOND_FILE].map((name) => deny(`${dir}/${name}`, 'read write'))),
+  byPolicy('file-policy', ['file'], (dir) =>
+    [FILE, SECOND_FILE, LEAF_FILE].map((name) => deny(`${dir}/${name}`, 'read write')),
+  ),
   byPolicy('wildcard-policy', ALL, () => [deny('/*wild?ard-*')]),
   { name: 'no-policy', denies: { 'policies without the fallback': ALL } },
 ];

@@ -122,7 +122,7 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   getContentSummary: read('directory', (t) => ['getContentSummary', { path: t.dir }]),
   getQuotaUsage: read('directory', (t) => ['getQuotaUsage', { path: t.dir }]),
   getSnapshotListing: read('directory', (t) => ['getSnapshotListing', { snapshotRoot: t.dir }]),
-  getSnapshotDiffReport: read('directory', (t) => ['getSnapshotDiffReport', diff(t)], 'name'),
+  getSnapshotDiffReport: read('directory', (t) => ['getSnapshotDiffReport', diff(t)], 'partEtag'),
   getSnapshotDiffReportListing: read('directory', (t) => ['getSnapshotDiffReportListing', diff(t)], 'name'),
   rfsGetEntry: read(
     'status',

@@ -10,6 +10,8 @@ import { CACHE_POOL, type Clients, CODING_POLICY, must, OPEN_DIRECTORY, type Sit
 export const FILE = 'known.arrow';
 /** No snapshot has this file, so it can be renamed to another nameservice. */
 export const SECOND_FILE = 'known-second';
+/** A copy of FILE in a directory without subdirectories, for which scans take shortcuts. */
+export const LEAF_FILE = 'known-leaf/copy';
 export const OPEN_FILE = 'known-open';
 export const SUBDIRECTORY = 'known-directory';
 export const EMPTY_DIRECTORY = 'known-empty';
@@ -27,6 +29,7 @@ export const LIFECYCLE = {
 export const PROTECTED_BY: Readonly<Record<keyof Tree['secrets'], Right>> = {
   content: 'file',
   digest: 'file',
+  partEtag: 'file',
   attribute: 'file',
   blockToken: 'file',
   name: 'directory',
@@ -78,16 +81,20 @@ export async function makeTree(site: Site, dir: string, { writer, protect }: Tre
   await admin.mkdirs(at(`${SUBDIRECTORY}/${secrets.name}`));
   await must(site.admin, 'setErasureCodingPolicy', { src: at(SUBDIRECTORY), ecPolicyName: CODING_POLICY });
   await put(admin, FILE);
+  await put(admin, LEAF_FILE);
   await put(admin, `${secrets.name}.arrow`, tableToIPC(tableFromArrays({ text: ['other'] }), 'file'));
   await site.admin.s3.putObjectTagging({ ...object, Tagging: { TagSet: [{ Key: 'note', Value: secrets.attribute }] } });
   if (site.publicBuckets.includes(Bucket)) await site.admin.s3.putObjectAcl({ ...object, ACL: 'public-read' });
-  await admin.attributes.setXAttr(at(FILE), { ...XATTR, value: Buffer.from(secrets.attribute) });
+  for (const name of [FILE, LEAF_FILE])
+    await admin.attributes.setXAttr(at(name), { ...XATTR, value: Buffer.from(secrets.attribute) });
   await admin.attributes.modifyAcl(at(FILE), [userEntry(secrets.aclName, 4)]);
   if (above.length === 1) await configureBucket(site, Bucket);
   await admin.createSymlink(secrets.linkTarget, at(LINK));
-  for (const path of [dir, at(FILE), at(SUBDIRECTORY)]) await giveAway(path);
+  for (const path of [dir, at(FILE), at(SUBDIRECTORY), posix.dirname(at(LEAF_FILE))]) await giveAway(path);
   if (above.length === 1 && writer === site.admin) await site.moveAway(dir);
   await protect?.(admin, dir);
+  // The upload is older than the snapshot and its part is newer, so a snapshot diff contains the part.
+  const upload = { ...object, UploadId: (await writer.s3.createMultipartUpload(object)).UploadId };
   await admin.snapshots.allow(dir);
   await admin.snapshots.create(dir, SNAPSHOT);
   await put(admin, SECOND_FILE, Buffer.from('second'));
@@ -102,7 +109,6 @@ export async function makeTree(site: Site, dir: string, { writer, protect }: Tre
   await put(writer.dfs, secrets.deletedName, Buffer.from('deleted'));
   const deletedId = (await admin.getFileInfo(at(secrets.deletedName)))!.fileId;
   await writer.dfs.delete(at(secrets.deletedName), false);
-  const upload = { ...object, UploadId: (await writer.s3.createMultipartUpload(object)).UploadId };
   const { ETag } = await writer.s3.uploadPart({ ...upload, PartNumber: 1, Body: content });
   await openFile(writer, at(`${secrets.name}-open`));
   const out = `${OPEN_DIRECTORY}/${id}`;
@@ -110,7 +116,8 @@ export async function makeTree(site: Site, dir: string, { writer, protect }: Tre
   await giveAway(out);
   const directive = { info: { path: at(FILE), pool: CACHE_POOL, replication: 1 } };
   return {
-    ...{ dir, parent: posix.dirname(dir), out, secrets, object, upload, deletedId },
+    ...{ dir, parent: posix.dirname(dir), out, object, upload, deletedId },
+    secrets: { ...secrets, partEtag: ETag!.replaceAll('"', '') },
     /** A free path outside of the directory, in the same nameservice if there is such a path. */
     restored: posix.join(above.length === 1 && site.isFederated ? dir : posix.dirname(dir), `restored${id}`),
     parts: [{ PartNumber: 1, ETag }],

@@ -2,6 +2,7 @@ import { isFailure } from '@rfs/base/failure';
 import {
   adminTableOf,
   LIFECYCLE_XATTR,
+  PUBLIC_ATTRIBUTE,
   parseLifecycle,
   parseStorageSettings,
   parseTieringRule,
@@ -10,14 +11,14 @@ import {
   xattrText,
 } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
-import { CommandKind, RemoveXAttrCommand, SetXAttrCommand } from '../../../generated/command.js';
+import { CommandKind, RemoveXAttrCommand, SetXAttrCommand, type UserXAttr } from '../../../generated/command.js';
 import { putXAttrs } from '../../batch/attribute-rows.js';
 import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
 import { attributeBytesOf, attributesAt } from '../../commands/footprint.js';
-import { range } from '../../commands/ranges.js';
+import { firstOf, range } from '../../commands/ranges.js';
 import { SUCCESS } from '../../commands/replies.js';
 import { type Inode, InodeKind, STICKY_BIT } from '../../inodes/inode.js';
 import { LAZY_PERSIST_POLICY, storagePolicyByName } from '../../inodes/storage-policies.js';
@@ -34,13 +35,14 @@ import {
 } from '../../inodes/xattr.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess, checkOwner } from '../../permissions/permissions.js';
+import { checkEitherVersion } from '../../permissions/readable-xattrs.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkVisible } from '../../permissions/xattr-filter.js';
 import type { Refusal } from '../../refusal.js';
 import { xattrsOf } from '../../tree/attributes.js';
 import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { EDEK_XATTR, edekIn, ZONE_XATTR, zoneAt } from '../../tree/encryption.js';
-import type { ResolvedPath } from '../../tree/resolved-path.js';
+import { type ResolvedPath, resolvedOf } from '../../tree/resolved-path.js';
 import { checkNoTrial, checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial.js';
 import { checkEdekXAttr, setZoneXAttr } from '../encryption/zones.js';
 
@@ -50,17 +52,34 @@ export const SetFlag = { CREATE: 1, REPLACE: 2 } as const;
 const NO_VALUE = new Uint8Array(0);
 
 const namespaceRange = range('namespace of an extended attribute', 0, 4);
-export const xattrSizeRange = range('size of an extended attribute', 0, MAX_XATTR_BYTES);
+const batchNamespaceRange = range(
+  'namespace of a batch of extended attributes',
+  XAttrNamespace.USER,
+  XAttrNamespace.USER,
+);
+const sizeRange = range('size of an extended attribute', 0, MAX_XATTR_BYTES);
+const countRange = range('number of extended attributes', 0, 32);
+
+/** Checks the number and the sizes of the attributes of one command. */
+export function xattrRanges(xattrs: readonly UserXAttr[]) {
+  return countRange(xattrs.length) ?? firstOf(xattrs, ({ name, value }) => sizeRange(xattrSize(name, value)));
+}
+
+/** All attributes that a command sets or removes. */
+const changesOf = (command: SetXAttrCommand): UserXAttr[] => [command, ...(command.batch?.xattrs ?? [])];
 
 export const xattrCommands = {
   [CommandKind.SET_XATTR]: command({
     codec: SetXAttrCommand,
-    ranges: (c) => namespaceRange(c.namespace) ?? xattrSizeRange(xattrSize(c.name, c.value)),
-    footprint: ({ path, namespace, name, value }) => ({
-      ...attributesAt(path),
-      attributeBytes: attributeBytesOf(name) + (value?.length ?? 0),
+    ranges: (c) => (c.batch ? batchNamespaceRange : namespaceRange)(c.namespace) ?? xattrRanges(changesOf(c)),
+    footprint: (c) => ({
+      ...attributesAt(c.path),
+      attributeBytes: changesOf(c).reduce(
+        (sum, { name, value }) => sum + attributeBytesOf(name) + (value?.length ?? 0),
+        0,
+      ),
       // A raw attribute can make its directory an encryption zone.
-      whenShared: namespace === XAttrNamespace.RAW ? 'REFUSED' : undefined,
+      whenShared: c.namespace === XAttrNamespace.RAW ? 'REFUSED' : undefined,
     }),
     reply: SUCCESS,
     apply: setXAttr,
@@ -87,18 +106,25 @@ export function setXAttr(context: OpContext, command: SetXAttrCommand): true | R
     return checkFlags(command, zoneAt(view.tree, inode) !== undefined) ?? setZoneXAttr(view, inode, value ?? NO_VALUE);
   }
   const existing = xattrsOf(view.tree, inode);
-  const others = existing.filter((xattr) => !isSameXAttr(xattr, command));
   const xattr = { namespace, name, value: value ?? NO_VALUE };
-  const xattrs = [xattr, ...others];
+  const changes = new Map(command.batch?.xattrs.map((each) => [each.name, each.value])).set(name, xattr.value);
+  const isChanged = (each: XAttr): boolean => each.namespace === namespace && changes.has(each.name);
+  const written = [...changes].flatMap(([name, value]) => (value === undefined ? [] : [{ namespace, name, value }]));
+  const removed = existing.filter((each) => isChanged(each) && changes.get(each.name) === undefined);
+  const xattrs = [...written, ...existing.filter((each) => !isChanged(each))];
+  const exists = existing.some((each) => isSameXAttr(each, command));
   const denied =
-    checkFlags(command, others.length < existing.length) ??
+    checkMayMarkPublic(context, inode, written) ??
+    (command.batch && checkEitherVersion(view.tree, caller, resolvedOf(inode), command.batch.ifVersion)) ??
+    checkFlags(command, exists) ??
     checkCount(xattrs, command.limit) ??
     checkTotalSize(xattrs) ??
     checkMeaning(view, inode, xattr);
   if (denied !== undefined) return denied;
   putXAttrs(view, inode, xattrs);
   view.save(inode);
-  view.feed.xattrSet(inode, xattr, false);
+  for (const each of removed) view.feed.xattrSet(inode, { ...each, value: NO_VALUE }, true);
+  for (const each of written) view.feed.xattrSet(inode, each, false);
   return true;
 }
 
@@ -148,6 +174,14 @@ function checkWriter(tree: OpContext['view']['tree'], caller: OpContext['caller'
   const { last } = path;
   const sticky = last?.kind === InodeKind.DIRECTORY && (last.mode & STICKY_BIT) !== 0;
   return sticky ? checkOwner(tree.names, caller, path) : checkAccess(tree, caller, path, Access.WRITE);
+}
+
+/** Anybody can read a public S3 object without a signature, so only a user who may read an object may mark it. */
+function checkMayMarkPublic({ view, caller }: OpContext, inode: Inode, written: readonly XAttr[]): Refusal | undefined {
+  const isMarked = written.some(
+    ({ namespace, name }) => namespace === XAttrNamespace.USER && name === PUBLIC_ATTRIBUTE,
+  );
+  return isMarked ? checkAccess(view.tree, caller, resolvedOf(inode), Access.READ) : undefined;
 }
 
 /**

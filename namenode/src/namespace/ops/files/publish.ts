@@ -5,11 +5,11 @@ import { CommandKind, PublishCommand } from '../../../generated/command.js';
 import { checkSafeMode, type OpContext } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
 import { subtreeAt } from '../../commands/footprint.js';
-import { blockRanges, firstOf, range } from '../../commands/ranges.js';
+import { blockRanges, range } from '../../commands/ranges.js';
 import { TEXT } from '../../commands/replies.js';
 import { type File, InodeKind } from '../../inodes/inode.js';
 import { FileUsage } from '../../inodes/usage.js';
-import { XAttrNamespace, xattrSize } from '../../inodes/xattr.js';
+import { XAttrNamespace } from '../../inodes/xattr.js';
 import { MAX_NAMES, nameOwnedBy } from '../../mounts/owned-names.js';
 import { checkOwner } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
@@ -18,7 +18,7 @@ import { contentVersion } from '../../tree/content-version.js';
 import { parsePath } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import type { Tree } from '../../tree/tree.js';
-import { SetFlag, setXAttr, xattrSizeRange } from '../attributes/change-xattr.js';
+import { SetFlag, setXAttr, xattrRanges } from '../attributes/change-xattr.js';
 import { rename2 } from '../tree/rename2.js';
 import { complete } from './complete.js';
 import { blockSizeRange } from './create.js';
@@ -38,17 +38,12 @@ export interface Published {
 }
 
 const modeRange = range('mode of a publication', Mode.CREATE_NEW, Mode.REPLACE_CONTENT);
-const xattrCountRange = range('number of extended attributes', 0, 32);
 
 export const publishCommands = {
   [CommandKind.PUBLISH]: command({
     codec: PublishCommand,
     ranges: (c) =>
-      blockRanges(c.last) ??
-      blockSizeRange(c.blockSizeBytes ?? 0) ??
-      modeRange(c.mode) ??
-      xattrCountRange(c.xattrs.length) ??
-      firstOf(c.xattrs, ({ name, value }) => xattrSizeRange(xattrSize(name, value))),
+      blockRanges(c.last) ?? blockSizeRange(c.blockSizeBytes ?? 0) ?? modeRange(c.mode) ?? xattrRanges(c.xattrs),
     // The command checks the target's owner itself, because its first steps do not depend on the target.
     footprint: ({ path, mode }) => ({ ...subtreeAt(path), ...(mode === Mode.REPLACE_CONTENT && { scans: true }) }),
     reply: {

@@ -10,9 +10,10 @@ import { SUCCESS } from '../../commands/replies.js';
 import { type Inode, InodeKind } from '../../inodes/inode.js';
 import { checkParentForRemoval } from '../../permissions/permissions.js';
 import { checkProtected } from '../../permissions/protected.js';
+import { checkEitherVersion } from '../../permissions/readable-xattrs.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { checkUnchanged, checkVersion } from '../../tree/content-version.js';
+import { checkUnchanged } from '../../tree/content-version.js';
 import { invalidPath, isExactReserved, isReservedText, splitPath } from '../../tree/path.js';
 import { checkNoSnapshots } from '../../tree/snapshottable.js';
 import { purgeNow } from './purge.js';
@@ -52,7 +53,7 @@ export function planRemoval(context: OpContext, command: DeleteCommand): Inode |
   const denied =
     checkParentForRemoval(view.tree, caller, path) ??
     checkSubtreeRemoval(context, last, path.text, command.subtreeCheck) ??
-    checkVersion(view.tree, path, command.ifVersion) ??
+    checkEitherVersion(view.tree, caller, path, command.ifVersion) ??
     checkUnchanged(view.tree, path, command.ifUnchanged);
   if (denied !== undefined) return denied;
   if (last?.kind === InodeKind.DIRECTORY && last.childCount > 0 && !command.recursive) {

@@ -11,9 +11,9 @@ import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import { checkKeepsDenials, checkMayReplace } from '../../permissions/authorization.js';
 import { checkAncestor, checkParentForRemoval } from '../../permissions/permissions.js';
+import { checkEitherVersion } from '../../permissions/readable-xattrs.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { checkVersion } from '../../tree/content-version.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
 import { checkMoveInZones } from '../encryption/zones.js';
@@ -62,7 +62,7 @@ export function planRename2(context: OpContext, source: ResolvedPath, command: R
     checkKeepsDenials(view.tree, caller, source.last, source.text, destination) ??
     checkSource(source) ??
     checkNoSnapshots(view.tree, source.last) ??
-    checkVersion(view.tree, destination, command.ifVersion) ??
+    checkEitherVersion(view.tree, caller, destination, command.ifVersion) ??
     checkPair(source, destination, command.overwrite === true) ??
     // HDFS does not check the sticky bit here, so in HDFS any user can replace other users' files in /tmp.
     (destination.last && checkParentForRemoval(view.tree, caller, destination)) ??

@@ -13,9 +13,9 @@ import { joinPath } from '../../tree/path.js';
 import { type ResolvedPath, resolvedOf } from '../../tree/resolved-path.js';
 import { asDirectory, noDirectory } from '../../tree/snapshottable.js';
 import type { Tree } from '../../tree/tree.js';
-import { SnapshotDiff } from './snapshot-diff.js';
+import { type Change, SnapshotDiff } from './snapshot-diff.js';
 import { DOT_SNAPSHOT, treeAt } from './snapshot-tree.js';
-import { TreeVersion } from './tree-version.js';
+import { type Names, TreeVersion } from './tree-version.js';
 
 /** A requested comparison, whose steps have not run yet. */
 export interface Comparison {
@@ -126,6 +126,29 @@ function readersUnderPolicies(
     const rows = seen.isSnapshot ? seen.store : store;
     return [new SubtreeAccessScan(seen, rows, caller, top.last, top.text, Access.READ_EXECUTE, 'diff')];
   });
+}
+
+/**
+ * Removes the entries of other users' uploads from a diff. A move out of an upload becomes a creation, and a move into
+ * one a deletion.
+ * @param scans the result of `readersOf`, after the last step
+ */
+export function visibleChanges(changes: readonly Change[], scans: readonly SubtreeAccessScan[]): readonly Change[] {
+  const paths = new Set(scans.flatMap((scan) => [...scan.privateDirectories.values()]));
+  if (paths.size === 0) return changes;
+  const isPrivate = (names: Names): boolean => paths.has(['', ...names.slice(0, -1)].join('/'));
+  const isHidden = ({ id, path }: Change): boolean =>
+    isPrivate(path) || scans.some((scan) => scan.privateDirectories.has(id));
+  const movedOut = new Set(changes.filter(isHidden).flatMap(({ deleted }) => deleted.map(({ id }) => id)));
+  return changes
+    .filter((change) => !isHidden(change))
+    .map((change) => ({
+      ...change,
+      created: change.created.map((entry) => (movedOut.has(entry.id) ? { ...entry, moved: false } : entry)),
+      deleted: change.deleted.map((entry) =>
+        entry.target && isPrivate(entry.target) ? { ...entry, target: undefined } : entry,
+      ),
+    }));
 }
 
 function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): Refusal | undefined {

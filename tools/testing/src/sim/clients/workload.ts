@@ -247,7 +247,15 @@ function drawXAttr(random: Random, { path }: Subject): Asked {
   const xAttr = { namespace: XAttrProto_XAttrNamespaceProto.USER, name: pick(random, ['a', 'b', 'c', 'd']) };
   if (random.below(3) === 0) return { method: 'removeXAttr', request: { src: path, xAttr } };
   const value = random.bytes(random.below(20));
-  return { method: 'setXAttr', request: { src: path, xAttr: { ...xAttr, value }, flag: 1 + random.below(3) } };
+  const xAttrs = [
+    { ...xAttr, name: 'a' },
+    { ...xAttr, name: 'b', value },
+  ];
+  const rfsBatch = value.length % 4 === 0 ? { xAttrs } : undefined;
+  return {
+    method: 'setXAttr',
+    request: { src: path, xAttr: { ...xAttr, value }, flag: 1 + random.below(3), rfsBatch },
+  };
 }
 
 /** So many that such blocks are more urgent than those that have lost one of three replicas. */

@@ -65,8 +65,14 @@ const withMask = (mode: number, mask: number): number => (mode & ~0o070) | (mask
 
 /** Sets an extended attribute of the user namespace. Returns false when that is refused. */
 export function setXAttr({ xattrs }: ModelNode, m: CommandMessage<typeof CommandKind.SET_XATTR>): boolean {
-  const isThere = xattrs.has(m.name);
-  if ((m.flags & (isThere ? 2 : 1)) === 0 || (!isThere && xattrs.size >= m.limit)) return false;
-  xattrs.add(m.name);
+  const names = new Set(xattrs);
+  for (const { name, value } of m.batch?.xattrs ?? []) {
+    if (value === undefined) names.delete(name);
+    else names.add(name);
+  }
+  names.add(m.name);
+  if ((m.flags & (xattrs.has(m.name) ? 2 : 1)) === 0 || names.size > m.limit) return false;
+  xattrs.clear();
+  for (const name of names) xattrs.add(name);
   return true;
 }
