@@ -28,7 +28,9 @@ test('each poll tells Ranger Admin the version that is in effect, and since when
   });
   const proposer: PollerDeps['proposer'] = {
     proposeInternal: (_kind, _command, outcome) =>
-      policyVersion === 3 ? outcome.refused(failure('IOException', 'too large')) : outcome.applied(true as never, 0 as LogIndex),
+      policyVersion === 3
+        ? outcome.refused(failure('IOException', 'too large'))
+        : outcome.applied(true as never, 0 as LogIndex),
   };
   await new Promise<void>((done) => {
     const nowMs = () => reported.length * INTERVAL_MS;
