@@ -114,6 +114,7 @@ export async function openCore(
     bootstraps,
     bootstrap: () => bootstrapCommand(config, env, additional?.name, fetched),
     stateClusterId: () => machine.groupId,
+    isInSafeMode: () => machine.state.safeMode,
     versions: {
       known: NEWEST_VERSION,
       get valid() {

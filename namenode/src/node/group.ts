@@ -14,13 +14,13 @@ import {
 } from '../consensus/integrity/index.js';
 import { JournalCorruption } from '../consensus/journal/index.js';
 import {
-  checkConflictingGroups,
   GroupJoiner,
   HaTransitions,
   JournalNodeTransfer,
   type MemberCaller,
   MembershipManager,
   PeerLinks,
+  type RivalMonitor,
   SnapshotClient,
 } from '../consensus/peers/index.js';
 import {
@@ -37,6 +37,7 @@ import { SnapshotFetcher, SnapshotSource, type StateEngine } from '../consensus/
 import type { AssignmentProto } from '../generated/load.js';
 import type { NamenodeEnv } from './env.js';
 import { type BoundPorts, electionClock, type NodeConfig, nodeOf } from './node-config.js';
+import { openRivalMonitor } from './rivals.js';
 import { checkStaysSecure, openSecret } from './secret.js';
 import type { NameDirectories } from './storage/directories/name-directories.js';
 import { settled } from './storage/storage.js';
@@ -50,6 +51,7 @@ export interface RaftMember {
   readonly membershipManager: MembershipManager;
   readonly takeover: HaTransitions;
   readonly integrity: IntegrityMonitor;
+  readonly rivals: RivalMonitor;
   /** Empty while the id is not known yet. */
   readonly clusterId: () => string;
   /** The name of this node, if it was configured to create a cluster. */
@@ -82,6 +84,8 @@ export interface RaftMemberDeps {
   readonly bootstrap: () => { readonly clusterId: string; readonly entry: Uint8Array };
   /** The cluster's id from the state, for groups whose log does not contain it. */
   readonly stateClusterId: () => string;
+  /** True during manual safe mode. */
+  readonly isInSafeMode: () => boolean;
   readonly versions: LogVersions;
 }
 
@@ -243,8 +247,7 @@ export async function openGroup(
   lifecycle.add('membership manager', () => membershipManager.close());
   const takeover = new HaTransitions(group, membershipManager, callerFor('takeover'));
   lifecycle.add('integrity monitor', () => integrity.close());
-  integrity.start();
-  return {
+  const member = {
     integrity,
     nodeConfig,
     replicator,
@@ -259,6 +262,10 @@ export async function openGroup(
     source,
     fetched,
   };
+  const rivals = openRivalMonitor(env, member, base);
+  lifecycle.add('rival monitor', () => rivals.close());
+  integrity.start();
+  return { ...member, rivals };
 }
 
 /** Throws JournalCorruption if a node with other members in its configuration must not use its journal. */
@@ -286,24 +293,6 @@ function checkOwnJournal({ self, storedRoster }: Replicator, { node, contacts }:
     `${directory} has the journal of the member ${owner.name} (${owner.rpc}), and this node is ${node.name}. Empty its name ` +
       `directories, except for the cluster secret: it then joins the group. If it is that member, start it with --id ${owner.name}`,
   );
-}
-
-/**
- * Called when the member port is open, before the replicator starts. Returns true if this node must delete its restored state and
- * join the group that another member has restored from the same backup. Throws StartRefused if there is any other second group.
- */
-export async function mustRejoin(
-  { clock, random, user }: NamenodeEnv,
-  { replicator, group, nodeConfig, secret }: RaftMember,
-): Promise<boolean> {
-  const { incarnation } = group;
-  if (incarnation === undefined) return false;
-  const { clusterId, members } = replicator.storedRoster;
-  const others = members.filter(({ id }) => id !== group.self).map(peerAddress);
-  const caller = { user, secret, identity: new ClientIdentity(random.fork('rivals')), clock };
-  const own = { clusterId, incarnation, lastIndex: replicator.lastIndex };
-  const addresses = [...new Set([...nodeConfig.contacts, ...others])];
-  return (await checkConflictingGroups(caller, own, addresses, replicator.isSoleVoter)) === 'rejoin';
 }
 
 /** Logs each change of the leader, and calls `roleChanged` when this node's own role changes. */

@@ -14,7 +14,7 @@ import { JournalNodeApplier } from '../consensus/replicator/index.js';
 import { addHaProtocol, NamenodeMetrics, openHttp } from '../endpoints/index.js';
 import { NEWEST_VERSION } from '../namespace/index.js';
 import type { NamenodeEnv } from './env.js';
-import { mustRejoin, openGroup, openJoining } from './group.js';
+import { openGroup, openJoining } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
 import type { RunningNamenode } from './node.js';
 import { nodeConfigOf } from './node-config.js';
@@ -22,6 +22,7 @@ import { httpAddress, rpcAddress } from './ports/addresses.js';
 import { httpHosts, httpPorts } from './ports/http.js';
 import { listen } from './ports/listening.js';
 import { openPeerServer } from './ports/peer-server.js';
+import { mustRejoin } from './rivals.js';
 import { openNameDirectories } from './storage/directories/name-directories.js';
 import { openHistory } from './storage/history-file.js';
 import { settled } from './storage/storage.js';
@@ -65,6 +66,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
       throw new StartRefused('a journal node cannot create a cluster');
     },
     stateClusterId: () => '',
+    isInSafeMode: () => false,
     versions: { known: NEWEST_VERSION, valid: undefined },
   };
   const deps = await openGroup(config, env, nodeConfig, base, lifecycle).catch(giveUp);
@@ -141,6 +143,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   await mustRejoin(env, deps).catch(giveUp);
   if (!replicator.mustJoin) replicator.start(() => undefined);
   deps.membershipManager.start();
+  deps.rivals.run().catch(env.fatal);
   joining.start();
   log.info('journal node is ready', {
     rpc: formatAddress({ host, port: server.port }),

@@ -9,7 +9,7 @@ import { openCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import type { CoreDependencies, NamenodeFeature } from './feature.js';
 import { awaitAssignment, runSpare } from './federation/spare.js';
-import { mustRejoin, openJoining, transferLeadership } from './group.js';
+import { openJoining, transferLeadership } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
 import { nodeConfigOf } from './node-config.js';
 import { discardRestoredState } from './offline/stopped-node.js';
@@ -18,6 +18,7 @@ import { rpcAddress } from './ports/addresses.js';
 import { openHttpServer } from './ports/http-server.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { type ListenAddress, openRpcServer } from './ports/rpc-server.js';
+import { mustRejoin } from './rivals.js';
 import type { StateListener } from './storage/state.js';
 
 export interface RunningNamenode {
@@ -117,6 +118,7 @@ async function startMember(
     if (creates) await leads;
   }
   core.membershipManager.start();
+  core.rivals.run().catch(env.fatal);
   startConversionCleaner(config, env, core, formatAddress(rpc), lifecycle);
   if (removed === undefined) joining.start();
   else {

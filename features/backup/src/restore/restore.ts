@@ -68,7 +68,7 @@ export async function restoreBackup(
     if (engine !== undefined) markRemote(first);
     if (backup.isSecure) markSecure(first);
     // The next start fills the other name directories.
-    const checkpoint = { ...position, lastMemberId: state.lastMemberId };
+    const checkpoint = { ...position, lastMemberId: state.lastMemberId, lineage: state.lineage };
     const restored = await goOnAlone(config, env, { disk, directory: first, checkpoint }, backup.timeMs);
     for (const directory of directories) removeDurably(disk, directory, RESTORING);
     return { ...restored, from: { backup, state } };

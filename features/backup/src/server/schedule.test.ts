@@ -9,7 +9,16 @@ import { BackupEncoder } from '@rfs/namenode/federation';
 import { BackupSchedule } from './schedule.js';
 
 const HOUR_MS = 3_600_000;
-const STATE = { version: 1, index: 9, term: 2, epoch: 0, attributesVersion: 0, fileCount: 0, lastMemberId: 1 };
+const STATE = {
+  version: 1,
+  index: 9,
+  term: 2,
+  epoch: 0,
+  attributesVersion: 0,
+  fileCount: 0,
+  lastMemberId: 1,
+  lineage: [],
+};
 const nameAt = (hour: number, cluster = 'CID-a'): string => `${cluster}-19700101T0${hour}0000Z.backup`;
 
 /** A schedule that takes a backup every two hours and keeps two. Its timers never fire: `at` does one round. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -36,6 +36,16 @@ async function stoppedGroup(t: TestContext) {
   return {
     run,
     rfs,
+    backup: () => rfs(`backup ${backup}`),
+    /** Runs a command of `fs` or `dfsadmin` against one namenode. */
+    runAt: async (namenode: NamenodeProcess, command: string) =>
+      run(command.replace(' ', ` -fs hdfs://${await namenode.rpc()} `)),
+    directoryOf: (index: number) => namenodes[index]!.dir,
+    untilAllVote: () =>
+      until(
+        'all three vote',
+        async () => (await run('haadmin -status --json')).out.match(/"votes": ?true/g)?.length === 3,
+      ),
     restore: (index: number) => rfs(`restore ${backup} --overwrite --conf ${confOf(index)}`),
     start: (index: number): NamenodeProcess => {
       started.push(new NamenodeProcess(['--conf', confOf(index)]));
@@ -45,14 +55,11 @@ async function stoppedGroup(t: TestContext) {
 }
 
 test('a backup that is restored on every member gives one group, which survives a failover', async (t) => {
-  const { run, rfs, restore, start } = await stoppedGroup(t);
+  const { rfs, restore, start, untilAllVote } = await stoppedGroup(t);
   for (const index of [0, 1, 2]) assert.match(await restore(index), /^ {2}lost +\/new: created after/m);
   const namenodes = [0, 1, 2].map((index) => start(index));
   const addresses = await Promise.all(namenodes.map((namenode) => namenode.rpc()));
-  await until(
-    'all three vote',
-    async () => (await run('haadmin -status --json')).out.match(/"votes": ?true/g)?.length === 3,
-  );
+  await untilAllVote();
   await rfs('dfsadmin -safemode forceExit');
   await rfs('fs -mkdir /newest');
   const active = /^(\S+) +active/m.exec(await rfs('haadmin -getAllServiceState'))?.[1];
@@ -61,20 +68,90 @@ test('a backup that is restored on every member gives one group, which survives 
   assert.equal(await rfs('fs -ls -C /'), '/after-failover\n/newest\n/old\n');
 });
 
-test('a member with its old directory does not start beside the restored group, and doctor finds one that could not ask', async (t) => {
-  const { run, restore, start } = await stoppedGroup(t);
-  await restore(0);
-  const restored = start(0);
-  await restored.rpc();
-  await assert.rejects(start(1).rpc(), /two Raft groups of cluster CID-.*belongs to the original group/);
+const FORCE_EXIT = 'dfsadmin -safemode forceExit';
 
-  await hang(restored.pid);
-  await start(1).rpc();
-  resume(restored.pid);
-  const { code, out } = await run('doctor');
-  assert.equal(code, 1);
+/** Runs `action` while these namenodes are frozen. */
+async function without<T>(namenodes: readonly NamenodeProcess[], action: () => Promise<T>): Promise<T> {
+  for (const { pid } of namenodes) await hang(pid);
+  return action().finally(() => {
+    for (const { pid } of namenodes) resume(pid);
+  });
+}
+
+const serving = (namenode: NamenodeProcess) => namenode.rpc().then(() => namenode);
+const untilLogged = (namenode: NamenodeProcess, text: RegExp) =>
+  until(`${text} is logged`, () => text.test(namenode.log));
+
+test('the original group stops for good when it meets the restored group', async (t) => {
+  const { runAt, restore, start } = await stoppedGroup(t);
+  await restore(0);
+  const restored = await serving(start(0));
+  await assert.rejects(start(1).rpc(), /two Raft groups of cluster CID-.*belongs to the original group/);
+  await runAt(restored, FORCE_EXIT);
+  const originals = await without([restored], async () => {
+    const started = await Promise.all([serving(start(1)), serving(start(2))]);
+    await until('the original group works', async () => (await runAt(started[0], 'fs -mkdir -p /split')).code === 0);
+    return started;
+  });
+  for (const original of originals) await untilLogged(original, /which supersedes it.*exiting/);
+  assert.equal((await runAt(restored, 'fs -mkdir /kept')).code, 0);
+  await restored.end('SIGTERM');
+  await assert.rejects(start(1).rpc(), /which supersedes it.*remove \S+superseded/);
+});
+
+test('a member that was restored by mistake cannot leave safe mode, and the working group continues', async (t) => {
+  const { runAt, restore, start } = await stoppedGroup(t);
+  await restore(0);
+  const stray = await serving(start(0));
+  const [original] = await without([stray], () => Promise.all([serving(start(1)), serving(start(2))]));
+  await untilLogged(stray, /another Raft group serves/);
+  assert.match((await runAt(stray, FORCE_EXIT)).err, /has two Raft groups/);
+  assert.equal((await runAt(original, 'fs -mkdir /new/kept')).code, 0);
+});
+
+test('two restores of one backup refuse changes until one is stopped, and a restore of their own backup supersedes them', async (t) => {
+  const { run, runAt, backup, restore, start } = await stoppedGroup(t);
+  const takeOver = async (index: number): Promise<NamenodeProcess> => {
+    await restore(index);
+    const namenode = await serving(start(index));
+    assert.equal((await runAt(namenode, FORCE_EXIT)).code, 0);
+    return namenode;
+  };
+  const first = await takeOver(0);
+  const second = await without([first], () => takeOver(1));
+  for (const namenode of [first, second]) {
+    await untilLogged(namenode, /another Raft group serves/);
+    assert.match((await runAt(namenode, 'fs -mkdir /split')).err, /has two Raft groups/);
+    assert.equal((await runAt(namenode, 'fs -ls -C /')).out, '/old\n');
+  }
   assert.match(
-    out,
-    /^ERROR +Cluster CID-\S+ is split into 2 Raft groups.*a restore of the backup.*the original group/m,
+    (await run('doctor')).out,
+    /^ERROR +Cluster CID-\S+ is split into 2 Raft groups.*a restore of the backup/m,
   );
+  await second.end('SIGTERM');
+  await untilLogged(first, /changes are accepted again/);
+  assert.equal((await runAt(first, 'fs -mkdir /kept')).code, 0);
+
+  await backup();
+  await without([first], () => takeOver(1));
+  await untilLogged(first, /which supersedes it.*exiting/);
+});
+
+test('a first member that is rolled back to the time before the others joined gives way to them', async (t) => {
+  const { run, runAt, restore, start, directoryOf, untilAllVote } = await stoppedGroup(t);
+  for (const index of [0, 1, 2]) await restore(index);
+  const alone = await serving(start(0));
+  await runAt(alone, FORCE_EXIT);
+  await alone.end('SIGTERM');
+  const [directory, copy] = [directoryOf(0), `${directoryOf(0)}.old`];
+  cpSync(directory, copy, { recursive: true });
+  const first = await serving(start(0));
+  const others = [start(1), start(2)];
+  await untilAllVote();
+  await first.end('SIGTERM');
+  rmSync(directory, { recursive: true });
+  cpSync(copy, directory, { recursive: true });
+  await assert.rejects(start(0).rpc(), /was rolled back/);
+  await untilLogged(await without(others, () => serving(start(0))), /was rolled back.*exiting/);
+  assert.equal((await run('fs -mkdir /kept')).code, 0);
 });

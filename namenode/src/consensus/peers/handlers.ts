@@ -23,6 +23,7 @@ import { messageOf } from './codec.js';
 import type { PeerLinks } from './links.js';
 import type { MembershipManager } from './membership-manager.js';
 import { groupProtocol, peerProtocol } from './protocol.js';
+import type { RivalMonitor } from './rival-monitor.js';
 
 /** The dependencies of the handlers of the group's protocols. */
 export interface GroupServices {
@@ -40,6 +41,7 @@ export interface GroupServices {
 
 export interface MemberServices extends GroupServices {
   readonly links: PeerLinks;
+  readonly rivals: RivalMonitor;
 }
 
 type LedCall = RpcCall<{ leaderRpc?: string | undefined }>;
@@ -54,7 +56,10 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
   const { replicator, membershipManager } = services;
   table.add(peerProtocol, {
     handshake: (call, { clusterId, from, to, address, incarnationId }) => {
-      const refusal = checkHandshake(services, clusterId, to) ?? checkIncarnation(services, incarnationId);
+      const refusal =
+        checkHandshake(services, clusterId, to) ??
+        checkIncarnation(services, incarnationId) ??
+        checkAdmitted(services, from);
       if (refusal !== undefined) {
         // When a node joins, the members connect to it before the node knows that it is a member.
         if (refusal.code !== 'RetriableException')
@@ -65,6 +70,7 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
       services.links.onHandshake(from, address);
       call.reply(NOTHING);
     },
+    exchangeClaims: (call, claim) => call.reply(services.rivals.onClaim(claim)),
     deliver: (call, request) => {
       const messages: Message[] = [];
       try {
@@ -162,6 +168,12 @@ function checkIncarnation({ group }: GroupServices, foreign: number | undefined)
   const own = group.incarnation?.id;
   if (own === undefined || foreign === undefined || own === foreign) return undefined;
   return failure('IOException', 'A restore has split this cluster into two Raft groups. See "rfs doctor"');
+}
+
+/** A sole voter has admitted every member itself. If it does not know one, the two logs may differ in the same term. */
+function checkAdmitted({ replicator }: GroupServices, from: number): Failure | undefined {
+  if (!replicator.isSoleVoter || from <= replicator.storedRoster.lastId) return undefined;
+  return failure('IOException', `The journal of this node was rolled back to the time before member ${from} joined`);
 }
 
 /** Returns the leader if it is another member, undefined if this member leads, and a failure if no leader is known. */

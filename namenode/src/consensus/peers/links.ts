@@ -85,6 +85,11 @@ export class PeerLinks implements PeerLink {
     return this.peers.get(id)?.address;
   }
 
+  /** True while the node at this member address has accepted this node as one of its group. */
+  isLinked(address: string): boolean {
+    return [...this.peers.values()].some((peer) => peer.address === address && peer.isLinked);
+  }
+
   private open(id: PeerId, address: string): void {
     const peer = new Peer(id, address, this.context);
     this.peers.set(id, peer);

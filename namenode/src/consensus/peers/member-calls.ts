@@ -1,8 +1,8 @@
 import { requireAddress } from '@rfs/base/address';
 import type { Failure } from '@rfs/base/failure';
 import { callAsync, RpcClient } from '@rfs/protocol/rpc';
-import type { DescribeGroupResponseProto } from '../../generated/raft.js';
-import { groupProtocol, MEMBER_TIMEOUTS, type MemberCaller } from './protocol.js';
+import type { DescribeGroupResponseProto, GroupClaimProto } from '../../generated/raft.js';
+import { groupProtocol, MEMBER_TIMEOUTS, type MemberCaller, peerProtocol } from './protocol.js';
 
 /** Also limits the handshake, because callers wait for all members, and one of them may be frozen. */
 const CALL_MS = 5000;
@@ -23,7 +23,16 @@ export function describeAll(caller: MemberCaller, addresses: readonly string[]):
   );
 }
 
-/** Makes calls of the group protocol over a dedicated connection. */
+/** Sends this member's claim to a member address, and returns the claim of the node there. */
+export function exchangeClaims(
+  caller: MemberCaller,
+  address: string,
+  claim: GroupClaimProto,
+): Promise<GroupClaimProto | Failure> {
+  return callMember(caller, address, (client) => callAsync(client, peerProtocol, 'exchangeClaims', claim));
+}
+
+/** Makes calls to a member port over a dedicated connection. */
 export function callMember<T>(
   { user, secret, identity, clock }: MemberCaller,
   address: string,

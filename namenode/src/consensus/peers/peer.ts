@@ -85,6 +85,11 @@ export class Peer {
     this.connect();
   }
 
+  /** True while the member has accepted this node as one of its group. */
+  get isLinked(): boolean {
+    return this.handshakeDone;
+  }
+
   /** Reconnects without waiting for the retry delay. Called when the member has connected to this node. */
   retryNow(): void {
     this.pauseMs = 0;

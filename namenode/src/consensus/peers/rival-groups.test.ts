@@ -8,11 +8,11 @@ import { type Contender, decide } from './rival-groups.js';
 const restored = (id: number, backupMs: number | undefined, lastIndex = 12): Contender => ({
   clusterId: 'CID',
   lastIndex,
-  incarnation: { id, restoredMs: 1000 + id, index: 12, backupMs },
+  incarnation: { id, restoredMs: 1000 + id, index: 12, backupMs, ancestors: [] },
 });
 
 const MEMBERS = {
-  original: { clusterId: 'CID', lastIndex: 50, incarnation: { id: 0, restoredMs: 0, index: 0 } },
+  original: { clusterId: 'CID', lastIndex: 50, incarnation: { id: 0, restoredMs: 0, index: 0, ancestors: [] } },
   used: restored(1, 500, 13),
   unused: restored(2, 500),
   twin: restored(3, 500),
@@ -57,4 +57,26 @@ test('a member with another secret stops only the first start after a restore', 
   const others = [{ address: 'nn2:8021', response: failure(NOT_A_MEMBER, 'another secret') }];
   assert.throws(() => decide(MEMBERS.unused, others), /another cluster secret/);
   assert.equal(decide(MEMBERS.used, others), 'start');
+});
+
+const running = (member: Contender, facts: object) => ({
+  address: 'nn2:8021',
+  response: { ...member, members: [], ...facts } as unknown as DescribeGroupResponseProto,
+});
+
+test('a stray member does not keep the members of a working group from restarting', () => {
+  const { original, used, unused } = MEMBERS;
+  assert.equal(decide(used, [running(original, { leader: 0 })]), 'start');
+  assert.equal(decide(original, [running(used, { leader: 1 }), running(original, { leader: 0 })]), 'start');
+  assert.throws(() => decide(used, [running(original, { leader: 1 })]), /two Raft groups/);
+  assert.throws(() => decide(unused, [running(original, { leader: 0 })]), /two Raft groups/);
+});
+
+test('a sole voter does not start if another voter proves that its journal was rolled back', () => {
+  const beside = (facts: object) =>
+    decide({ ...MEMBERS.original, soleVoter: { lastId: 2 } }, [running(MEMBERS.original, facts)]);
+  assert.throws(() => beside({ self: 3, committedIndex: 0 }), /rolled back/);
+  assert.throws(() => beside({ self: 2, committedIndex: 51 }), /rolled back/);
+  assert.equal(beside({ self: 2, committedIndex: 40 }), 'start', 'a removed member');
+  assert.equal(beside({ self: 3, members: [{ member: { id: 3 }, voter: false }] }), 'start', 'a learner');
 });

@@ -1,5 +1,5 @@
-// A restore creates a new Raft group with the cluster id of the old one. This file keeps two such groups from running
-// together.
+// A restore creates a new Raft group with the cluster id of the old one. This file has the rules for two such groups,
+// and the check at startup.
 import { pause } from '@rfs/base/env';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import { NOT_A_MEMBER } from '@rfs/protocol/rpc';
@@ -11,13 +11,19 @@ const POLL_MS = 100;
 /** How long an unreachable member delays the start of a node that cannot lead alone. */
 const SHORT_WAIT_MS = 2000;
 
+/** The advice for a member that has given way to another group. */
+export const HOW_TO_REJOIN =
+  "To join the other group, move the contents of this node's name directories away except for the cluster secret, and start it again";
+
 /** The properties of a member that decide which of two groups takes precedence. */
 export interface Contender extends Pick<DescribeGroupResponseProto, 'clusterId' | 'lastIndex' | 'isStarting'> {
   readonly incarnation: IncarnationProto;
+  /** Set if the member can lead alone. `lastId` is the highest Raft id that its log has issued. */
+  readonly soleVoter?: { readonly lastId: number } | undefined;
 }
 
 /**
- * - `start`: no other group responds.
+ * - `start`: no other group responds, or only stray members of one.
  * - `wait`: a member of another group is also starting, and will yield.
  * - `rejoin`: this node has only an unused copy of the backup from which the other group was restored. The node deletes
  *   its copy and joins that group.
@@ -28,17 +34,16 @@ type Decision = 'start' | 'wait' | 'rejoin';
  * Queries the groups of the other members before this node takes part in Raft. This node's member port must be open, so
  * that of two nodes that start together at least one sees the other. Throws StartRefused if the other group has
  * precedence, and this node may have data that the other group lacks.
- * @param mayLeadAlone if true, each response is awaited for the full call timeout
+ * A sole voter awaits each response for the full call timeout.
  */
 export async function checkConflictingGroups(
   caller: MemberCaller,
   own: Contender,
   addresses: readonly string[],
-  mayLeadAlone: boolean,
 ): Promise<Exclude<Decision, 'wait'>> {
   for (; ; await pause(caller.clock, POLL_MS)) {
     const answered = new AbortController();
-    const limit = mayLeadAlone
+    const limit = own.soleVoter
       ? []
       : [pause(caller.clock, SHORT_WAIT_MS, answered.signal).then((): Description[] => [])];
     const responses = await Promise.all(addresses.map((each) => Promise.race([describeAll(caller, [each]), ...limit])));
@@ -51,21 +56,56 @@ export async function checkConflictingGroups(
 /** Throws StartRefused. */
 export function decide(own: Contender, others: readonly Description[]): Decision {
   const decisions = new Set<Decision>();
+  const isOwnGroupRunning = others.some(
+    ({ response }) => !isFailure(response) && isSameGroup(own, response) && response.isStarting !== true,
+  );
   for (const { address, response } of others) {
     if (isFailure(response)) {
       // Each restore without a cluster secret generates a new one, so such nodes cannot query each other.
       if (response.code === NOT_A_MEMBER && isUnused(own)) throw otherSecret(address);
       continue;
     }
+    const rollback = checkRollback(own, response);
+    if (rollback !== undefined)
+      throw new StartRefused(
+        `${rollback}. ${HOW_TO_REJOIN}. If that group has no majority left, see "rfs restore --in-place"`,
+      );
     const { incarnation } = response;
     if (incarnation === undefined || incarnation.id === own.incarnation.id || response.clusterId !== own.clusterId)
       continue;
     const conflicting = { ...response, incarnation };
     if (conflicting.isStarting === true && hasPrecedence(own, conflicting)) decisions.add('wait');
     else if (isUnused(own) && haveSameBackup(own, conflicting)) decisions.add('rejoin');
-    else throw otherGroup(address, own, conflicting);
+    // Once this node runs, its RivalMonitor stops it if the other group works and supersedes its own.
+    else if (!isOwnGroupRunning && !isStray(own, conflicting)) throw otherGroup(address, own, conflicting);
   }
   return decisions.has('rejoin') ? 'rejoin' : decisions.has('wait') ? 'wait' : 'start';
+}
+
+/** True if `one` was restored from a state of `other`, directly or not. Every group descends from the original one. */
+export function supersedes(one: IncarnationProto, other: IncarnationProto): boolean {
+  return one.id !== other.id && (other.id === 0 || one.ancestors.includes(other.id));
+}
+
+/**
+ * A sole voter has every member and every committed entry of its group in its journal. Describes the proof if `other`
+ * shows that it has not, which means that the group has continued without it.
+ */
+export function checkRollback(own: Contender, other: DescribeGroupResponseProto): string | undefined {
+  if (own.soleVoter === undefined || !isSameGroup(own, other)) return undefined;
+  const isLearner = other.members.some(({ member, voter }) => member.id === other.self && !voter);
+  if (isLearner || (other.self <= own.soleVoter.lastId && other.committedIndex <= own.lastIndex)) return undefined;
+  return `The journal of this node was rolled back to a time when it was the only voter, and member ${other.self} belongs to the group that has continued since`;
+}
+
+function isSameGroup(own: Contender, other: DescribeGroupResponseProto): boolean {
+  return own.clusterId === other.clusterId && own.incarnation.id === other.incarnation?.id;
+}
+
+/** True if `other` runs without a leader, and has no claim against a group that was in use. */
+function isStray(own: Contender, other: Contender & DescribeGroupResponseProto): boolean {
+  const isLeaderless = other.isStarting !== true && other.leader === 0;
+  return isLeaderless && !isUnused(own) && !supersedes(other.incarnation, own.incarnation);
 }
 
 /**

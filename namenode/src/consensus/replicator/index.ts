@@ -1,7 +1,7 @@
 export { COMPARED_EVERY } from './apply-loop.js';
 export { JournalNodeApplier } from './journal-node-applier.js';
 export { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from './members/force-new-cluster.js';
-export { type Group, isSameNode, type Member, peerAddress } from './members/group.js';
+export { type Group, isSameNode, lineageOf, type Member, peerAddress } from './members/group.js';
 export { GroupView } from './members/group-view.js';
 export { type ClusterIdentity, makeIdentity } from './members/identity.js';
 export { encodeRoster, memberMessage, memberOf, type Roster } from './members/roster.js';

@@ -25,7 +25,7 @@ import { DEFAULT_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from '.
 import { PendingAppends } from './pending-appends.js';
 import { PendingReads } from './pending-reads.js';
 import { Proposals } from './proposals/proposals.js';
-import { diskFull, notChangeable, notLeading, stopping, storeDamaged } from './proposals/refusals.js';
+import { diskFull, inConflict, notChangeable, notLeading, stopping, storeDamaged } from './proposals/refusals.js';
 import { SpaceGuard } from './proposals/space-guard.js';
 import { type JournalOwner, Retention } from './retention/retention.js';
 import { SnapshotInstaller, type SnapshotTarget } from './snapshot-installer.js';
@@ -78,6 +78,8 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   private startTicket = 0;
   /** The other namenodes that have reported that they must not lead. */
   readonly unfitPeers = new Set<PeerId>();
+  /** While this text describes a conflict with another Raft group, all proposals are refused with it. */
+  conflict: string | undefined;
 
   private constructor(options: ReplicatorOptions) {
     this.options = options;
@@ -497,6 +499,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   private refusalOf(data: Uint8Array): Failure | undefined {
     if (!this.leading) return notLeading();
     if (this.loop.damage !== undefined) return storeDamaged(this.loop.damage);
+    if (this.conflict !== undefined) return inConflict(this.conflict);
     return (
       this.spaceGuard.refusal ?? this.disks.refusal ?? this.proposals.refusalFor(data.length, this.options.observer)
     );

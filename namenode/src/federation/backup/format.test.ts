@@ -5,7 +5,16 @@ import { MemoryStore } from '../../store/index.js';
 import { BackupDecoder, BackupEncoder } from './format.js';
 import { encodePage, visitRows } from './rows.js';
 
-const STATE = { version: 1, index: 9, term: 2, epoch: 0, attributesVersion: 0, fileCount: 1, lastMemberId: 3 };
+const STATE = {
+  version: 1,
+  index: 9,
+  term: 2,
+  epoch: 0,
+  attributesVersion: 0,
+  fileCount: 1,
+  lastMemberId: 3,
+  lineage: [],
+};
 const ROWS = [1, 2, 3].map((byte) => ({ key: Buffer.of(byte, 0), value: Buffer.alloc(byte - 1, 0xaa) }));
 
 /** The frames of a backup whose pages have at most two rows. */

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { Group } from '../../consensus/replicator/index.js';
+import { type Group, lineageOf } from '../../consensus/replicator/index.js';
 import type { BackedUpState, BackupPageProto, BackupPageRequestProto } from '../../generated/backup.js';
 import { NOT_LEADING } from '../links/index.js';
 import type { StateReader } from './state-reader.js';
@@ -61,7 +61,8 @@ export class PinnedStates {
         pin.reader.pin((state) => {
           if (isFailure(state)) return done(state);
           pin.index = state.index;
-          done({ ...state, lastMemberId: group.members.reduce((last, { id }) => Math.max(last, id), 0) });
+          const lastMemberId = group.members.reduce((last, { id }) => Math.max(last, id), 0);
+          done({ ...state, lastMemberId, lineage: lineageOf(group.incarnation) });
         });
       },
     });

@@ -9,7 +9,7 @@ import { addToDigest, digestMismatch, recordedDigest, textOf } from '../../store
 import { encodePage } from './rows.js';
 
 /** The metadata that a nameservice's store records about its own state. */
-export type StoredState = Omit<BackedUpState, 'lastMemberId'>;
+export type StoredState = Omit<BackedUpState, 'lastMemberId' | 'lineage'>;
 
 /** Reads the store of this namenode for one backup, while the log continues to be applied. */
 export interface StateReader {

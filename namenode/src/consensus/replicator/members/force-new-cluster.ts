@@ -3,7 +3,7 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import { hasEntry, Journal, type JournalObserver, type JournalOptions } from '../../journal/index.js';
 import { EntryKind, encodeMembership, type LogEntry, type PeerId, soleMember } from '../../raft/index.js';
 import { isBlank, rosterIn } from '../start.js';
-import type { Member } from './group.js';
+import { lineageOf, type Member } from './group.js';
 import { encodeRoster, type Roster } from './roster.js';
 
 /** A member that continues without the others, and the members that were lost. */
@@ -21,6 +21,8 @@ export interface StoredCheckpoint {
   readonly term: Term;
   /** The owner of an empty journal gets the Raft id after this one. */
   readonly lastMemberId: PeerId;
+  /** See `lineageOf`. By default that of the journal's group. */
+  readonly lineage?: number[];
 }
 
 /** The parameters of the new single-member group. */
@@ -81,7 +83,8 @@ export function forceNewCluster(
   const lastIndex = reset?.index ?? journal.lastIndex;
   const commit = (lastIndex + 2) as LogIndex;
   const id = 1 + options.random.uint32() * 2 ** 16 + options.random.below(2 ** 16);
-  const incarnation = { id, restoredMs: Math.floor(options.clock.nowMs()), index: commit, backupMs };
+  const ancestors = checkpoint?.lineage ?? lineageOf(roster.incarnation);
+  const incarnation = { id, restoredMs: Math.floor(options.clock.nowMs()), index: commit, backupMs, ancestors };
   const context = encodeRoster({ ...roster, members: [self], incarnation });
   const membership = encodeMembership({ ...soleMember(owner), context });
   if (reset !== undefined) journal.resetTo({ index: reset.index, term: reset.term, membership });

@@ -5,7 +5,7 @@ import type { ReadSink } from '../types.js';
 import type { Group, Member } from './group.js';
 import { decodeRoster, NO_ROSTER, type Roster } from './roster.js';
 
-const ORIGINAL: IncarnationProto = { id: 0, restoredMs: 0, index: 0 };
+const ORIGINAL: IncarnationProto = { id: 0, restoredMs: 0, index: 0, ancestors: [] };
 
 /** The group as the replicator of one member knows it. */
 export class GroupView implements Group {
@@ -50,8 +50,9 @@ export class GroupView implements Group {
 
   /** Why this member cannot do its work, as a text for operators; undefined while it can. */
   get fault(): string | undefined {
-    const { spaceGuard, disks, isWithdrawn } = this.replicator;
+    const { spaceGuard, disks, isWithdrawn, conflict } = this.replicator;
     if (isWithdrawn) return 'The namespace of this member is damaged or disputed';
+    if (conflict !== undefined) return conflict;
     return spaceGuard.isFull ? `The disk of the ${spaceGuard.fullDisk} is full` : disks.fault;
   }
 

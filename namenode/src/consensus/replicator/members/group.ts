@@ -35,6 +35,11 @@ export function isSameNode(a: Omit<Member, 'id'>, b: Omit<Member, 'id'>): boolea
   return a.name === b.name && a.role === b.role && a.rpc === b.rpc && a.http === b.http && a.peer === b.peer;
 }
 
+/** The `ancestors` of a group that is restored from a state of this incarnation. */
+export function lineageOf(incarnation: IncarnationProto | undefined): number[] {
+  return incarnation === undefined || incarnation.id === 0 ? [] : [...incarnation.ancestors, incarnation.id];
+}
+
 /** The view of the Raft group that services use to decide whether to serve, hold or forward a request. */
 export interface Group {
   readonly self: PeerId;

@@ -47,3 +47,8 @@ export function journalTooLarge(maxBytes: number): Failure {
 export function storeDamaged({ message }: StoreCorruption): Failure {
   return failure('IOException', message);
 }
+
+/** Another Raft group serves the same cluster. Clients do not retry, because only an operator can resolve that. */
+export function inConflict(reason: string): Failure {
+  return failure('SafeModeException', reason);
+}

@@ -17,6 +17,8 @@ export const NODE_FILES = {
   assignment: 'assignment',
   /** Marks that the namespace was handed back to Apache HDFS with `rfs namenode --export`. */
   exported: 'exported',
+  /** Marks that the member has stopped because another Raft group has taken over. */
+  superseded: 'superseded',
   /** The console's links to monitoring. */
   monitoring: 'monitoring.json',
 } as const;

@@ -1,0 +1,93 @@
+// Connects the checks for a second Raft group to a node.
+import { join } from 'node:path';
+import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import { ClientIdentity } from '@rfs/protocol/rpc';
+import {
+  type Contender,
+  checkConflictingGroups,
+  checkRollback,
+  describeGroup,
+  exchangeClaims,
+  HOW_TO_REJOIN,
+  type MemberCaller,
+  RivalMonitor,
+} from '../consensus/peers/index.js';
+import { peerAddress } from '../consensus/replicator/index.js';
+import type { NamenodeEnv } from './env.js';
+import type { RaftMember, RaftMemberDeps } from './group.js';
+import { NODE_FILES } from './storage/directories/files.js';
+
+type Member = Omit<RaftMember, 'rivals'>;
+
+/**
+ * Called when the member port is open, before the replicator starts. Returns true if this node must delete its restored state and
+ * join the group that another member has restored from the same backup. Throws StartRefused if it must give way to another group.
+ */
+export async function mustRejoin(env: NamenodeEnv, member: Member): Promise<boolean> {
+  const own = contenderOf(member);
+  if (own === undefined) return false;
+  const caller = callerOf(env, member, 'rivals');
+  return (await checkConflictingGroups(caller, own, otherAddresses(member))) === 'rejoin';
+}
+
+/** Creates a member's monitor, without running it. Throws StartRefused if the member was superseded in an earlier run. */
+export function openRivalMonitor(
+  env: NamenodeEnv,
+  member: Member,
+  { directories, isInSafeMode }: RaftMemberDeps,
+): RivalMonitor {
+  const { replicator, group, links } = member;
+  const marker = join(directories.first, NODE_FILES.superseded);
+  // The marker names its member, so it has no effect once the node is restored or has joined again.
+  const owner = (): string => `${replicator.storedRoster.clusterId} ${group.incarnation?.id} ${group.self}`;
+  const refusal = (reason = '') =>
+    new StartRefused(`${reason}. ${HOW_TO_REJOIN}. To keep this state instead, stop that group and remove ${marker}`);
+  const [marked, storedReason] = readPrivateText(marker)?.split('\n') ?? [];
+  if (marked === owner()) throw refusal(storedReason);
+  const caller = callerOf(env, member, 'rival monitor');
+  return new RivalMonitor({
+    clock: env.clock,
+    claim: () => ({
+      group: describeGroup(member),
+      hasLease: group.leased(),
+      isTentative: replicator.isSoleVoter && isInSafeMode(),
+    }),
+    unlinkedAddresses: () => otherAddresses(member).filter((address) => !links.isLinked(address)),
+    exchange: (address, claim) => exchangeClaims(caller, address, claim),
+    checkRollback: (other) => {
+      const own = contenderOf(member);
+      return own && checkRollback(own, other);
+    },
+    onSuperseded: (reason) => {
+      try {
+        writePrivateFile(marker, `${owner()}\n${reason}\n`);
+        directories.copyFiles();
+      } catch (error) {
+        env.log.error('could not record that this member is superseded; do not start it again', { marker, error });
+      }
+      env.fatal(refusal(reason));
+    },
+    onConflict: (reason) => {
+      replicator.conflict = reason;
+      if (reason === undefined) env.log.info('the other Raft group has stopped; changes are accepted again');
+      else env.log.error('another Raft group serves this cluster', { reason });
+    },
+  });
+}
+
+function contenderOf({ replicator, group: { incarnation } }: Member): Contender | undefined {
+  const { storedRoster, lastIndex, isSoleVoter } = replicator;
+  const { clusterId, lastId } = storedRoster;
+  return incarnation && { clusterId, incarnation, lastIndex, soleVoter: isSoleVoter ? { lastId } : undefined };
+}
+
+/** The member addresses of the other members in the configuration and in the journal. */
+function otherAddresses({ replicator: { storedRoster, self }, nodeConfig }: Member): string[] {
+  const others = storedRoster.members.filter(({ id }) => id !== self).map(peerAddress);
+  return [...new Set([...nodeConfig.contacts, ...others])];
+}
+
+function callerOf({ clock, random, user }: NamenodeEnv, { secret }: Member, component: string): MemberCaller {
+  return { user, secret, identity: new ClientIdentity(random.fork(component)), clock };
+}
