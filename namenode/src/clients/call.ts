@@ -1,6 +1,6 @@
 import type { Failure } from '@rfs/base/failure';
 import type { CallContext, ClientMethod, ReplySink, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { type Caller, type Reach, type StateMachine, type Tree, treeAt } from '../namespace/index.js';
+import { type Caller, type CommandKind, type Reach, type StateMachine, type Tree, treeAt } from '../namespace/index.js';
 import type { AuditRule } from './audit/rule.js';
 
 /** What the layers above the handlers know about a method of ClientProtocol. */
@@ -88,5 +88,11 @@ export function treeFor({ machine }: { readonly machine: StateMachine }, path: s
   return treeAt(machine.tree, path);
 }
 
-/** Refuses a change during startup safe mode. `what` describes the change in HDFS's wording. */
-export type StartupCheck = (what: () => string) => Failure | undefined;
+/**
+ * Refuses a change during startup safe mode. `what` describes the change in HDFS's wording.
+ * @param call the call and the kind of command that it proposes. It passes if the retry cache has its response
+ */
+export type StartupCheck = (
+  what: () => string,
+  call?: { readonly context: CallContext; readonly kind: CommandKind },
+) => Failure | undefined;

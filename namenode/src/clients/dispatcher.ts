@@ -1,12 +1,12 @@
 import type { Clock } from '@rfs/base/env';
 import { Failure, isFailure } from '@rfs/base/failure';
 import { hasSubcode, retriable } from '@rfs/protocol/exceptions';
-import type { CallContext, ClientMethod, ReplySink } from '@rfs/protocol/service';
+import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
 import { type Caller, type StateMachine, safeModeRefusal } from '../namespace/index.js';
-import { withRows } from '../runtime/index.js';
+import { retryIdOf, withRows } from '../runtime/index.js';
 import type { AuditLog } from './audit/audit-log.js';
-import type { Calls, CallTraits, Handler } from './call.js';
+import type { Calls, CallTraits, Handler, StartupCheck } from './call.js';
 import type { Callers } from './callers.js';
 import type { GatedCall } from './policy-gate.js';
 
@@ -161,7 +161,11 @@ function namingHost<Response>(sink: ReplySink<Response>, hostName: string): Repl
  * Refuses a change while the startup safe mode is on. Clients retry automatically (RetriableException), because this
  * safe mode ends automatically. Safe mode that was turned on by command is checked when the change is applied.
  */
-export function startupRefusal(blocks: BlockManager, clock: Clock, what: () => string): Failure | undefined {
-  if (!blocks.safeMode.startup) return undefined;
-  return retriable(safeModeRefusal(what(), blocks.safeModeTip(clock.monotonicMs())));
+export function startupCheck(blocks: BlockManager, machine: StateMachine, clock: Clock): StartupCheck {
+  return (what, call) => {
+    if (!blocks.safeMode.startup) return undefined;
+    const wasExecuted =
+      call && hasCallId(call.context) && machine.wasExecuted(retryIdOf(call.context), call.context.callId, [call.kind]);
+    return wasExecuted ? undefined : retriable(safeModeRefusal(what(), blocks.safeModeTip(clock.monotonicMs())));
+  };
 }

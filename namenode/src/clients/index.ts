@@ -19,7 +19,7 @@ export {
   storageReportMessage,
   volumeFailures,
 } from './convert/datanodes.js';
-export { type Admitted, bindCalls, Dispatcher, type DispatcherDeps, recorded, startupRefusal } from './dispatcher.js';
+export { type Admitted, bindCalls, Dispatcher, type DispatcherDeps, recorded, startupCheck } from './dispatcher.js';
 export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
 export type { KeyProvider } from './encryption/key-provider.js';
 export { EventReader } from './events/event-reader.js';

@@ -41,7 +41,7 @@ export const removals = {
         deps.proposer.propose(CommandKind.DELETE, command, caller, context, new ReplyingSink(sink, verdict));
       };
       const refusal =
-        deps.checkStartup(() => `Cannot delete ${src}`) ??
+        deps.checkStartup(() => `Cannot delete ${src}`, { context, kind: CommandKind.DELETE }) ??
         (request.rfsIsRepair ? beginRepair(deps, caller, src, request.rfsIfUnchanged?.version) : undefined);
       if (refusal !== undefined) sink.fail(refusal);
       else if (recursive) checkRemoval(deps, caller, src, propose, (denied) => sink.fail(denied));
@@ -67,7 +67,9 @@ export const removals = {
         };
         deps.proposer.propose(CommandKind.RENAME2, command, caller, context, new ReplyingSink(sink, nothing));
       };
-      const refusal = checkPathLength(dst, 'rename') ?? deps.checkStartup(() => `Cannot rename ${src}`);
+      const refusal =
+        checkPathLength(dst, 'rename') ??
+        deps.checkStartup(() => `Cannot rename ${src}`, { context, kind: CommandKind.RENAME2 });
       if (refusal !== undefined) sink.fail(refusal);
       else if (moveToTrash) checkRemoval(deps, caller, src, propose, (denied) => sink.fail(denied));
       else propose();

@@ -45,11 +45,11 @@ export function handle<M extends ClientMethod, K extends CommandKind, Deps exten
 
 /** Why a call is refused without a log entry. */
 export function refusalOf<M extends ClientMethod, K extends CommandKind, Deps extends ChangeDeps>(
-  { check, what }: SimpleChange<M, K, Deps>,
+  { kind, check, what }: SimpleChange<M, K, Deps>,
   request: RequestOf<M>,
   deps: Deps,
   caller: Caller,
   context: CallContext,
 ): Failure | undefined {
-  return check?.(request, deps, caller, context) ?? deps.checkStartup(() => what(request));
+  return check?.(request, deps, caller, context) ?? deps.checkStartup(() => what(request), { context, kind });
 }

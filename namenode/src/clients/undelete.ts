@@ -61,7 +61,7 @@ export const undelete = {
         const command = { path: src, inodeId: fileId, subtreeCheck };
         deps.proposer.propose(CommandKind.UNDELETE, command, caller, context, new ReplyingSink(sink, nothing));
       };
-      const refusal = deps.checkStartup(() => `Cannot undelete ${src}`);
+      const refusal = deps.checkStartup(() => `Cannot undelete ${src}`, { context, kind: CommandKind.UNDELETE });
       const beginScan = () => scanBeforeUndelete(deps.machine.tree, caller, src, fileId);
       if (refusal !== undefined) sink.fail(refusal);
       else checkSubtree(deps, caller, beginScan, propose, (denied) => sink.fail(denied));

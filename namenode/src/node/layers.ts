@@ -37,8 +37,7 @@ import {
   ReplicaWaits,
   type SendAccessTimes,
   SnapshotDiffs,
-  type StartupCheck,
-  startupRefusal,
+  startupCheck,
   TokenSigner,
 } from '../clients/index.js';
 import type { Defer, Group } from '../consensus/replicator/index.js';
@@ -162,7 +161,7 @@ export function clientsLayer(
   const { machine, blocks, clock, config, defer, logger, random, callers, shortName } = deps;
   const leases = new LeaseTable(config.leases);
   const waits = new ReplicaWaits(blocks, clock, config.completeWaitMs);
-  const checkStartup: StartupCheck = (what) => startupRefusal(blocks, clock, what);
+  const checkStartup = startupCheck(blocks, machine, clock);
   return {
     machine,
     blocks,

@@ -49,7 +49,10 @@ export const encryptionZones = {
       const refuse = (text: string): void => sink.fail(failure('IOException', text));
       const refusal =
         checkSuperuser(caller, 'createEncryptionZone') ??
-        deps.checkStartup(() => `Cannot create encryption zone on ${src}`);
+        deps.checkStartup(() => `Cannot create encryption zone on ${src}`, {
+          context,
+          kind: CommandKind.CREATE_ENCRYPTION_ZONE,
+        });
       if (refusal !== undefined) sink.fail(refusal);
       else if (edeks === undefined)
         refuse(`Can't create an encryption zone for ${src} since no key provider is available.`);
@@ -84,15 +87,17 @@ export const encryptionZones = {
     handler: (deps, request, context, caller, sink) => {
       const { edeks, proposer } = deps;
       const path = request.zone;
+      const isCancel = request.action === ReencryptActionProto.CANCEL_REENCRYPT;
+      const kind = isCancel ? CommandKind.CANCEL_REENCRYPTION : CommandKind.START_REENCRYPTION;
       const refusal =
         checkSuperuser(caller, 'reencryptEncryptionZone') ??
-        deps.checkStartup(() => `NameNode in safemode, cannot re-encrypt ${path}`);
+        deps.checkStartup(() => `NameNode in safemode, cannot re-encrypt ${path}`, { context, kind });
       if (refusal !== undefined) return sink.fail(refusal);
       if (edeks === undefined) {
         return sink.fail(failure('IOException', 'No key provider configured, re-encryption operation is rejected'));
       }
       const response = new ReplyingSink(sink, nothing);
-      if (request.action === ReencryptActionProto.CANCEL_REENCRYPT) {
+      if (isCancel) {
         return proposer.propose(CommandKind.CANCEL_REENCRYPTION, { path }, caller, context, response);
       }
       const zone = getZoneRoot(deps.machine.tree, caller, path);

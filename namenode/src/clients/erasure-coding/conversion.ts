@@ -47,7 +47,7 @@ export const conversion = {
     handler: (deps, request, context, caller, sink) => {
       const refusal =
         checkSuperuser(caller, 'rfsSwapBlocks') ??
-        deps.checkStartup(() => 'Cannot convert a file') ??
+        deps.checkStartup(() => 'Cannot convert a file', { context, kind: CommandKind.SWAP_BLOCKS }) ??
         (request.needsLayoutChecks === true ? checkDatanodes(deps.blocks) : undefined);
       if (refusal !== undefined) return sink.fail(refusal);
       const { fileId, copyId } = request;

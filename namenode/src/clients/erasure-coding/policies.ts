@@ -96,7 +96,7 @@ export const erasureCoding = {
     handler: (deps, request, context, caller, sink) => {
       const refusal =
         checkSuperuser(caller, 'addErasureCodingPolicies') ??
-        deps.checkStartup(() => 'Cannot add erasure coding policy');
+        deps.checkStartup(() => 'Cannot add erasure coding policy', { context, kind: CommandKind.ADD_EC_POLICIES });
       if (refusal !== undefined) return sink.fail(refusal);
       const respond = (added: AddedEcPolicies) => ({
         responses: request.ecPolicies.map((policy, i) => {

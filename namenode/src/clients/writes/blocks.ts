@@ -158,7 +158,10 @@ export const blockWrites = {
   complete: {
     ...OPEN_FILE_CHANGE,
     handler: (deps, request, context, caller, sink) => {
-      const refusal = deps.checkStartup(() => `Cannot complete file ${request.src}`);
+      const refusal = deps.checkStartup(() => `Cannot complete file ${request.src}`, {
+        context,
+        kind: CommandKind.COMPLETE,
+      });
       if (refusal !== undefined) {
         sink.fail(refusal);
         return;

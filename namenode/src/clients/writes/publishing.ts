@@ -31,7 +31,7 @@ export const publishing = {
       const refusal =
         checkPathLength(target, 'publish') ??
         checkUserXAttrs(xattrs, deps) ??
-        deps.checkStartup(() => `Cannot publish ${src}`) ??
+        deps.checkStartup(() => `Cannot publish ${src}`, { context, kind: CommandKind.PUBLISH }) ??
         (request.isRepair ? beginRepair(deps, caller, target, ifVersion) : undefined);
       if (refusal !== undefined) {
         sink.fail(refusal);

@@ -80,7 +80,10 @@ function leaseRecovery(adopt?: typeof adoptionFacts) {
     audit: 'NONE',
     handler: (deps, request, context, caller, sink) => {
       const { src, clientName, rfsHolder: holder } = request;
-      const refusal = deps.checkStartup(() => `Cannot recover the lease of ${src}`);
+      const refusal = deps.checkStartup(() => `Cannot recover the lease of ${src}`, {
+        context,
+        kind: CommandKind.RELEASE_LEASE,
+      });
       if (refusal !== undefined) {
         sink.fail(refusal);
         return;
@@ -107,6 +110,7 @@ export const reopening = {
     audit: { command: 'append', source: ({ src }) => src },
     handler: (deps, request, context, caller, sink, resume) => {
       const { src, clientName } = request;
+      // A retry waits too, because its response needs the datanodes of the last block.
       const refusal =
         deps.checkStartup(() => `Cannot append to file${src}`) ?? deps.openFileLimit.admit(context, clientName);
       if (refusal !== undefined) {
@@ -146,7 +150,9 @@ export const reopening = {
     audit: { command: 'truncate', source: ({ src }) => src, shown: 'SOURCE' },
     handler: (deps, request, context, caller, sink) => {
       const { src, newLength, clientName } = request;
-      const refusal = deps.checkStartup(() => `Cannot truncate for ${src}`) ?? checkLength(newLength);
+      const refusal =
+        deps.checkStartup(() => `Cannot truncate for ${src}`, { context, kind: CommandKind.TRUNCATE }) ??
+        checkLength(newLength);
       if (refusal !== undefined) {
         sink.fail(refusal);
         return;

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { RELEASE } from '../namespace/index.js';
+import { TestGroup, TestNode } from '../node/group.fixture.js';
+
+test('in startup safe mode, a retry gets its cached response, and no other change passes under its id', () => {
+  const group = new TestGroup();
+  const as = (callId: number) => ({ user: 'root', callId });
+  const changes = () => [
+    group.node(1).call('mkdirs', { src: '/a/b', masked: { perm: 0o755 }, createParent: true }, as(1)),
+    group.node(1).call('rename', { src: '/a', dst: '/b' }, as(2)),
+    group.node(1).call('rename2', { src: '/b', dst: '/c', overwriteDest: false }, as(3)),
+    group.node(1).call('delete', { src: '/c/b', recursive: true }, as(4)),
+  ];
+  changes();
+  group.nodes[0] = new TestNode(group, 1, true, RELEASE);
+  group.elect(group.node(1));
+  group.commit();
+  const retries = changes();
+  const others = [2, 5].map((callId) => group.node(1).call('delete', { src: '/c', recursive: true }, as(callId)));
+  group.clock.advance(10_000);
+  assert.deepEqual(
+    retries.map(({ response }) => response),
+    [{ result: true }, { result: true }, {}, { result: true }],
+  );
+  for (const { refusal } of others) assert.match(refusal?.message ?? '', /safe mode/);
+});
