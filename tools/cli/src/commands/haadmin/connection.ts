@@ -74,10 +74,16 @@ export class GroupAdmin {
   /** The group as its leader sees it, or as another member sees it while there is no leader. Throws FailureError. */
   async describe(): Promise<GroupDescription> {
     let refusal: unknown;
+    let notJoined: FailureError | undefined;
     let found: GroupDescription | undefined;
     for (const { rpc } of this.services) {
       try {
         const answer = await this.group(rpc, 'describe', {});
+        if (answer.members.length === 0) {
+          const text = `The namenode at ${rpc} has not joined its Raft group yet, and no member responds. See its log`;
+          notJoined = new FailureError(failure('IOException', text));
+          continue;
+        }
         const leader = answer.members.find(({ member }) => member.id === answer.leader);
         if (answer.leading || leader === undefined) found ??= answer;
         else return await this.group(leader.member.rpc, 'describe', {});
@@ -86,7 +92,7 @@ export class GroupAdmin {
         refusal = error;
       }
     }
-    if (found === undefined) throw refusal;
+    if (found === undefined) throw notJoined ?? refusal;
     return found;
   }
 

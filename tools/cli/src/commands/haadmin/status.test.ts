@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { GroupAdmin, GroupDescription } from './connection.js';
+import { GroupAdmin, type GroupDescription } from './connection.js';
 import { readStatus, statusText } from './status.js';
 
 /** The status of three members, of which the first leads. `differences` says what members answer, by their ids. */
@@ -47,4 +47,14 @@ test('the table has the release of each member, and a summary only if the releas
     '  1.10.0: namenode2, 4 datanodes (b:1, c:1, d:1, ...)',
     '  Apache 3.4.1: 1 datanode (a:1)',
   ]);
+});
+
+test('a node that has not joined its group does not speak for it', async () => {
+  const describe = (...memberCounts: number[]) =>
+    GroupAdmin.prototype.describe.call({
+      services: memberCounts.map((count) => ({ rpc: `${count}` })),
+      group: async (rpc: string) => ({ leader: 0, members: Array(Number(rpc)).fill({ member: { id: 1 } }) }),
+    });
+  await assert.rejects(describe(0), /has not joined its Raft group/);
+  assert.equal((await describe(0, 3)).members.length, 3);
 });
