@@ -65,7 +65,9 @@ export function closeOnExec(path: string): void {
     // The descriptor of the listing itself is closed by now.
     const open = statSync(`/proc/self/fd/${descriptor}`, { bigint: true, throwIfNoEntry: false });
     if (open?.ino !== file.ino || open.dev !== file.dev) continue;
-    if (system().fcntl(Number(descriptor), F_SETFD, 'int', FD_CLOEXEC) !== 0) throw lastError('fcntl');
+    if (system().fcntl(Number(descriptor), F_SETFD, 'int', FD_CLOEXEC) === 0) continue;
+    // Another thread may have closed its own descriptor of the file in the meantime.
+    if (getSystemErrorName(-system().koffi.errno()) !== 'EBADF') throw lastError('fcntl');
   }
 }
 
