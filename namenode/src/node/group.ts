@@ -262,7 +262,7 @@ export async function openGroup(
     source,
     fetched,
   };
-  const rivals = openRivalMonitor(env, member, base);
+  const rivals = openRivalMonitor(env, member, directories, base.isInSafeMode);
   lifecycle.add('rival monitor', () => rivals.close());
   integrity.start();
   return { ...member, rivals };

@@ -2,23 +2,30 @@
 import { join } from 'node:path';
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
-import { ClientIdentity } from '@rfs/protocol/rpc';
+import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
   type Contender,
   checkConflictingGroups,
   checkRollback,
   describeGroup,
   exchangeClaims,
+  type GroupServices,
   HOW_TO_REJOIN,
   type MemberCaller,
+  type PeerLinks,
   RivalMonitor,
 } from '../consensus/peers/index.js';
 import { peerAddress } from '../consensus/replicator/index.js';
 import type { NamenodeEnv } from './env.js';
-import type { RaftMember, RaftMemberDeps } from './group.js';
+import type { NodeConfig } from './node-config.js';
 import { NODE_FILES } from './storage/directories/files.js';
+import type { NameDirectories } from './storage/directories/name-directories.js';
 
-type Member = Omit<RaftMember, 'rivals'>;
+interface Member extends GroupServices {
+  readonly nodeConfig: NodeConfig;
+  readonly links: PeerLinks;
+  readonly secret: ClusterSecret;
+}
 
 /**
  * Called when the member port is open, before the replicator starts. Returns true if this node must delete its restored state and
@@ -35,7 +42,8 @@ export async function mustRejoin(env: NamenodeEnv, member: Member): Promise<bool
 export function openRivalMonitor(
   env: NamenodeEnv,
   member: Member,
-  { directories, isInSafeMode }: RaftMemberDeps,
+  directories: NameDirectories,
+  isInSafeMode: () => boolean,
 ): RivalMonitor {
   const { replicator, group, links } = member;
   const marker = join(directories.first, NODE_FILES.superseded);

@@ -47,8 +47,8 @@ async function stoppedGroup(t: TestContext) {
         async () => (await run('haadmin -status --json')).out.match(/"votes": ?true/g)?.length === 3,
       ),
     restore: (index: number) => rfs(`restore ${backup} --overwrite --conf ${confOf(index)}`),
-    start: (index: number): NamenodeProcess => {
-      started.push(new NamenodeProcess(['--conf', confOf(index)]));
+    start: (index: number, ...more: string[]): NamenodeProcess => {
+      started.push(new NamenodeProcess(['--conf', confOf(index), ...more]));
       return started.at(-1)!;
     },
   };
@@ -146,12 +146,19 @@ test('a first member that is rolled back to the time before the others joined gi
   const [directory, copy] = [directoryOf(0), `${directoryOf(0)}.old`];
   cpSync(directory, copy, { recursive: true });
   const first = await serving(start(0));
+  const address = await first.rpc();
   const others = [start(1), start(2)];
   await untilAllVote();
   await first.end('SIGTERM');
-  rmSync(directory, { recursive: true });
-  cpSync(copy, directory, { recursive: true });
+  const rollBack = (): void => {
+    rmSync(directory, { recursive: true });
+    cpSync(copy, directory, { recursive: true });
+  };
+  rollBack();
   await assert.rejects(start(0).rpc(), /was rolled back/);
   await untilLogged(await without(others, () => serving(start(0))), /was rolled back.*exiting/);
+  rollBack();
+  // Without other members in its configuration, it learns of them when they connect.
+  await untilLogged(start(0, '-D', `rfs.raft.peers=${address}`), /was rolled back.*exiting/);
   assert.equal((await run('fs -mkdir /kept')).code, 0);
 });
