@@ -147,3 +147,17 @@ test('a row that a remote store has lost is found by the scrub, and again after 
   sole.start();
   await untilProblem(sole, /rows are missing or outdated/);
 });
+
+test('while a journal node leads because no namenode can, ok-to-stop says that none is active', async (t) => {
+  const { rfs, call, byRole } = await startMembers(t, '--namenodes', '2+1');
+  const [leader, follower, journalNode] = await byRole();
+  await follower.stop();
+  await rfs('fs -mkdir /newest');
+  await leader.stop();
+  truncateSync(follower.storeFile, 10_000);
+  follower.start();
+  await until('the journal node leads', async () =>
+    (await call('haadmin -status')).out.includes(`leader ${journalNode.name}`),
+  );
+  assert.match((await call(`ok-to-stop --namenode ${journalNode.name}`)).out, /no namenode of \S+ is active/);
+});

@@ -141,7 +141,8 @@ function memberOf(
 /** @param isResponsive whether the member responds; undefined if only the leader would know */
 function stateOf(role: Member['role'], leads: boolean, isResponsive: boolean | undefined): Member['state'] {
   if (isResponsive === false) return 'unreachable';
-  if (leads) return 'active';
+  // Clients send their requests to the active member, and a journal node serves none.
+  if (leads) return role === 'journal' ? 'journal' : 'active';
   if (isResponsive === undefined) return 'unknown';
   return role === 'journal' ? 'journal' : 'standby';
 }
