@@ -55,6 +55,30 @@ test('a member of a group that was not in safe mode is exported only with --forc
   assert.equal((await namenode('--export', '--force')).code, 0);
 });
 
+test('replicas that were left compressed stop an export, although no path has compression', async (t) => {
+  const { cluster, rfs, namenode, current } = await start(t, '--datanodes', '1');
+  const client = clientOf(cluster);
+  const out = await client.create('/logs/a');
+  await out.write(Buffer.alloc(1 << 20));
+  await out.close();
+  await client.close();
+  const run = async (...commands: string[]): Promise<void> => {
+    for (const command of commands) assert.equal((await rfs(...command.split(' '))).code, 0, command);
+  };
+  const record = join(current, '..', 'compressed-replicas');
+  await run('storage set /logs --compression lz4', 'storage optimize /logs');
+  await until('the datanode is recorded', () => existsSync(record));
+  await run('storage set /logs --compression none', 'storage optimize /logs');
+  await until('the record is empty', () => statSync(record).size === 0);
+  await run('storage set /logs --compression lz4', 'storage optimize /logs', 'dfsadmin -allowSnapshot /');
+  await run('fs -createSnapshot / s', 'fs -rm -skipTrash /logs/a', 'storage set /logs --compression none');
+  await until('the datanode is recorded again', () => statSync(record).size > 0);
+  await cluster.stop();
+  const { code, out: report } = await namenode('--export');
+  assert.equal(code, 1);
+  assert.match(report, /lost +\/\.snapshot\/s\/logs\/a: .*These datanodes have compressed replicas/s);
+});
+
 test('a federation has no image, also not with --force', async (t) => {
   const { rfs, namenode, kill, current } = await start(t, '--nameservices', '2');
   assert.match((await rfs('dfsadmin', '-fetchImage', current)).err, /several nameservices/);

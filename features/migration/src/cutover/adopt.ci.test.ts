@@ -118,6 +118,15 @@ test('the check imports the edits too, exports the result, and leaves nothing be
   assert.deepEqual(readdirSync(machine.path('a')), ['current']);
 });
 
+test('the cutover removes the store of an interrupted check', async (t) => {
+  const machine = new Machine(t);
+  const leftovers = (each: Machine) => readdirSync(each.path('a')).filter((name) => name.startsWith('dry-run-store'));
+  const interrupted = (await machine.crashesOf(machine.check)).findLast((each) => leftovers(each).length > 1);
+  assert.ok(interrupted);
+  await interrupted.adopt();
+  assert.deepEqual(leftovers(interrupted), []);
+});
+
 test('an export or a store migration before the cutover is refused, and leaves nothing that blocks the cutover', async (t) => {
   const machine = new Machine(t);
   await assert.rejects(machine.export(), /no rfs namenode has run in/);

@@ -41,7 +41,7 @@ import {
   readVersion,
 } from '../apache/storage/index.js';
 import { checkNoRollingUpgrade, type Progress, Slices } from '../import/index.js';
-import { type CaughtUp, PreparedStore } from './prepared-store.js';
+import { type CaughtUp, PreparedStore, removeDryRun } from './prepared-store.js';
 
 export type Env = OfflineEnv & ApacheEnv;
 type Report = (progress: Progress) => void;
@@ -81,6 +81,7 @@ export function adopt(config: Config, system: OfflineEnv, report: Report): Promi
     const directories = await lockNameDirectories(config, env, lifecycle);
     if (!isResumed) await checkNobodyHasAdopted(storage, env);
     await checkMigratable(storage);
+    await removeDryRun(storage);
     const target = await openRemoteTarget(storage, env, lifecycle, isResumed);
     const prepared = await PreparedStore.open(storage, env, lifecycle, { report });
     const { image } = await prepared.catchUp();

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { lockDirectory, makeDurableDirectory } from '@rfs/base/disk';
+import { lockDirectory, lockHolder, makeDurableDirectory, removeEntries } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
@@ -164,6 +164,13 @@ export class PreparedStore {
     removeLmdbStore(unfinished);
     this.history.forget(this.env.disk);
   }
+}
+
+/** Removes what an interrupted `rfs adopt --check` has left. A running check removes its own store. */
+export async function removeDryRun({ imageDirectories }: ApacheStorage): Promise<void> {
+  const directory = imageDirectories[0] as string;
+  if ((await lockHolder(join(directory, `${DRY_RUN}.lock`))) === undefined)
+    await removeEntries(directory, new RegExp(`^${DRY_RUN}`));
 }
 
 function settingsOf(config: Config): Omit<ImportSettings, 'report'> {

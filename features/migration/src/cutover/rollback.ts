@@ -11,6 +11,7 @@ import { NODE_FILES, openFinalState, openSecret, openUsedNameDirectories, rpcAdd
 import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
 import { logIn } from '@rfs/protocol/rpc';
 import type { Obstacle, SavedImage } from '../export/index.js';
+import { datanodesWithCompression } from '../server/compressed-replicas.js';
 
 /** Only in safe mode does a member know that the others have no later change. */
 const NOT_IN_SAFE_MODE: Obstacle = {
@@ -21,7 +22,7 @@ const NOT_IN_SAFE_MODE: Obstacle = {
 };
 
 export interface ExportOptions {
-  /** Continues although files may be lost or unreadable. */
+  /** Continues although files may be lost or unreadable, or another namenode has exported. */
   readonly force: boolean;
   /** Only reports, and neither writes an image nor fences rfs. */
   readonly dryRun?: boolean;
@@ -57,7 +58,8 @@ export async function exportToApache(
     const federation = checkOneNameservice(namespace.tree);
     const mayLag = !isSoleVoter && !namespace.state.safeMode;
     const general = [...(federation ? [federation] : []), ...(mayLag ? [NOT_IN_SAFE_MODE] : [])];
-    const obstacles = [...general, ...findObstacles(namespace.tree, target)];
+    const compressing = [...datanodesWithCompression(directories.first).values()];
+    const obstacles = [...general, ...findObstacles(namespace.tree, target, compressing)];
     const losses = obstacles.flatMap((obstacle) => obstacle.losses);
     report({
       ...lossReport(
@@ -76,12 +78,13 @@ export async function exportToApache(
       );
     }
     const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
-    await checkHandBack(config, env, namespace);
+    const marker = join(directories.first, NODE_FILES.exported);
+    await checkHandBack(config, env, namespace, force || env.disk.exists(marker));
     if (dryRun) return undefined;
     const keyIntervalMs = config.get(options.tokenKeyIntervalMs);
     const signer = new TokenSigner(openSecret(config, directories.first, false), { keyIntervalMs }, namespace.tree);
     return await handBack(config, env, namespace, { ...target, signer }, () => {
-      writePrivateFile(join(directories.first, NODE_FILES.exported), 'Apache HDFS has this file system again.\n');
+      writePrivateFile(marker, 'Apache HDFS has this file system again.\n');
       directories.copyFiles();
     });
   } finally {

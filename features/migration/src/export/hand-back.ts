@@ -1,6 +1,13 @@
 import type { Config } from '@rfs/base/config';
-import type { StoredNamespace } from '@rfs/namenode/namespace';
-import { type ApacheEnv, checkMaySave, locationsOf, saveImage, unfenceApache } from '../apache/storage/index.js';
+import { type StoredNamespace, trialOf } from '@rfs/namenode/namespace';
+import {
+  type ApacheEnv,
+  checkMaySave,
+  checkNotHandedBack,
+  locationsOf,
+  saveImage,
+  unfenceApache,
+} from '../apache/storage/index.js';
 import type { ImageOptions } from './image.js';
 import { type ImageFacts, writeImageFiles } from './image-file.js';
 
@@ -9,13 +16,23 @@ export interface SavedImage extends ImageFacts {
   readonly paths: readonly string[];
 }
 
-/** Throws StartRefused if `handBack` would overwrite newer changes, or could not reach a journal node. Changes nothing. */
+/**
+ * Throws StartRefused if `handBack` would overwrite newer changes, or could not reach a journal node. Changes nothing.
+ * @param mayRepeat an earlier export is no obstacle, unless Apache has run since
+ */
 export async function checkHandBack(
   config: Config,
   env: ApacheEnv,
-  { identity, state }: StoredNamespace,
+  { identity, state, tree }: StoredNamespace,
+  mayRepeat: boolean,
 ): Promise<void> {
-  await checkMaySave(locationsOf(config), identity, state.appliedIndex, env);
+  const locations = locationsOf(config);
+  await checkMaySave(locations, identity, state.appliedIndex, env);
+  // Only a cutover fences the shared edits.
+  const trial = trialOf(tree.store);
+  if (trial === undefined) return;
+  const version = { ...identity, cTime: identity.cTime ?? 0, layoutVersion: trial.layoutVersion };
+  await checkNotHandedBack({ ...locations, version }, state.appliedIndex, env, mayRepeat);
 }
 
 /**

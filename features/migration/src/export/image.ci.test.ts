@@ -206,6 +206,24 @@ test('compression, retained entries and a running truncate are named with all af
   ]);
 });
 
+test('a compressed file that only a snapshot has is named', () => {
+  const harness = withTwoSnapshots();
+  const value = Buffer.from('{"compression":"lz4"}');
+  harness.run('root', CommandKind.SET_XATTR, {
+    path: '/a',
+    namespace: 0,
+    name: 'rfs.storage',
+    value,
+    flags: 3,
+    limit: 9,
+  });
+  for (const path of ['/a/b', '/b/b']) run(harness, { op: 'delete', path });
+  assert.deepEqual(
+    obstaclesOf(harness).flatMap(({ losses }) => losses.map(({ path }) => path)),
+    ['/a/.snapshot/s/b'],
+  );
+});
+
 /** Gives /ec/f one new block group, or none, as the mount does when a program rewrites a file. Returns the ids. */
 function replaceContent(harness: Harness, isEmpty = false): number[] {
   const path = '/ec/staged';

@@ -1,5 +1,6 @@
 import type { Loss } from '@rfs/base/losses';
 import {
+  type File,
   type Inode,
   InodeKind,
   isSameXAttr,
@@ -25,6 +26,7 @@ import type { ImageOptions } from './image.js';
 
 /** A note names at most this many paths. */
 const NAMED_PATHS = 3;
+const MAY_BE_COMPRESSED = "its replicas may be compressed, and Apache's datanodes cannot read those";
 
 /** Something that Apache HDFS has no counterpart for. */
 export interface Obstacle {
@@ -52,8 +54,11 @@ export function checkOneNameservice({ federation }: Pick<Tree, 'federation'>): O
   };
 }
 
-/** Finds what an image of this layout does not preserve, apart from federation (`checkOneNameservice`). */
-export function findObstacles(tree: Tree, target: Target): Obstacle[] {
+/**
+ * Finds what an image of this layout does not preserve, apart from federation (`checkOneNameservice`).
+ * @param compressing the addresses of the datanodes that have reported compressed replicas
+ */
+export function findObstacles(tree: Tree, target: Target, compressing: readonly string[] = []): Obstacle[] {
   const marked: Tiered[] = [];
   for (let next = tieredAfter(tree, 0); next !== undefined; next = tieredAfter(tree, next.id)) marked.push(next);
   const settingsOf = ({ id }: Tiered) => {
@@ -69,7 +74,23 @@ export function findObstacles(tree: Tree, target: Target): Obstacle[] {
       severity: 'problem',
       text: `Replicas are compressed at ${named(compressed)}. Apache's datanodes cannot read them.`,
       remedy: 'rfs storage set PATH --compression none; rfs storage optimize PATH',
-      losses: compressed.flatMap(({ id }) => compressedFiles(tree, tree.byId(id) as Inode)),
+      losses: [
+        ...compressed.flatMap(({ id }) => compressedFiles(tree, tree.byId(id) as Inode)),
+        ...compressedInSnapshots(tree, target, compressed),
+      ],
+    },
+    compressing.length > 0 && {
+      severity: 'problem',
+      text:
+        `These datanodes have compressed replicas, which Apache's datanodes cannot read: ${compressing.join(', ')}. ` +
+        'Files whose setting was removed, or that were moved away from it, cannot be listed.',
+      remedy:
+        'rfs storage set / --compression none; rfs storage optimize /; delete the snapshots that have compressed files',
+      losses: compressedInSnapshots(
+        tree,
+        target,
+        stored.filter((each) => settingsOf(each)?.compression === 'none'),
+      ),
     },
     retained > 0 && {
       severity: 'problem',
@@ -94,12 +115,22 @@ export function findObstacles(tree: Tree, target: Target): Obstacle[] {
 
 function compressedFiles(tree: Tree, top: Inode): Loss[] {
   const losses: Loss[] = [];
-  const reason = "its replicas may be compressed, and Apache's datanodes cannot read those";
   const visit = (inode: Inode, path: () => string): void => {
-    if (inode.kind === InodeKind.FILE && inode.lengthBytes > 0) losses.push(lost(inode, path(), reason));
+    if (inode.kind === InodeKind.FILE && inode.lengthBytes > 0) losses.push(lost(inode, path(), MAY_BE_COMPRESSED));
   };
   visitTree(tree, visit, top);
   return losses;
+}
+
+/** The files at or below these places with content that only snapshots have, which `rfs storage optimize` does not reach. */
+function compressedInSnapshots(tree: Tree, { scratchDirectory }: Target, places: readonly Tiered[]): Loss[] {
+  if (places.length === 0) return [];
+  const ids = new Set(places.map(({ id }) => id));
+  return filesInSnapshots(tree, scratchDirectory, MAY_BE_COMPRESSED, (file, ancestry) => {
+    const present = tree.byId(file.id) as File | undefined;
+    const isUnchanged = present?.mtimeMs === file.mtimeMs && present.lengthBytes === file.lengthBytes;
+    return file.lengthBytes > 0 && !isUnchanged && ancestry().some(({ id }) => ids.has(id));
+  });
 }
 
 function retainedEntries(tree: Tree): Loss[] {
@@ -143,7 +174,9 @@ function openFileObstacles(tree: Tree): (Obstacle | false)[] {
 function layoutObstacles(tree: Tree, { layout, scratchDirectory }: Target): (Obstacle | false)[] {
   if (layout === NEWEST_LAYOUT) return [];
   const hasStriping = supports(layout, Layout.ERASURE_CODING);
-  const striped = hasStriping ? [] : stripedInSnapshots(tree, scratchDirectory);
+  const striped = hasStriping
+    ? []
+    : filesInSnapshots(tree, scratchDirectory, 'erasure-coded', (file) => isStriped(file.redundancy));
   const dropped: Loss[] = [];
   visitTree(tree, (inode, path) => {
     if (inode.kind === InodeKind.SYMLINK) return;
@@ -175,8 +208,13 @@ function layoutObstacles(tree: Tree, { layout, scratchDirectory }: Target): (Obs
   ];
 }
 
-/** The erasure-coded files that differ from the present state, each with its path in the last snapshot that has it. */
-function stripedInSnapshots(tree: Tree, scratchDirectory: string): Loss[] {
+/** The affected files that may differ from the present state, each with its path in the last snapshot that has it. */
+function filesInSnapshots(
+  tree: Tree,
+  scratchDirectory: string,
+  reason: string,
+  isAffected: (file: File, ancestry: () => Inode[]) => boolean,
+): Loss[] {
   const scratch = new Scratch(scratchDirectory);
   try {
     const histories = new Histories(tree, scratch);
@@ -184,8 +222,11 @@ function stripedInSnapshots(tree: Tree, scratchDirectory: string): Loss[] {
     for (const id of histories.ids()) {
       const seen = histories
         .of(id)
-        .findLast(({ inode }) => inode.kind === InodeKind.FILE && isStriped(inode.redundancy));
-      if (seen !== undefined) losses.push(lost(seen.inode, pathInSnapshot(tree, histories, seen), 'erasure-coded'));
+        .findLast(
+          (each) =>
+            each.inode.kind === InodeKind.FILE && isAffected(each.inode, () => ancestryOf(tree, histories, each)),
+        );
+      if (seen !== undefined) losses.push(lost(seen.inode, pathInSnapshot(tree, histories, seen), reason));
     }
     return losses;
   } finally {
@@ -193,14 +234,23 @@ function stripedInSnapshots(tree: Tree, scratchDirectory: string): Loss[] {
   }
 }
 
-function pathInSnapshot(tree: Tree, histories: Histories, seen: Seen): string {
+/** The inodes from the root down to an entry of a snapshot. Those below the snapshot's directory are in their old state. */
+function ancestryOf(tree: Tree, histories: Histories, seen: Seen): Inode[] {
   const { snapshot } = seen;
-  const names: string[] = [];
+  const inodes: Inode[] = [];
   for (let at = seen; at.parent !== undefined; ) {
-    names.unshift(at.inode.name);
+    inodes.push(at.inode);
     at = histories.of(at.parent).find((each) => each.snapshot === snapshot) as Seen;
   }
-  return [pathOf(tree.byId(snapshot.root) as Inode).replace(/\/$/, ''), '.snapshot', snapshot.name, ...names].join('/');
+  for (let at = tree.byId(snapshot.root) ?? null; at !== null; at = at.parent) inodes.push(at);
+  return inodes.reverse();
+}
+
+function pathInSnapshot(tree: Tree, histories: Histories, seen: Seen): string {
+  const { snapshot } = seen;
+  return ancestryOf(tree, histories, seen)
+    .map(({ id, name }) => (id === snapshot.root ? `${name}/.snapshot/${snapshot.name}` : name))
+    .join('/');
 }
 
 function lost(inode: Inode, path: string, reason: string): Loss {

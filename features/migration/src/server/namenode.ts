@@ -3,6 +3,7 @@ import { FailureError } from '@rfs/base/failure';
 import type { NamenodeFeature, ServingNamenode } from '@rfs/namenode/node';
 import { settled } from '@rfs/namenode/node';
 import { failure } from '@rfs/protocol/exceptions';
+import { recordCompression } from './compressed-replicas.js';
 import { keepApacheFenced } from './fence.js';
 import type { ImageEndpointOptions } from './image-endpoint.js';
 import { addImage } from './image-endpoint.js';
@@ -13,14 +14,17 @@ export const namenode: NamenodeFeature = {
     await keepApacheFenced(opened);
     return {};
   },
-  start: (serving) => ({
-    plugin: (scope) =>
-      addImage(scope, {
-        callers: serving.api.callers,
-        isSecure: isSecure(serving.config),
-        openImage: imagesOf(serving),
-      }),
-  }),
+  start: (serving) => {
+    recordCompression(serving);
+    return {
+      plugin: (scope) =>
+        addImage(scope, {
+          callers: serving.api.callers,
+          isSecure: isSecure(serving.config),
+          openImage: imagesOf(serving),
+        }),
+    };
+  },
 };
 
 /** Makes the images for `dfsadmin -fetchImage`. Apache's formats are loaded for the first one. */

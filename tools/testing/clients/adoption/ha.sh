@@ -69,5 +69,6 @@ done
 has_obeyed() { [ "$(in_trash "$secure/data1")" = 2 ]; }
 wait_for while_running has_obeyed
 ok "the datanode of rfs obeys Apache's namenode"
+refused "a second export on the other namenode is refused" 'Apache has' once ours "$nn1" namenode --export --force
 once apache "$nn1" "$NAMENODE" -bootstrapStandby -force > bootstrap.log 2>&1 || wrong "-bootstrapStandby: $(tail bootstrap.log)"
 refused "the other namenode of rfs does not start on its stale state" 'was rolled back to Apache HDFS' once ours "$nn1" namenode

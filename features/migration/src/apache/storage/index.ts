@@ -19,5 +19,5 @@ export {
   unfenceDirectories,
 } from './fencing.js';
 export type { ApacheEnv } from './journal-node.js';
-export { checkMaySave, saveImage } from './saving.js';
+export { checkMaySave, checkNotHandedBack, saveImage } from './saving.js';
 export { type ApacheVersion, readVersion } from './version.js';

@@ -16,7 +16,13 @@ import {
 } from '@rfs/protocol/rpc';
 import { QJournalProtocolMethods } from '../../generated/journal.js';
 import type { Segment } from '../edits/index.js';
-import type { ApacheStorage, QuorumJournal } from './directories.js';
+import type { Locations, QuorumJournal } from './directories.js';
+import type { ApacheVersion } from './version.js';
+
+/** The namenode in whose name journal nodes are called. */
+export interface JournalOwner extends Locations {
+  readonly version: Omit<ApacheVersion, 'isFenced'>;
+}
 
 /** The dependencies for calling Apache's daemons. In a secure cluster, they accept only the namenode's principal. */
 export interface ApacheEnv {
@@ -57,11 +63,11 @@ export async function callOnce<Methods extends MethodSet, Name extends keyof Met
 export class JournalNode {
   readonly name: string;
   private readonly address: Address;
-  private readonly storage: ApacheStorage;
+  private readonly storage: JournalOwner;
   private readonly env: ApacheEnv;
   private readonly journal: { jid: { identifier: string }; nameServiceId: string | undefined };
 
-  constructor(address: Address, { id }: QuorumJournal, storage: ApacheStorage, env: ApacheEnv) {
+  constructor(address: Address, { id }: QuorumJournal, storage: JournalOwner, env: ApacheEnv) {
     this.name = formatAddress(address);
     this.address = address;
     this.storage = storage;

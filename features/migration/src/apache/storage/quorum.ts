@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { maxOf } from '@rfs/base/collections';
 import { StartRefused } from '@rfs/base/failure';
 import { type EditOp, readSegment, type Segment } from '../edits/index.js';
-import type { ApacheStorage, QuorumJournal } from './directories.js';
-import { type ApacheEnv, JournalNode, LAST_EPOCH } from './journal-node.js';
+import type { QuorumJournal } from './directories.js';
+import { type ApacheEnv, JournalNode, type JournalOwner, LAST_EPOCH } from './journal-node.js';
 
 /** One way to read the transactions from `firstTxid` to `lastTxid`, which is undefined if it is not known yet. */
 export interface EditSource extends Pick<Segment, 'firstTxid' | 'lastTxid'> {
@@ -19,7 +19,7 @@ export class Quorum {
   private readonly nodes: readonly JournalNode[];
   private readonly majority: number;
 
-  constructor(journal: QuorumJournal, storage: ApacheStorage, env: ApacheEnv) {
+  constructor(journal: QuorumJournal, storage: JournalOwner, env: ApacheEnv) {
     this.nodes = journal.nodes.map((address) => new JournalNode(address, journal, storage, env));
     this.majority = Math.floor(this.nodes.length / 2) + 1;
   }
@@ -33,6 +33,12 @@ export class Quorum {
   async isFenced(asked: 'majority' | 'all'): Promise<boolean> {
     const needed = asked === 'all' ? this.nodes.length : this.majority;
     return (await ask(this.nodes, needed, (node) => node.isFenced())).includes(true);
+  }
+
+  /** True if any node has a transaction after `txid`. All nodes must respond. */
+  async hasEditsAfter(txid: number): Promise<boolean> {
+    const segments = await ask(this.nodes, this.nodes.length, (node) => node.segmentsFrom(txid + 1));
+    return segments.flat().some(({ endTxid }) => endTxid > txid);
   }
 
   /** Returns the nodes that have promised the epoch. */

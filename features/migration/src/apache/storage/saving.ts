@@ -6,13 +6,15 @@ import { formatProperties } from '@rfs/base/java-text';
 import { imageName } from '../image/index.js';
 import { type Locations, openApacheStorage } from './directories.js';
 import { checkJournalAnswers } from './fencing.js';
-import type { ApacheEnv } from './journal-node.js';
+import type { ApacheEnv, JournalOwner } from './journal-node.js';
+import { Quorum } from './quorum.js';
 import { type ApacheVersion, NAME_NODE, readVersion, versionEntries, versionPath } from './version.js';
 
 /** The file system identity and the layout version of an image. */
 export type ImageOwner = Omit<ApacheVersion, 'isFenced'>;
 
 const OWNER_ONLY = 0o600;
+const USE_FIRST_EXPORT = `Start Apache's namenode where the export ran, and run "hdfs namenode -bootstrapStandby -force" on the others`;
 
 /**
  * Throws StartRefused if an image with this txid would hide another file system or newer changes of the same one, or if
@@ -38,6 +40,33 @@ export async function checkMaySave(
   throw new StartRefused(
     `Apache has reached transaction ${seenTxid} in ${place}, but the state of rfs ends at ${txid}. An export would undo ` +
       "Apache's changes. If Apache has run since an export, just start it again",
+  );
+}
+
+/**
+ * Throws StartRefused if the shared edits of a migrated cluster show that it was exported before. The name directories
+ * of the other namenodes do not show that.
+ * @param mayRepeat accepts an earlier export, unless the journal nodes have transactions after `txid`
+ */
+export async function checkNotHandedBack(
+  owner: JournalOwner,
+  txid: number,
+  env: ApacheEnv,
+  mayRepeat: boolean,
+): Promise<void> {
+  const { journal, sharedDirectory } = owner;
+  if (journal !== undefined) {
+    const quorum = new Quorum(journal, owner, env);
+    if (await quorum.isFenced('all')) return;
+    if (await quorum.hasEditsAfter(txid))
+      throw new StartRefused(
+        `Apache has run since an export: its journal nodes have transactions after ${txid}, where the state of rfs ends. ${USE_FIRST_EXPORT}`,
+      );
+  } else if (sharedDirectory === undefined || (await readVersion(sharedDirectory))?.isFenced !== false) return;
+  if (mayRepeat) return;
+  throw new StartRefused(
+    `Apache's shared edits are no longer fenced, so this file system has been exported already. ${USE_FIRST_EXPORT}. ` +
+      'If that image is lost or outdated, add --force',
   );
 }
 

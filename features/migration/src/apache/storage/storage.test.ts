@@ -10,6 +10,7 @@ import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
 import { newestImage, openApacheStorage } from './directories.js';
 import { checkApacheStopped, fenceApache, fenceIfStale, unfenceApache } from './fencing.js';
 import { QJOURNAL } from './journal-node.js';
+import { checkNotHandedBack } from './saving.js';
 import { edits, env, nameDirectories } from './storage.fixture.js';
 import { readVersion } from './version.js';
 
@@ -131,6 +132,21 @@ test('fencing can be repeated, and is undone only when an image has all edits', 
   for (const _ of [1, 2]) await unfenceApache(config, env);
   assert.deepEqual((await openApacheStorage(config)).version, version);
   assert.equal(node.state.epoch, 0);
+});
+
+test('the shared edits refuse a second export, and even a repeated one after Apache has run', async (t) => {
+  const node = await journalNode(t, 1, []);
+  const withJournal = await openApacheStorage(nameDirectories(t, () => sharing(node.address)).config);
+  const shared = nameDirectories(t, (top) => ({ 'dfs.namenode.shared.edits.dir': `file://${top}/shared` }));
+  for (const storage of [withJournal, await openApacheStorage(shared.config)]) {
+    await fenceApache(storage, env);
+    await checkNotHandedBack(storage, 10, env, false);
+    await unfenceApache(storage.config, env);
+    await assert.rejects(checkNotHandedBack(storage, 10, env, false), /has been exported already/);
+    await checkNotHandedBack(storage, 10, env, true);
+  }
+  node.state.ranges = [[11, 12]];
+  await assert.rejects(checkNotHandedBack(withJournal, 10, env, true), /Apache has run since an export/);
 });
 
 test("Apache counts as running while a directory is locked, or another namenode answers that is not rfs's", async (t) => {

@@ -1,0 +1,43 @@
+// Only datanodes know which replicas are compressed, and an export runs without them. So each namenode records their reports.
+import { join } from 'node:path';
+import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import type { ServingNamenode } from '@rfs/namenode/node';
+
+/** In a name directory: one line for each datanode with compressed replicas, with its UUID and its address. */
+const FILE = 'compressed-replicas';
+const INTERVAL_MS = 3000;
+
+/** The datanodes that had compressed replicas when this namenode last heard from them: their addresses by UUID. */
+export function datanodesWithCompression(directory: string): Map<string, string> {
+  const lines = readPrivateText(join(directory, FILE))?.split('\n') ?? [];
+  return new Map(lines.filter((line) => line !== '').map((line) => line.split(' ') as [string, string]));
+}
+
+/** Keeps the record up to date until the namenode stops. A datanode that is down keeps its entry. */
+export function recordCompression({ env, blocks, state, lifecycle }: ServingNamenode): void {
+  const known = datanodesWithCompression(state.directories()[0] as string);
+  const text = (): string => Array.from(known, ([uuid, name]) => `${uuid} ${name}\n`).join('');
+  let saved = text();
+  const update = (): void => {
+    for (const { uuid, name, alive, adminState, compressionSavedBytes } of blocks.datanodes.all()) {
+      if (adminState === 'DECOMMISSIONED' || (alive && compressionSavedBytes === 0)) known.delete(uuid);
+      else if (alive) known.set(uuid, name);
+    }
+    if (text() === saved) return;
+    try {
+      for (const directory of state.directories()) writePrivateFile(join(directory, FILE), text());
+      saved = text();
+    } catch (error) {
+      env.log.warn('could not record the datanodes with compressed replicas; an export may overlook them', { error });
+    }
+  };
+  const tick = (): void => {
+    update();
+    timer = env.clock.setTimer(INTERVAL_MS, tick);
+  };
+  let timer = env.clock.setTimer(INTERVAL_MS, tick);
+  lifecycle.add('record of compressed replicas', () => {
+    timer.cancel();
+    update();
+  });
+}
