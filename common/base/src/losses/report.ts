@@ -32,6 +32,8 @@ export interface LossReport {
   readonly losses: readonly Loss[];
   /** Sentences about what may be lost but cannot be listed by path, such as changes that only an unreachable site knows. */
   readonly caveats: readonly string[];
+  /** True if the later state could not be compared, so that an empty list proves nothing. */
+  readonly isIncomplete?: boolean;
 }
 
 /**
@@ -56,10 +58,11 @@ export function lossReport(
 }
 
 /** The report as text without a final newline: the recovery point, a line for each path, and the caveats. */
-export function formatLossReport({ recoveryPoint, losses, caveats }: LossReport): string {
+export function formatLossReport({ recoveryPoint, losses, caveats, isIncomplete }: LossReport): string {
+  const lowerBound = losses.length === 0 ? 'unknown' : `at least ${losses.length}`;
   return [
     `Recovery point: ${recoveryPoint ?? 'unknown'}`,
-    `Affected paths: ${losses.length}`,
+    `Affected paths: ${isIncomplete ? lowerBound : losses.length}`,
     ...losses.map(formatLoss),
     ...caveats,
   ].join('\n');

@@ -16,11 +16,17 @@ Reports the recovery point of a restored cluster, the files that are lost, chang
 that are newer than the namespace. The command changes nothing, and requires superuser privileges.
 
 With the backup FILE, it also lists the files of the backup that no nameservice has. Use this after restoring only some nameservices:
-there is no other record of files that were moved to those nameservices after the backup.`;
+there is no other record of files that were moved to those nameservices after the backup. After safe mode, only the backup
+shows which files were open.`;
+
+const OPEN_FILES_UNKNOWN =
+  'Safe mode has ended, so the files that were open at the recovery point are not listed. To list them, pass the backup file.';
 
 /** What the namenodes know about the files of a restored cluster. */
 interface RestoredFiles {
   readonly recoveryPointMs: number | undefined;
+  /** True after safe mode, when lease recovery may have closed the files that were open, so that `losses` lacks them. */
+  readonly lacksOpenFiles: boolean;
   readonly losses: Loss[];
   /** The files that were appended to or truncated, and whose affected block has only newer replicas. */
   readonly adoptable: Loss[];
@@ -35,17 +41,19 @@ export const reportLosses = adminCommand({
     if (more.length > 0) return undefined;
     return async ({ namenodes, web }, { workingDirectory }) => {
       const { di } = await namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
-      const { recoveryPointMs, losses, adoptable } = await restoredFiles(web);
-      const vanished = file === undefined ? [] : await vanishedFiles(namenodes, resolve(workingDirectory, file));
+      const { recoveryPointMs, losses, adoptable, lacksOpenFiles } = await restoredFiles(web);
+      const fromBackup =
+        file === undefined ? [] : await lossesInBackup(namenodes, resolve(workingDirectory, file), lacksOpenFiles);
       const stats = await namenodes.call('getFsStats', {});
       const { rfsFutureBlocks: newerBlocks = 0, blocks_in_future: newerBytes = 0 } = stats;
       const report = lossReport(
         recoveryPointMs,
-        [...losses, ...vanished],
+        [...losses, ...fromBackup],
         [
           `Live datanodes: ${di.length}. If any datanodes are down, start them and run this command again.`,
           `Blocks that are newer than the restored state: ${newerBlocks}, with ${newerBytes} bytes in all replicas. ` +
             'Files that were created later have no path here, and appended blocks cannot be attributed to their files.',
+          ...(lacksOpenFiles && file === undefined ? [OPEN_FILES_UNKNOWN] : []),
         ],
       );
       const next =
@@ -67,6 +75,7 @@ export async function restoredFiles(web: ExportClient): Promise<RestoredFiles> {
   const latest = restored.length === 0 ? undefined : maxOf(restored.map((each) => each.recoveryPointMs));
   return {
     recoveryPointMs: pending.length > 0 ? minOf(pending) : latest,
+    lacksOpenFiles: restored.length > 0 && pending.length === 0,
     losses: files.map(({ loss }) => loss),
     adoptable: files.filter(({ isAdoptable }) => isAdoptable).map(({ loss }) => loss),
   };
@@ -90,8 +99,8 @@ async function lossLines({ authority, http }: ExportClient): Promise<LossLine[]>
   throw new FailureError(failure('IOException', `The check of the files has failed: ${reason}`));
 }
 
-/** The files of a backup whose inodes no nameservice has. */
-async function vanishedFiles(namenodes: NamenodeCalls, file: string): Promise<Loss[]> {
+/** The files of a backup whose inodes no nameservice has, and with `listsOpen` those that were open. */
+async function lossesInBackup(namenodes: NamenodeCalls, file: string, listsOpen: boolean): Promise<Loss[]> {
   const exists = (id: number): Promise<boolean> =>
     namenodes.call('getFileLinkInfo', { src: inodePath(id) }).then(
       ({ fs }) => fs !== undefined,
@@ -107,6 +116,8 @@ async function vanishedFiles(namenodes: NamenodeCalls, file: string): Promise<Lo
       const found = await Promise.all(batch.map(({ id }) => exists(id)));
       for (const { path, lengthBytes } of batch.filter((_, at) => !found[at]))
         losses.push({ kind: 'lost', path, reason, originalBytes: lengthBytes });
+      for (const { path } of batch.filter(({ isOpen }) => listsOpen && isOpen))
+        losses.push({ kind: 'open', path, reason: 'being written when the backup was taken' });
     }
     return losses;
   } finally {

@@ -34,15 +34,11 @@ export async function overwriteLosses(config: Config, env: OfflineEnv, file: str
   // Refuse a running namenode first: the code below would treat its namespace as damaged, and list no losses.
   for (const path of nameDirectoriesOf(config).filter((each) => env.disk.exists(each)))
     await (await lockDirectory(join(path, 'in_use.lock'))).release();
+  const notCompared = (reason: string) => ({ ...lossReport(backup.timeMs, [], [reason, BLOCKS]), isIncomplete: true });
   const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
   try {
     const latest = await openLatest(config, env, lifecycle);
-    if (latest === undefined)
-      return lossReport(
-        backup.timeMs,
-        [],
-        ['This namenode has no namespace, so later changes cannot be listed.', BLOCKS],
-      );
+    if (latest === undefined) return notCompared('This namenode has no namespace, so later changes cannot be listed.');
     const tables = await lifecycle.open(
       'backup',
       () => UnpackedBackup.open(file),
@@ -51,14 +47,11 @@ export async function overwriteLosses(config: Config, env: OfflineEnv, file: str
     const restored = tables.namespace(number);
     if (latest.groupId !== restored.groupId) throw new StartRefused(`it belongs to cluster ${latest.groupId}`);
     const losses = compareNamespaces(latest.tree, restored.tree);
-    return lossReport(backup.timeMs, losses, [
-      'Later snapshots and retained files are lost too, but not listed.',
-      BLOCKS,
-    ]);
+    return lossReport(backup.timeMs, losses, [BLOCKS]);
   } catch (error) {
     // A damaged namespace is the usual reason for a restore, so it must not prevent one.
     const reason = `The namespace of this namenode cannot be compared, so its later changes are not listed: ${(error as Error).message}`;
-    return lossReport(backup.timeMs, [], [reason, BLOCKS]);
+    return notCompared(reason);
   } finally {
     await lifecycle.close();
   }

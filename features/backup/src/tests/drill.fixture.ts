@@ -46,7 +46,7 @@ export async function drill(t: TestContext, before: readonly string[], after: re
   for (const name of ['ns1', 'ns2']) {
     const { id, dir } = namenodes.findLast(({ nameservice }) => nameservice === name)!;
     const dryRun = await guide.run('rfs restore --dry-run', { HADOOP_CONF_DIR: join(dir, 'conf') });
-    assert.match(dryRun, /^Recovery point: 2.*\nAffected paths: 0\nThis namenode has no namespace/);
+    assert.match(dryRun, /^Recovery point: 2.*\nAffected paths: unknown\nThis namenode has no namespace/);
     const out = await guide.run('rfs restore namespace', { HADOOP_CONF_DIR: join(dir, 'conf') });
     assert.match(out, new RegExp(`^(${id}|[\\d.:]+) is now the only member of ${name}`, 'm'));
     // This file keeps a namenode from starting without authentication.

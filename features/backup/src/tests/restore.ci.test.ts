@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { NamenodeProcess, PROGRAM, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+import { clientOf, NamenodeProcess, PROGRAM, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
 import { NamenodeCaller } from '@rfs/testing/load';
 import { GuideSection } from '@rfs/testing/recovery/guide.fixture';
 
@@ -26,6 +26,9 @@ before(async () => {
   const caller = new NamenodeCaller(cluster.rpc);
   await caller.mkdirs('/precious');
   caller.close();
+  const client = clientOf(cluster);
+  await (await client.create('/open')).abort();
+  await client.close();
   const command = 'umask 022; "$0" "$1" backup - > "$2" 2> /dev/null';
   execFileSync('sh', ['-c', command, process.execPath, PROGRAM, backup], { env: { ...process.env, ...environment } });
 });
@@ -68,6 +71,7 @@ test('the file system of another cluster is never overwritten', async (t) => {
   await other.rpc();
   assert.match((await restore(backup, 'other', '--overwrite')).err, /is locked by/);
   await other.end('SIGTERM');
+  assert.match((await restore(backup, 'other', '--dry-run')).out, /^Affected paths: unknown\n.*cannot be compared/m);
   assert.match(
     (await restore(backup, 'other', '--overwrite')).err,
     /is a backup of cluster CID-.* contains cluster CID-/,
@@ -88,4 +92,10 @@ test('its own is overwritten only on demand, and a namenode does not start from 
   t.after(() => caller.close());
   assert.equal(await caller.exists('/precious'), true);
   assert.ok(existsSync(join(root, 'two', 'journal')));
+
+  const http = /"http":"([^"]*)"[^\n]*namenode serves/.exec(namenode.log)?.[1];
+  const at = ['-fs', `hdfs://${await namenode.rpc()}`, '-D', `dfs.namenode.http-address=${http}`];
+  await runRfs(['dfsadmin', ...at, '-safemode', 'forceExit']);
+  assert.match((await runRfs(['restore', '--report', ...at])).out, /files that were open .* are not listed/);
+  assert.match((await runRfs(['restore', '--report', ...at, backup])).out, /^ {2}open +\/open: /m);
 });

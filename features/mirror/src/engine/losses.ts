@@ -25,7 +25,7 @@ export async function promotionLosses(
   const local = state.isPromoted ? [] : await changedAtTarget(target, state);
   if (source === undefined) {
     const unknown = `Changes at ${state.source} after the recovery point, and its ${UNMIRRORED_TRASH}, are lost but not listed. To list them, also name the source.`;
-    return reportOf(target, checkpoint, local, [unknown, NOT_COPIED]);
+    return { ...reportOf(target, checkpoint, local, [unknown, NOT_COPIED]), isIncomplete: true };
   }
   await checkSource(source, target, state);
   const unsent = await unsentChanges(source, checkpoint, undefined, environment);

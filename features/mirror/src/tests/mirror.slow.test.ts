@@ -132,7 +132,7 @@ test('the commands of docs/guides/emergencies/disaster-recovery.md', async () =>
   await fill(source, { late: 'unsent' });
   const { recoveryPoint, losses } = JSON.parse(await guide.run('rfs mirror promote --dry-run', {}));
   assert.deepEqual([Date.parse(recoveryPoint) > 0, losses.map(({ path }: Loss) => path)], [true, ['/guide/late']]);
-  assert.match(await guide.run('rfs mirror promote hdfs', {}), /^Affected paths: 0\n.*lost but not listed/m);
+  assert.match(await guide.run('rfs mirror promote hdfs', {}), /^Affected paths: unknown\n.*lost but not listed/m);
   await fill(target, { f: 'two' });
   for (const command of ['rfs mirror failback --dry-run', 'rfs mirror failback hdfs'])
     assert.match(await guide.run(command, {}), /^ {2}lost +\/guide\/late: created after the recovery point/m);

@@ -1,9 +1,12 @@
 import type { Loss } from '@rfs/base/losses';
-import { type Inode, InodeKind } from '../inodes/inode.js';
+import { type Inode, InodeKind, isRetained, pathOf } from '../inodes/inode.js';
 import { NOBODY } from '../permissions/caller.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { contentVersion } from '../tree/content-version.js';
+import { joinPath, splitPath } from '../tree/path.js';
 import type { Tree } from '../tree/tree.js';
+import { retainedPathOf } from './deleted.js';
+import { DOT_SNAPSHOT } from './snapshots/snapshot-tree.js';
 import { TreeWalk } from './tree-walk.js';
 
 const BATCH_ENTRIES = 200;
@@ -39,7 +42,7 @@ export function* entryBatches(tree: Tree): Generator<PlacedInode[]> {
 export function* compareNamespaces(latest: Tree, restored: Tree): Generator<Loss> {
   for (const batch of entryBatches(latest)) {
     for (const { path, inode } of batch) {
-      const old = restored.byId(inode.id);
+      const old = restored.byIdOrRetained(inode.id);
       const originalBytes = inode.kind === InodeKind.FILE ? inode.lengthBytes : undefined;
       if (old === undefined) {
         yield { kind: 'lost', path, reason: `created ${LATER}`, originalBytes };
@@ -52,7 +55,8 @@ export function* compareNamespaces(latest: Tree, restored: Tree): Generator<Loss
           yield { kind: 'replaced', path, reason: `appended to or truncated ${LATER}`, ...lengths };
         }
       }
-      if (inode.name !== old.name || inode.parent?.id !== old.parent?.id)
+      if (isRetained(old)) yield { kind: 'reverted', path, reason: `undeleted ${LATER}` };
+      else if (inode.name !== old.name || inode.parent?.id !== old.parent?.id)
         yield { kind: 'reverted', path, reason: `renamed ${LATER}` };
       if (attributesOf(latest, inode) !== attributesOf(restored, old))
         yield { kind: 'reverted', path, reason: `attributes changed ${LATER}` };
@@ -62,6 +66,46 @@ export function* compareNamespaces(latest: Tree, restored: Tree): Generator<Loss
     for (const { path, inode } of batch)
       if (latest.byId(inode.id) === undefined) yield { kind: 'reverted', path, reason: `deleted ${LATER}` };
   }
+  yield* compareSnapshots(latest, restored);
+  yield* compareRetained(latest, restored);
+}
+
+/** A snapshot is listed as a whole, because listing its entries would take a walk of the tree for each snapshot. */
+function* compareSnapshots(latest: Tree, restored: Tree): Generator<Loss> {
+  const [present, former] = [snapshotsOf(latest), snapshotsOf(restored)];
+  for (const [key, { path, name }] of present) {
+    const old = former.get(key);
+    if (old === undefined) yield { kind: 'lost', path, reason: `a snapshot taken ${LATER}, with all its entries` };
+    else if (old.name !== name) yield { kind: 'reverted', path, reason: `renamed ${LATER}` };
+  }
+  for (const [key, { path }] of former)
+    if (!present.has(key)) yield { kind: 'reverted', path, reason: `deleted ${LATER}` };
+}
+
+/** The keys include the last inode id, because an earlier restore reuses the numbers of snapshots but no inode ids. */
+function snapshotsOf(tree: Tree): Map<string, { path: string; name: string }> {
+  const all = [...tree.snapshots.roots()].flatMap((root) => tree.snapshots.of(root));
+  return new Map(
+    all.map(({ number, lastInodeId, root, name }) => {
+      const path = joinPath([...splitPath(pathOf(tree.byId(root) as Inode)), DOT_SNAPSHOT, name]);
+      return [`${number} ${lastInodeId}`, { path, name }];
+    }),
+  );
+}
+
+/** The deleted entries that `latest` can undelete, and whose content `restored` lacks. */
+function compareRetained(latest: Tree, restored: Tree): Loss[] {
+  const root = latest.retainedRoot();
+  if (root === undefined) return [];
+  const ids: number[] = [];
+  new TreeWalk(latest, NOBODY, root, '/', ({ id }) => ids.push(id)).step(Number.POSITIVE_INFINITY);
+  return ids.slice(1).flatMap((id): Loss[] => {
+    const [inode, old] = [latest.byIdOrRetained(id) as Inode, restored.byIdOrRetained(id)];
+    if (old !== undefined && contentVersion(latest, inode) === contentVersion(restored, old)) return [];
+    const reason = `a deleted version from ${LATER} can no longer be undeleted`;
+    const originalBytes = inode.kind === InodeKind.FILE ? inode.lengthBytes : undefined;
+    return [{ kind: 'lost', path: retainedPathOf(latest, id) as string, reason, originalBytes }];
+  });
 }
 
 function attributesOf(tree: Tree, inode: Inode): string {
@@ -73,5 +117,13 @@ function attributesOf(tree: Tree, inode: Inode): string {
     inode.mode,
     aclOf(tree, inode).entries,
     xattrs,
+    inode.kind === InodeKind.FILE && [inode.storagePolicy, inode.redundancy],
+    inode.kind === InodeKind.DIRECTORY && [
+      inode.storagePolicy,
+      inode.ecPolicy,
+      inode.namespaceQuota,
+      inode.spaceQuota,
+      inode.typeQuotas,
+    ],
   ]);
 }

@@ -45,11 +45,13 @@ export class UnpackedBackup {
   }
 
   /** The files of all nameservices, in batches. */
-  *files(): Generator<{ id: number; path: string; lengthBytes: number }[]> {
+  *files(): Generator<{ id: number; path: string; lengthBytes: number; isOpen: boolean }[]> {
     for (const number of this.stores.keys()) {
       for (const batch of entryBatches(this.namespace(number).tree)) {
         yield batch.flatMap(({ path, inode }) =>
-          inode.kind === InodeKind.FILE ? [{ id: inode.id, path, lengthBytes: inode.lengthBytes }] : [],
+          inode.kind === InodeKind.FILE
+            ? [{ id: inode.id, path, lengthBytes: inode.lengthBytes, isOpen: inode.underConstruction }]
+            : [],
         );
       }
     }
