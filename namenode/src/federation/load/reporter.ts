@@ -142,6 +142,7 @@ export class LoadReporter {
       retainedBytes: retainedSpace(machine.tree).spaceBytes,
       toleratedDatanodes: stats.tolerance?.datanodes,
       toleratedRacks: stats.tolerance?.racks,
+      unreadableOpenBlocks: stats.tolerance?.unreadableOpenBlocks,
       areBlocksKnown: blocks.hasCheckedAllBlocks,
       isInSafeMode: blocks.safeMode.on,
       changes,

@@ -30,6 +30,11 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
   'root-silent': START_NAMESERVICE,
   'nameservice-silent': START_NAMESERVICE,
   'nameservice-member-missing': START_NAMESERVICE,
+  'nameservice-open-blocks-unreadable': advice(
+    'Start the dead datanodes. To list them and the affected files:',
+    'rfs dfsadmin -report -dead',
+    'rfs fsck / -openforwrite',
+  ),
   'nameservice-blocks-missing': advice('To list the files:', 'rfs fsck / -list-corruptfileblocks'),
   'namenode-unhealthy': CHECK_DISK,
   'member-unhealthy': CHECK_DISK,

@@ -52,6 +52,12 @@ export function nameserviceFindings(neighbours: Neighbours | undefined): Summary
       (names) => `${countedFirst(missing, 'block is', 'blocks are')} missing in ${names}.`,
     ),
     ...about(
+      'open-blocks-unreadable',
+      'danger',
+      ({ facts }) => facts?.areBlocksKnown && facts.unreadableOpenBlocks,
+      (names) => `The last block of an open file in ${names} is unreadable, because its datanodes are dead.`,
+    ),
+    ...about(
       'unchecked',
       'warning',
       (other) => other.silentMs === undefined && !other.facts?.areBlocksKnown,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Value } from '@sinclair/typebox/value';
 import type { Neighbours } from '../../../federation/index.js';
-import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
+import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
 import { DATANODE, SNAPSHOT } from '../../http/snapshot.fixture.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/view.js';
 import { type Overview, overview } from '../contract/overview.js';
@@ -88,6 +88,30 @@ test('data with a single replica is not called safe', () => {
   assert.deepEqual(
     [level, text],
     ['warning', 'All data is available, but the failure of one datanode can make some of it unreadable.'],
+  );
+});
+
+test('no other finding hides the unreadable block of an open file', () => {
+  const tolerance = { datanodes: 0, racks: 0, unreadableOpenBlocks: 1 };
+  for (const more of [{}, { highestPriorityLowRedundancyBlocks: 1 }, { missingBlocks: 1 }]) {
+    const { level, sentences, text } = stateOf({ stats: { tolerance, ...more } });
+    assert.equal(level, 'danger');
+    assert.ok(sentences.some(({ kind }) => kind === 'open-blocks-unreadable'));
+    assert.doesNotMatch(text, /All data/);
+  }
+});
+
+test('a journal node that leads is not shown as the active namenode', () => {
+  const third = member(3, true);
+  const members = [
+    member(1, true),
+    member(2, false),
+    { ...third, member: { ...third.member, role: MemberRole.JOURNAL } },
+  ];
+  const { namenodes } = overviewWith({ group: { members, leader: 3, leading: false } });
+  assert.deepEqual(
+    namenodes.map(({ state }) => state),
+    ['standby', 'unreachable', 'journal'],
   );
 });
 
@@ -307,6 +331,10 @@ test('the overview says that all is well only if it is in every nameservice', ()
   assert.equal(said({ facts }), 'ok: All data is safe.');
   assert.equal(said({ silentMs: 6000 }), 'danger: No leader responds in ns1. The files there are unavailable.');
   assert.equal(said({ facts: { ...facts, missingBlocks: 2 } }), 'danger: 2 blocks are missing in ns1.');
+  assert.match(
+    said({ facts: { ...facts, unreadableOpenBlocks: 1 } }),
+    /^danger: The last block of an open file in ns1/,
+  );
   assert.equal(said({}), 'warning: The availability of the data in ns1 is not known yet.');
   assert.match(said({}, 6000), /^danger: The root nameservice ns1 does not respond/);
   assert.match(
@@ -314,6 +342,15 @@ test('the overview says that all is well only if it is in every nameservice', ()
     /^warning: The availability of the data in \w+ is not known yet/,
     'a root leader that was paused',
   );
+  const neighbours = {
+    self: 'ns2',
+    root: 'ns1',
+    copiedDirectories: 1,
+    silentMs: undefined,
+    others: [{ name: 'ns1', facts }],
+  };
+  const datanodes = [{ ...DATANODE, stale: true, blocks: 0 }];
+  assert.match(stateOf({ neighbours, datanodes }).text, /^Some files may be unreadable/);
   const dead = { name: 'nn7', isJournal: false, isLeader: false, votes: true, isReader: false, deadMs: 0 };
   assert.equal(
     said({ facts: { ...facts, members: [dead] } }),

@@ -64,6 +64,7 @@ export function findingsOf(condition: Condition): Finding[] {
     nameDirectories,
     remoteStore,
     lostBlocks,
+    openBlocks,
     otherNameservices,
     safeMode,
     datanodes,
@@ -99,7 +100,12 @@ function openPage(text: string, page: NonNullable<NextStep['page']>): NextStep {
  */
 export function blocksAreKnown({ snapshot, group, neighbours }: Condition): boolean {
   const isKnownElsewhere = otherFacts(neighbours).every((facts) => facts?.areBlocksKnown);
-  return group.leading && isKnownElsewhere && snapshot.hasCheckedAllBlocks && staleWithReplicas(snapshot).length === 0;
+  return (
+    group.leading &&
+    isKnownElsewhere &&
+    snapshot.hasCheckedAllBlocks &&
+    staleWithReplicas(snapshot, neighbours).length === 0
+  );
 }
 
 /** How many failures the cluster can survive now. Only a leader knows. */
@@ -125,8 +131,11 @@ export function toleranceOf(condition: Condition): Overview['tolerance'] {
   return { ...counts, text: toleranceText(counts, counts.datanodes !== null || !blocksAreKnown(condition)) };
 }
 
-function staleWithReplicas(snapshot: NamenodeSnapshot): DatanodeFacts[] {
-  return expectedDatanodes(snapshot).filter(({ alive, stale, blocks }) => alive && stale && blocks > 0);
+/** In a federation, any datanode may have replicas of another nameservice. */
+function staleWithReplicas(snapshot: NamenodeSnapshot, neighbours: Neighbours | undefined): DatanodeFacts[] {
+  return expectedDatanodes(snapshot).filter(
+    ({ alive, stale, blocks }) => alive && stale && (blocks > 0 || neighbours !== undefined),
+  );
 }
 
 function expectedDatanodes({ datanodes }: NamenodeSnapshot): DatanodeFacts[] {
@@ -138,10 +147,13 @@ function safety(condition: Condition): Finding | undefined {
   const { snapshot, group, neighbours } = condition;
   const { stats, safeMode, safeModeByHand, datanodes } = snapshot;
   const others = otherFacts(neighbours);
-  const isSafeElsewhere = others.every((facts) => facts?.areBlocksKnown && facts.missingBlocks === 0);
+  const isSafeElsewhere = others.every(
+    (facts) => facts?.areBlocksKnown && facts.missingBlocks === 0 && !facts.unreadableOpenBlocks,
+  );
   const isLost = stats.missingBlocks > 0 || stats.disputedBlocks + stats.parityMismatches > 0 || !isSafeElsewhere;
   if (!group.leading || isLost || (safeMode !== undefined && !safeModeByHand)) return undefined;
-  if (memberIntegrity(condition).some(({ level }) => level === 'danger')) return undefined;
+  if ([...memberIntegrity(condition), ...openBlocks(condition)].some(({ level }) => level === 'danger'))
+    return undefined;
   if (datanodes.length === 0) {
     const next = openPage('See how to start a datanode', 'datanodes');
     return finding(
@@ -158,7 +170,7 @@ function safety(condition: Condition): Finding | undefined {
       'The availability of the data is not known yet: the blocks are being checked.',
     );
   }
-  const stale = staleWithReplicas(snapshot).length;
+  const stale = staleWithReplicas(snapshot, neighbours).length;
   if (stale > 0) {
     const text = `Some files may be unreadable: ${counted(stale, 'datanode with data does', 'datanodes with data do')} not respond.`;
     return finding('blocks-stale', 'warning', text, openPage('See the datanodes', 'datanodes'));
@@ -169,11 +181,6 @@ function safety(condition: Condition): Finding | undefined {
       stats.groups.highestPriorityLowRedundancyBlocks > 0 ? 'no spare replica or internal block' : 'only one replica';
     const text = `All data is available, but ${counted(last, 'block has', 'blocks have')} ${left} left.`;
     return finding('one-replica-left', 'warning', text, openPage('See the affected files', 'problems'));
-  }
-  const unreadable = stats.tolerance?.unreadableOpenBlocks ?? 0;
-  if (unreadable > 0) {
-    const text = `The last block of ${counted(unreadable, 'open file')} is unreadable, because its datanodes are dead.`;
-    return finding('open-blocks-unreadable', 'danger', text, openPage('See the datanodes', 'datanodes'));
   }
   if (toleranceOf(condition).datanodes === 0) {
     const text = 'All data is available, but the failure of one datanode can make some of it unreadable.';
@@ -293,6 +300,14 @@ function lostBlocks({ snapshot: { stats } }: Condition): Finding[] {
     found.push(finding('rack-dependent', 'warning', text));
   }
   return found;
+}
+
+/** Until the leader has checked all blocks, the datanodes of a pipeline may only be late to register. */
+function openBlocks({ snapshot: { stats, hasCheckedAllBlocks }, group }: Condition): Finding[] {
+  const unreadable = stats.tolerance?.unreadableOpenBlocks ?? 0;
+  if (unreadable === 0 || !group.leading || !hasCheckedAllBlocks) return [];
+  const text = `The last block of ${counted(unreadable, 'open file')} is unreadable, because its datanodes are dead.`;
+  return [finding('open-blocks-unreadable', 'danger', text, openPage('See the datanodes', 'datanodes'))];
 }
 
 /** Only the leader takes backups, so the directories of the others may have old ones. */

@@ -20,7 +20,7 @@ const FAR_APART_MS = 1000;
  * The kinds of status messages that mean the namenode cannot confirm that all data is available. They rule out exit
  * code 0.
  */
-const STATE_UNKNOWN = ['starting', 'blocks-unchecked', 'blocks-stale'];
+const STATE_UNKNOWN = ['starting', 'blocks-unchecked', 'blocks-stale', 'nameservice-unchecked'];
 
 const NO_LEADER = unknown('The checks that need an active namenode, such as writes and block I/O, were skipped.');
 
