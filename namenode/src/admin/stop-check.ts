@@ -1,7 +1,7 @@
 import type { Failure } from '@rfs/base/failure';
 import type { InodeId } from '@rfs/base/ids';
 import type { BlockManager } from '../blocks/index.js';
-import { pathOf, retainedPathOf, type StateMachine } from '../namespace/index.js';
+import { pathInSnapshot, pathOf, retainedPathOf, type Snapshot, type StateMachine } from '../namespace/index.js';
 import type { ClientScheduler } from '../runtime/index.js';
 
 export interface StopCheckDeps {
@@ -55,7 +55,11 @@ export function checkDatanodeStop(
       );
     }
   }
+  /** The listed files whose paths have not been found yet. */
   const owners = new Set<InodeId>();
+  const files: string[] = [];
+  const { snapshots } = machine.tree;
+  const unsearched = [...snapshots.roots()].flatMap((root) => snapshots.of(root));
   let atRisk = 0;
   let slot = stopping.size > 0 ? 0 : -1;
   const step = (): boolean => {
@@ -66,23 +70,33 @@ export function checkDatanodeStop(
       });
       return false;
     }
+    const snapshot = unsearched.at(-1);
+    for (const owner of owners) {
+      const path = presentPath(machine, owner) ?? (snapshot && snapshotPath(machine, snapshot, owner));
+      if (path === undefined) continue;
+      files.push(path);
+      owners.delete(owner);
+    }
+    // The snapshot is removed only now, because a step that misses a row of a remote store runs again.
+    if (unsearched.pop() !== undefined && owners.size > 0) return false;
+    for (const owner of owners) files.push(`inode ${owner} (being deleted)`);
     if (atRisk > 0) reasons.push(`${atRisk} ${atRisk === 1 ? 'block' : 'blocks'} would become unreadable.`);
-    done({
-      reasons,
-      files: [...owners].map((owner) => describeFile(machine, owner)).sort(),
-      knownDatanodes,
-      knownNamenodes: [],
-    });
+    done({ reasons, files: files.sort(), knownDatanodes, knownNamenodes: [] });
     return true;
   };
   scheduler.addForClient({ step }, done);
 }
 
-function describeFile({ tree }: StateMachine, id: InodeId): string {
+/** The path of a file that exists or is retained. */
+function presentPath({ tree }: StateMachine, id: InodeId): string | undefined {
   const file = tree.byId(id);
   if (file !== undefined) return pathOf(file);
   const retained = retainedPathOf(tree, id);
-  return retained === undefined
-    ? `inode ${id} (deleted, or only in snapshots)`
-    : `${retained} (deleted, but retained until rfs dfsadmin -purgeDeleted)`;
+  return retained && `${retained} (deleted, but retained until rfs dfsadmin -purgeDeleted)`;
+}
+
+function snapshotPath({ tree }: StateMachine, snapshot: Snapshot, id: InodeId): string | undefined {
+  const root = tree.byId(snapshot.root);
+  const below = pathInSnapshot(tree, snapshot, id);
+  return root && below && `${pathOf(root).replace(/\/$/, '')}/.snapshot/${snapshot.name}${below}`;
 }

@@ -67,6 +67,17 @@ describe('three namenodes and three datanodes', () => {
     assert.equal((await rfs('dfsadmin', '-recommission', holder)).code, 0);
   });
 
+  test('rfs ok-to-stop names a file that only a snapshot has by its path there', async () => {
+    const [holder = ''] = await write('/d/old', 1);
+    await rfs('dfsadmin', '-allowSnapshot', '/d');
+    const client = clientOf(cluster);
+    await client.snapshots.create('/d', 'with');
+    await client.delete('/d/old', false);
+    await client.snapshots.create('/d', 'without').finally(() => client.close());
+    await rfs('dfsadmin', '-purgeDeleted', '/d');
+    assert.match((await rfs('ok-to-stop', '--datanode', holder)).out, /^ {2}\/d\/\.snapshot\/with\/old$/m);
+  });
+
   test('in safe mode, rfs doctor shows the checks that need a write as unknown', async () => {
     await rfs('dfsadmin', '-safemode', 'enter');
     const { out } = await rfs('doctor');
