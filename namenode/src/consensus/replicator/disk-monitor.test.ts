@@ -71,6 +71,21 @@ test('a process that was paused first receives the responses of its disk', () =>
   assert.equal(replicator.disks.shouldStepDown, false);
 });
 
+test('a pause of the process does not count toward the time after which a disk is hung', () => {
+  const group = new SimulatedGroup([1]);
+  group.run(1000);
+  const { replicator, clock } = group.leader!;
+  silence(group, 1);
+  replicator.propose(COMMAND, new Answers().sink());
+  group.run(100);
+  const real = clock.monotonicMs.bind(clock);
+  clock.monotonicMs = () => real() + 60_000;
+  group.run(4000);
+  assert.equal(replicator.disks.fault, undefined);
+  group.run(2000);
+  assert.match(replicator.disks.fault ?? '', /has not responded/);
+});
+
 test('a leader steps down when its state accepts nothing more, but not while it still accepts something', () => {
   const group = new SimulatedGroup([1, 2, 3]);
   group.run(2000);

@@ -28,6 +28,8 @@ export class DiskMonitor {
   private hungDisk: HungDisk | undefined;
   private stepsDown = false;
   private checkedMs = Number.NEGATIVE_INFINITY;
+  /** Like `stalledMs`, without the pauses of this process, which also stop its threads for disk I/O. */
+  private observedStallMs = 0;
 
   /** `onChange` is called with each disk that now counts as hung, and with undefined once they all respond again. */
   constructor(
@@ -78,14 +80,16 @@ export class DiskMonitor {
     const nowMs = this.clock.monotonicMs();
     // After a pause of the whole process the disk may have completed the operation long ago, with the callback still
     // pending.
-    const wasPaused = nowMs - this.checkedMs > this.limitMs / 2;
+    const elapsedMs = nowMs - this.checkedMs;
+    const wasPaused = elapsedMs > this.limitMs / 2;
+    this.observedStallMs = Math.min(this.stalledMs, this.observedStallMs + (wasPaused ? 0 : elapsedMs));
     this.checkedMs = nowMs;
     if (wasPaused) return false;
     const journalMs = nowMs - (this.journal.waitsSinceMs ?? nowMs);
     const stateMs = nowMs - (this.loop.pausedSinceMs ?? nowMs);
-    const hungMs = HUNG_FACTOR * this.limitMs;
+    const isHung = (ms: number) => Math.min(ms, this.observedStallMs) >= HUNG_FACTOR * this.limitMs;
     const before = this.hungDisk;
-    this.hungDisk = journalMs >= hungMs ? 'journal' : stateMs >= hungMs ? 'state' : undefined;
+    this.hungDisk = isHung(journalMs) ? 'journal' : isHung(stateMs) ? 'state' : undefined;
     const isLate = journalMs >= this.limitMs;
     core.setDiskStalled(isLate || this.hungDisk !== undefined);
     this.stepsDown = (isLate && core.isBehindQuorum) || this.hungDisk === 'state';

@@ -117,7 +117,11 @@ export class SnapshotFetcher implements StateTransfer {
     const { requirement, from } = this.request!;
     this.options.transport.offer(from, requirement.minIndex, (result) => {
       if (this.closed) return;
-      if (isFailure(result)) this.pause(result, this.requestOffer);
+      if (isFailure(result) && result.code === 'SocketTimeoutException') {
+        // Copying a large store takes longer than a request may wait. The next fetch waits for the same copy.
+        this.options.log.info('the snapshot is not ready yet, and will be requested again', { from });
+        this.end(null);
+      } else if (isFailure(result)) this.pause(result, this.requestOffer);
       else if (result.mark.index < requirement.minIndex) this.pause(undefined, this.requestOffer);
       else this.begin(from, result);
     });

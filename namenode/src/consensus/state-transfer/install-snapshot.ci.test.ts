@@ -71,7 +71,9 @@ class Pair {
   /** The lowest index that the fetching member can use. */
   minIndex = INDEX;
   readonly offsets: number[] = [];
+  readonly warnings: string[] = [];
   broken = false;
+  offerTimesOut = false;
   flip = -1;
   pins = 0;
 
@@ -100,6 +102,8 @@ class Pair {
     const transport: SnapshotTransport = {
       offer: (_from, index, done) => {
         if (this.broken) done(new Failure('ConnectException', 'broken'));
+        else if (this.offerTimesOut)
+          this.clock.setTimer(120_000, () => done(new Failure('SocketTimeoutException', 'late')));
         else this.source.offer(index, done);
       },
       read: (_from, id, offset, done) => {
@@ -117,7 +121,7 @@ class Pair {
       },
       close: () => undefined,
     };
-    const log = { info: () => undefined, warn: () => undefined };
+    const log = { info: () => undefined, warn: (text: string) => void this.warnings.push(text) };
     this.fetcher = new SnapshotFetcher({
       disk,
       directory: NAME,
@@ -316,4 +320,12 @@ test('after power loss at any operation a start uses either no fetched snapshot 
     }
   }
   assert.deepEqual([...outcomes].sort(), [false, true]);
+});
+
+test('a source that needs long to copy its store causes no warning', () => {
+  const pair = new Pair();
+  pair.offerTimesOut = true;
+  pair.fetch();
+  pair.clock.advance(120_000);
+  assert.deepEqual([pair.heard, pair.warnings], [[null], []]);
 });
