@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
 import { namenodeOptions as options } from '@rfs/base/config';
-import { StartRefused } from '@rfs/base/failure';
+import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { StoreCorruption } from '@rfs/base/store';
 import { usableMemory } from '@rfs/base/system';
@@ -110,6 +110,7 @@ async function openStore(directory: string, { config, env, openMachine, lifecycl
     return { store, machine };
   } catch (error) {
     await close();
+    if (error instanceof NewerRelease) error.message = `${directory}: ${error.message}`;
     throw error;
   }
 }

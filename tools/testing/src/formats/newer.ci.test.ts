@@ -86,6 +86,7 @@ for (const [name, { raise, command }] of Object.entries(FORMATS)) {
     const before = checksumsIn(directory);
     const { code, err } = await runRfs(command(directory), {}, KILL_AFTER_MS);
     assert.match(err, new RegExp(` ${NEWER}, but the installed release of rfs supports only version`));
+    assert.ok(err.includes(directory), `the refusal names no path: ${err}`);
     assert.equal(code, 1);
     assert.deepEqual(checksumsIn(directory), before);
   });
