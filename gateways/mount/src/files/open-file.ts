@@ -189,11 +189,10 @@ export class OpenFile {
     return this.serial.run(async () => {
       const { writer } = this;
       throwFailure(handle);
+      this.checkPublishable(handle);
       // The kernel writes back the pages of all mappings through any one of their handles.
       const mayBeAuthor = handle.canMap && writer.hasMappedChanges;
       if (this.state === 'appending') await writer.flush(true);
-      else if (writer.authors.has(handle) && this.precedesRewriter(handle))
-        throw new ErrnoError('EBUSY', 'another handle is rewriting the file');
       else if (writer.authors.has(handle) || mayBeAuthor) await writer.finish();
     });
   }
@@ -206,6 +205,7 @@ export class OpenFile {
     return this.serial.run(async () => {
       await this.finishFor(handle, isCopy);
       throwFailure(handle);
+      if (!isCopy) this.checkPublishable(handle);
     });
   }
 
@@ -235,10 +235,15 @@ export class OpenFile {
     return this.serial.run(() => this.writer.unlink(client, remove));
   }
 
-  /** True if the handle was open before an unfinished rewrite began. Its changes are published only with that rewrite. */
-  private precedesRewriter(handle: Handle): boolean {
+  /** Throws EBUSY if the handle was open before an unfinished rewrite began, and has changes that only that rewrite publishes. */
+  private checkPublishable(handle: Handle): void {
     const [handles, { rewriter }] = [[...this.handles], this];
-    return rewriter !== undefined && handles.indexOf(handle) < handles.indexOf(rewriter);
+    if (rewriter === undefined || !this.writer.authors.has(handle)) return;
+    if (handles.indexOf(handle) < handles.indexOf(rewriter))
+      throw new ErrnoError(
+        'EBUSY',
+        'another handle is rewriting the file. The written bytes are stored only if that succeeds',
+      );
   }
 
   /** Finishes the changes of a handle. While a replacement is unfinished, it only checks that publishing would succeed now. */

@@ -316,7 +316,7 @@ test('a handle from before a rewrite does not publish it, and its bytes are kept
   await rewriter.write(0, 'half');
   await log.write(4, 'LOG');
   await failsWith('EBUSY', files.fsync(log.file));
-  await log.close();
+  await failsWith('EBUSY', log.close());
   await failsWith('ENOSPC', rewriter.write(0, 'more than the spool holds'));
   await failsWith('ENOSPC', rewriter.close());
   const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
