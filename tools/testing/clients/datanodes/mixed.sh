@@ -103,8 +103,9 @@ writing 2 rfs1 rfs2 apache1 apache2
 { kill -9 $writers; wait $writers 2>/dev/null || true; }
 writers=
 for name in rfs hadoop; do
-  hadoop org.apache.hadoop.hdfs.tools.DebugAdmin recoverLease -path "/cut-$name._COPYING_" -retries 20 > "$work/recover.out" 2>&1 || { cat "$work/recover.out" >&2; wrong "recoverLease"; }
-  "$rfs" fs -cat "/cut-$name._COPYING_" > "$work/cut"
+  unfinished=$("$rfs" fs -ls -C "/cut-$name*._COPYING_")
+  hadoop org.apache.hadoop.hdfs.tools.DebugAdmin recoverLease -path "$unfinished" -retries 20 > "$work/recover.out" 2>&1 || { cat "$work/recover.out" >&2; wrong "recoverLease"; }
+  "$rfs" fs -cat "$unfinished" > "$work/cut"
   length=$(stat -c %s "$work/cut")
   [ "$length" -gt 2097152 ] || wrong "only $length bytes are left"
   same "$(digest < "$work/cut")" "$(head -c "$length" "$work/data" | digest)" "recovery of a lease: what a killed $name client wrote is there up to the middle of a block"

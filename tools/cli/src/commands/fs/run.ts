@@ -28,6 +28,7 @@ export interface ShellHost extends Pick<CommandContext, 'environment' | 'working
   readonly random: Random;
   /** Resolves when the user wants to stop (Ctrl-C). */
   readonly interrupted: Promise<void>;
+  readonly onTemporaryFile?: Shell['onTemporaryFile'];
 }
 
 /** Runs one command of the shell with the arguments after `rfs fs`. Returns the exit code. */
@@ -76,8 +77,10 @@ async function run(args: readonly string[], host: ShellHost, out: Output, err: O
       systems: environment.systems,
       settings: environment.settings,
       clock: host.clock,
+      random: host.random,
       json: generic.json || takeJson(name, words),
       unfinished: new Set(),
+      onTemporaryFile: host.onTemporaryFile,
     };
     const command = new entry.make(shell, name);
     const running = traced(tracer, `rfs fs ${typed}`, () => command.run(words));

@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { EventEmitter, once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
-import { ProcessCluster } from '@rfs/testing/cluster';
+import { DfsClient } from '@rfs/client/dfs';
+import { failure } from '@rfs/protocol/exceptions';
+import { PROGRAM, ProcessCluster, until } from '@rfs/testing/cluster';
 import { type Outcome, ROOT_MAY_ALL, shell } from './shell.fixture.js';
 
 let cluster: ProcessCluster;
@@ -187,6 +192,44 @@ test('an incomplete file is never visible: not while it is written, and not afte
   release();
   assert.equal(code, 130);
   assert.equal((await fs(['-ls', '-C', '/half*'])).err, "ls: `/half*': No such file or directory\n");
+});
+
+test('SIGTERM removes the temporary file of a copy', async () => {
+  const child = spawn(process.execPath, [PROGRAM, 'fs', '--conf', cluster.description.conf, '-put', '-', '/ended']);
+  const exists = async () => (await fs(['-ls', '/ended*'])).code === 0;
+  await until('the temporary file exists', exists);
+  child.kill('SIGTERM');
+  assert.deepEqual([await once(child, 'exit'), await exists()], [[null, 'SIGTERM'], false]);
+});
+
+test('of two concurrent copies to one path, the first to finish succeeds, and no temporary file stays', async () => {
+  const steps = new EventEmitter();
+  async function begin(text: string) {
+    const stdin = (async function* () {
+      yield Buffer.from(text);
+      steps.emit('begun');
+      await once(steps, text);
+    })();
+    const outcome = shell(['--conf', cluster.description.conf, '-put', '-', '/twice'], work, [], { stdin });
+    await once(steps, 'begun');
+    return async () => {
+      steps.emit(text);
+      return (await outcome).code;
+    };
+  }
+  const [endFirst, endSecond] = [await begin('first'), await begin('second')];
+  assert.deepEqual([await endFirst(), await endSecond()], [0, 1]);
+  assert.deepEqual([await good('-ls', '-C', '/twice*'), await good('-cat', '/twice')], ['/twice\n', 'first']);
+});
+
+test('a copy whose file is created but cannot be opened leaves no temporary file', async (t) => {
+  const { create } = DfsClient.prototype;
+  t.mock.method(DfsClient.prototype, 'create', async function (this: DfsClient, path: string) {
+    await (await create.call(this, path)).close();
+    throw new FailureError(failure('IOException', 'the KMS refuses'));
+  });
+  assert.equal((await fs(['-put', '-', '/keyless'])).err, 'put: the KMS refuses\n');
+  assert.equal((await fs(['-ls', '-C', '/keyless*'])).out, '');
 });
 
 test('local files can be used like a filesystem', async () => {

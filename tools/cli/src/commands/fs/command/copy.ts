@@ -154,14 +154,19 @@ export abstract class CopyCommand extends Command {
     if (destination.exists && (destination.existing().kind === 'directory' || !this.overwrite)) {
       throw exists(destination.toString());
     }
-    const temporary = this.direct ? destination : await destination.suffixed('._COPYING_');
-    let unfinished = false;
-    if (!this.direct) this.shell.unfinished.add(temporary);
+    // With a shared name, concurrent copies would delete or publish each other's unfinished files.
+    const suffix = `.${Buffer.from(this.shell.random.bytes(4)).toString('hex')}._COPYING_`;
+    const temporary = this.direct ? destination : await destination.suffixed(suffix);
+    // Even a failed create may leave the file, for example if the KMS refuses to decrypt its key.
+    let unfinished = !this.direct;
+    if (unfinished) {
+      this.shell.unfinished.add(temporary);
+      this.shell.onTemporaryFile?.();
+    }
     try {
       const options = { overwrite: true, lazyPersist: this.lazyPersist, writeChecksum: this.writeChecksum };
       const sink = await temporary.files.create(temporary.path, options);
-      unfinished = !this.direct;
-      await this.write(bytes, sink, temporary, lengthBytes);
+      await this.write(bytes, sink, destination, lengthBytes);
       if (!this.direct) await this.rename(temporary, destination);
       unfinished = false;
     } finally {
@@ -176,7 +181,7 @@ export abstract class CopyCommand extends Command {
     destination: Item,
     lengthBytes: number | undefined,
   ): Promise<void> {
-    const bar = this.progress?.start(destination.toString().replace(/\._COPYING_$/, ''), lengthBytes);
+    const bar = this.progress?.start(destination.toString(), lengthBytes);
     let closed = false;
     try {
       for await (const piece of bytes) {
@@ -208,7 +213,7 @@ export abstract class CopyCommand extends Command {
   private async discard(temporary: Item): Promise<void> {
     const { files, path } = temporary;
     try {
-      // WebHDFS creates a file only when its first bytes arrive, so there may be nothing to remove.
+      // The copy may have failed before the file was created.
       if ((await files.status(path)) !== undefined) await files.remove(path, true);
     } catch (error) {
       this.warn(`${temporary} may be left behind: ${error instanceof Error ? error.message.split('\n', 1)[0] : error}`);

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import type { Clock, Random } from '@rfs/base/env';
 import type { FileSystems } from '../files/registry.js';
 import type { Item } from '../model/item.js';
 import type { Output } from './output.js';
@@ -14,8 +14,11 @@ export interface Shell {
   readonly systems: FileSystems;
   readonly settings: Settings;
   readonly clock: Clock;
+  readonly random: Random;
   /** Print the response as JSON, if the command supports it. */
   readonly json: boolean;
   /** Files with temporary names. They must be deleted when the command ends. */
   readonly unfinished: Set<Item>;
+  /** Called before each of these files is created. */
+  readonly onTemporaryFile: (() => void) | undefined;
 }

@@ -18,7 +18,7 @@ export const putInfo: CommandInfo = {
     '  -p  Preserves times, owner, group and permissions.\n' +
     '  -t  Number of files to copy concurrently (default 1).\n' +
     '  -l  Allows the datanode to persist the file lazily; forces a replication factor of 1.\n' +
-    '  -d  Writes directly to the final name instead of <dst>._COPYING_.',
+    '  -d  Writes directly to the final name instead of <dst>.*._COPYING_.',
 };
 export const copyFromLocalInfo: CommandInfo = { name: 'copyFromLocal', usage: PUT_USAGE, help: 'The same as put.' };
 
@@ -99,7 +99,7 @@ export const cpInfo: CommandInfo = {
     '  -p[topax]  Preserves times (t), owner and group (o), permissions (p), access control lists (a) and ' +
     'extended\n' +
     '      attributes (x). Without a letter, the first three.\n' +
-    '  -d  Writes directly to the final name instead of <dst>._COPYING_.\n' +
+    '  -d  Writes directly to the final name instead of <dst>.*._COPYING_.\n' +
     '  -t  Number of files to copy concurrently (default 1).',
 };
 
