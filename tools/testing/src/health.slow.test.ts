@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { test } from 'node:test';
-import { hang, ProcessCluster, resume, runRfs } from './cluster/index.js';
+import { hang, PROGRAM, ProcessCluster, resume, runRfs, until } from './cluster/index.js';
 
 const rfs = ({ description }: ProcessCluster, ...words: readonly string[]) =>
   runRfs(words, { HADOOP_CONF_DIR: description.conf });
@@ -14,13 +16,14 @@ test('rfs doctor does not call a single replica safe', async (t) => {
   assert.match(out, /can tolerate now: 0 namenodes, 0 datanodes, 0 racks/);
 });
 
-test('rfs doctor names a datanode that counts as live but cannot store a block', async (t) => {
+test('rfs doctor names a datanode that counts as live but cannot store a block, exits, and cleans up after Ctrl-C', async (t) => {
   const cluster = await ProcessCluster.start(
     '--datanodes',
     '2',
     '--no-flight',
     '-D',
     'dfs.namenode.avoid.write.stale.datanode=false',
+    ...['-D', 'dfs.client.socket-timeout=3600000', '-D', 'dfs.namenode.heartbeat.recheck-interval=300000'],
   );
   const { pid, data } = cluster.description.datanodes[1]!;
   hang(pid);
@@ -28,7 +31,13 @@ test('rfs doctor names a datanode that counts as live but cannot store a block',
     resume(pid);
     return cluster.stop();
   });
+  const hasDirectory = async () => (await rfs(cluster, 'fs', '-ls', '-R', '/')).out.includes('.rfs-doctor-');
+  const interrupted = spawn(process.execPath, [PROGRAM, 'doctor', '--conf', cluster.description.conf]);
+  const exited = once(interrupted, 'exit');
+  await until('the directory exists', hasDirectory);
+  interrupted.kill('SIGINT');
   const { code, out } = await rfs(cluster, 'doctor');
+  assert.deepEqual([await exited, await hasDirectory()], [[null, 'SIGINT'], false]);
   assert.equal(code, 1);
   assert.match(out, new RegExp(`^ERROR +A block could not be written and read on the datanode ${data}`, 'm'));
   assert.match(out, /A block was written and read on 1 of 2 datanodes/);

@@ -46,17 +46,13 @@ export class DatanodeDialer {
     const { useDatanodeHostname, socketTimeoutMs } = this.settings;
     const login = await this.loginFor(token);
     if (login instanceof Error) return login;
-    const dial = (first: DataEvents) =>
-      dialDatanode(
-        useDatanodeHostname ? node.hostName : node.ipAddr,
-        node.xferPort,
-        socketTimeoutMs,
-        this.clock,
-        first,
-      );
-    const socket = await (login === undefined ? dial(events) : logIn(dial, login, socketTimeoutMs, events));
-    if (this.unref && !(socket instanceof Error)) socket.unref();
-    return socket;
+    const host = useDatanodeHostname ? node.hostName : node.ipAddr;
+    const dial = async (first: DataEvents) => {
+      const socket = await dialDatanode(host, node.xferPort, socketTimeoutMs, this.clock, first);
+      if (this.unref && !(socket instanceof Error)) socket.unref();
+      return socket;
+    };
+    return login === undefined ? dial(events) : logIn(dial, login, socketTimeoutMs, events);
   }
 
   /** Undefined when there is no handshake. */

@@ -1,3 +1,3 @@
-export { interruptible } from './interrupt.js';
+export { deferringSignals, interruptible } from './interrupt.js';
 export { closeOutputToOthers, isReaderGone, StandardInput, takeOutputs } from './standard-streams.js';
 export { StandardTerminal, type Terminal } from './standard-terminal.js';

@@ -16,3 +16,21 @@ export async function interruptible<T>(work: (stop: AbortSignal) => Promise<T>):
     process.removeListener('SIGINT', stop).removeListener('SIGTERM', stop);
   }
 }
+
+/** Delays the first SIGINT or SIGTERM until `work` has ended, and calls `onDeferred` for it. A second one acts at once. */
+export async function deferringSignals<T>(work: () => Promise<T>, onDeferred: () => void): Promise<T> {
+  let deferred: NodeJS.Signals | undefined;
+  const stopListening = () => process.off('SIGINT', defer).off('SIGTERM', defer);
+  const defer = (signal: NodeJS.Signals): void => {
+    deferred = signal;
+    stopListening();
+    onDeferred();
+  };
+  process.on('SIGINT', defer).on('SIGTERM', defer);
+  try {
+    return await work();
+  } finally {
+    stopListening();
+    if (deferred !== undefined) process.kill(process.pid, deferred);
+  }
+}

@@ -5,10 +5,8 @@ import type { CreateFileOptions, DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
 import type { ListedDatanode } from './cluster.js';
-import { firstLine, withinLimit } from './probes.js';
+import { firstLine, sampleOf, withinLimit } from './probes.js';
 
-/** In a larger cluster, a random sample of this size is checked. */
-const SAMPLE_SIZE = 20;
 const BLOCK_BYTES = 4096;
 const NEXT = "Check that this machine and the other datanodes can reach the datanode's data port, and check its log.";
 
@@ -35,13 +33,9 @@ export async function checkBlocks(datanodes: readonly ListedDatanode[], deps: Bl
     if (able.length === 0) return [unknown('No block was written, because no datanode is in service.')];
     const directory = await makeDirectory(deps);
     if (typeof directory !== 'string') return [directory];
-    const sample = able
-      .map((datanode) => ({ datanode, order: random.uint32() }))
-      .sort((a, b) => a.order - b.order)
-      .slice(0, SAMPLE_SIZE);
     const [pipeline, ...problems] = await Promise.all([
       checkPipeline(`${directory}/pipeline`, Math.min(client.settings.replication, able.length), deps),
-      ...sample.map(({ datanode }, number) => checkDatanode(`${directory}/${number}`, datanode, deps)),
+      ...sampleOf(able, random).map((datanode, number) => checkDatanode(`${directory}/${number}`, datanode, deps)),
     ]);
     const good = problems.filter((problem) => problem === undefined).length;
     const summary = fine(`A block was written and read on ${good} of ${able.length} datanodes.`);

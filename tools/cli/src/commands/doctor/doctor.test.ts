@@ -17,7 +17,7 @@ import {
 import { policyFinding } from './erasure-coding.js';
 import { doctor } from './index.js';
 import { checkMachine, DIRECTORIES, openFiles } from './machine.js';
-import { checkNames, type Network } from './names.js';
+import { checkDatanodeNames, checkNames, type Network } from './names.js';
 import { releaseFinding } from './releases.js';
 import { trashFindings } from './replica-trash.js';
 import { checkSettings } from './settings.js';
@@ -211,4 +211,24 @@ test('a follower without a leader is not believed that there is no backup', () =
   const overview = { backups: { directory: '/backups', ageMs: null }, state: { sentences: [] } };
   assert.deepEqual(levels(backupsOf({ ...overview, leader: 'nn1' })), ['advice']);
   assert.deepEqual(backupsOf({ ...overview, leader: null }), []);
+});
+
+test('the unknown name of a datanode is an error for a client that connects by name', async () => {
+  const network: Network = {
+    resolve: async (host) => (host === 'good' ? ['10.0.0.1'] : Promise.reject(new Error('not found'))),
+    connect: async () => undefined,
+  };
+  const datanodes = [
+    { name: '10.0.0.1:9866', hostName: 'good', state: 'live' },
+    { name: '10.0.0.2:9866', hostName: 'wrong', state: 'live' },
+    { name: '10.0.0.3:9866', hostName: 'removed', state: 'dead' },
+    { name: '127.0.0.1:9866', hostName: 'laptop', state: 'live' },
+  ];
+  for (const connectsByName of [true, false]) {
+    const found = await checkDatanodeNames(datanodes, connectsByName, network, new VirtualClock());
+    assert.deepEqual(
+      found.map(({ level, text }) => [level, text.split(' ')[0]]),
+      [[connectsByName ? 'error' : 'advice', 'wrong']],
+    );
+  }
 });

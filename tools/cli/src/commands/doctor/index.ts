@@ -1,7 +1,7 @@
 import { formatAddress, parseAddress } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
 import { clientOptions } from '@rfs/base/config';
-import { systemClock, systemRandom } from '@rfs/base/system';
+import { systemClock, systemRandom, unrefClock } from '@rfs/base/system';
 import { openClient } from '@rfs/client/environment';
 import { HttpClient } from '@rfs/client/http';
 import { namenodesOf } from '@rfs/client/namenodes';
@@ -9,6 +9,7 @@ import type { Command } from '../../contract/index.js';
 import { type Finding, unknown } from '../../contract/index.js';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
+import { deferringSignals } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
 import { GroupAdmin } from '../haadmin/index.js';
 import { checkBlocks } from './blocks.js';
@@ -21,7 +22,8 @@ import { checkFederation } from './federation.js';
 import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
-import { checkNames, systemNetwork } from './names.js';
+import { checkDatanodeNames, checkNames, systemNetwork } from './names.js';
+import { sampleOf } from './probes.js';
 import { checkRaftGroups } from './raft-groups.js';
 import { checkMembers } from './releases.js';
 import { checkReplicaTrash } from './replica-trash.js';
@@ -74,13 +76,15 @@ export const doctor: Command = {
         const checkWrites = async () => {
           const namenodes = groups.answering.flatMap((rpc) => parseAddress(rpc) ?? []);
           const changes = await checkChanges(namenodes, client, systemClock);
-          const datanodes = await datanodesOf(authority, http);
           const properties = { ...generic.properties, [clientOptions.blockWriteRetries.key]: '0' };
-          const writer = openClient(clientConfig({ ...generic, properties }, context), { authority });
-          return [
-            ...changes,
-            ...(await checkBlocks(datanodes, { client: writer, clock: systemClock, random: systemRandom() })),
-          ];
+          // A probe that has timed out may still wait for its datanode, which must not keep the process alive.
+          const options = { authority, unref: true, clock: unrefClock };
+          const writer = openClient(clientConfig({ ...generic, properties }, context), options);
+          const blocks = await deferringSignals(
+            () => checkBlocks(datanodes, { client: writer, clock: systemClock, random: systemRandom() }),
+            () => terminal.err('rfs doctor: stopping as soon as the temporary files are deleted\n'),
+          );
+          return [...changes, ...blocks];
         };
         const requestFromLeader = async (isInSafeMode: boolean) => [
           ...(isInSafeMode
@@ -106,6 +110,11 @@ export const doctor: Command = {
           nameservices.map((each) => each.map(formatAddress)),
         );
         report(groups.found);
+        const datanodes = await datanodesOf(authority, http);
+        const connectsByName = config.get(clientOptions.useDatanodeHostname);
+        report(
+          await checkDatanodeNames(sampleOf(datanodes, systemRandom()), connectsByName, systemNetwork, systemClock),
+        );
         report(await checkCluster(authority, http, systemClock, requestFromLeader));
         report(await checkS3(config, http, systemClock.nowMs()));
         report(await checkShownCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));

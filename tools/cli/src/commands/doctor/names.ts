@@ -1,8 +1,9 @@
 import { once } from 'node:events';
-import { type Address, formatAddress, isIpAddress, isLoopback } from '@rfs/base/address';
+import { type Address, formatAddress, isIpAddress, isLoopback, requireAddress } from '@rfs/base/address';
 import type { Clock } from '@rfs/base/env';
 import { connectTcp, resolveUncached } from '@rfs/base/network';
 import { advice, type Finding, failed, fine } from '../../contract/index.js';
+import type { ListedDatanode } from './cluster.js';
 
 /**
  * The duration from which a lookup counts as slow. A name server responds in milliseconds, and the C library waits for
@@ -41,6 +42,29 @@ export async function checkNames(daemons: readonly Address[], network: Network, 
     found.push(await checkName(daemon, network, clock));
   }
   return found;
+}
+
+/**
+ * The problems with the host names of the live datanodes that other machines can reach.
+ * @param connectsByName dfs.client.use.datanode.hostname. Without it, no problem is an error
+ */
+export async function checkDatanodeNames(
+  datanodes: readonly Pick<ListedDatanode, 'name' | 'hostName' | 'state'>[],
+  connectsByName: boolean,
+  network: Network,
+  clock: Clock,
+): Promise<Finding[]> {
+  const daemons = datanodes.flatMap(({ name, hostName, state }) => {
+    const { host, port } = requireAddress(name);
+    return state === 'dead' || isLoopback(host) ? [] : [{ host: hostName, port }];
+  });
+  const problems = (await checkNames(daemons, network, clock)).filter(({ level }) => level !== 'fine');
+  if (connectsByName) return problems;
+  return problems.map((found) => ({
+    ...found,
+    level: 'advice',
+    text: `${found.text} WebHDFS may redirect to this datanode by name.`,
+  }));
 }
 
 async function checkName({ host, port }: Address, network: Network, clock: Clock): Promise<Finding> {

@@ -1,9 +1,19 @@
-import type { Clock } from '@rfs/base/env';
+import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 
 /** The timeout of a probe. It is longer than a failover, and longer than a namenode holds a call without a leader. */
 const PROBE_TIMEOUT_MS = 15_000;
+const SAMPLE_SIZE = 20;
+
+/** The datanodes to check: all of them, or a random sample in a large cluster. */
+export function sampleOf<T>(datanodes: readonly T[], random: Random): T[] {
+  return datanodes
+    .map((datanode) => ({ datanode, order: random.uint32() }))
+    .sort((a, b) => a.order - b.order)
+    .slice(0, SAMPLE_SIZE)
+    .map(({ datanode }) => datanode);
+}
 
 /** The result of a probe. Throws SocketTimeoutException if it takes too long. Then the caller closes its client. */
 export function withinLimit<T>(probe: Promise<T>, clock: Clock): Promise<T> {
