@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import { type ClusterDescription, isAlive, PROGRAM, runRfs, until } from '@rfs/testing/cluster';
+import { type ClusterDescription, isAlive, keepLogs, PROGRAM, runRfs, until } from '@rfs/testing/cluster';
 import { startCluster } from 'rfs-hdfs-client/testing';
 import { evaluating, example, PACKAGE, runNode } from './target.fixture.js';
 
@@ -50,6 +50,7 @@ describe('the test cluster', { concurrency: true }, () => {
   test('can be secure and have several datanodes, on which the client writes erasure-coded files', async () => {
     const config = { 'dfs.namenode.ec.system.default.policy': 'XOR-2-1-1024k' };
     await using cluster = await startCluster({ program: PROGRAM, secure: true, datanodes: 3, config });
+    keepLogs(cluster.env.HADOOP_CONF_DIR!);
     await assert.rejects(cluster.connect({ env: {} }), { code: 'EACCES' });
     await using fs = await cluster.connect();
     await fs.mkdir('/coded');

@@ -5,6 +5,7 @@ export {
   type Ending,
   hang,
   isAlive,
+  keepLogs,
   killHard,
   openFiles,
   ProcessCluster,

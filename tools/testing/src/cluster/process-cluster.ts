@@ -1,4 +1,14 @@
-import { existsSync, linkSync, mkdtempSync, readdirSync, readFileSync, statSync, writeSync } from 'node:fs';
+import {
+  existsSync,
+  linkSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UpProcess } from '@rfs/client/local-cluster';
 import { PROGRAM } from './run-rfs.js';
@@ -87,7 +97,7 @@ export class ProcessCluster {
       this.complaints += text;
       this.failOnCrash(text);
     });
-    this.keepLogs();
+    keepLogs(up.description.conf);
   }
 
   /** Starts `rfs up --json` with more arguments, and waits for its description. */
@@ -127,14 +137,6 @@ export class ProcessCluster {
     return join(dirname(this.description.conf), 'logs');
   }
 
-  /** Links the daemons' logs into the directory that the test runner keeps after a failure, if it is on their file system. */
-  private keepLogs(): void {
-    const { RFS_TEST_LOGS } = process.env;
-    if (RFS_TEST_LOGS === undefined || statSync(RFS_TEST_LOGS).dev !== statSync(this.logs).dev) return;
-    const directory = mkdtempSync(join(RFS_TEST_LOGS, 'cluster-'));
-    for (const name of readdirSync(this.logs)) linkSync(join(this.logs, name), join(directory, name));
-  }
-
   private lostWorkers(): string[] {
     const { logs } = this;
     return (existsSync(logs) ? readdirSync(logs) : [])
@@ -151,6 +153,23 @@ export class ProcessCluster {
     // An exception could end as a mere diagnostic.
     process.exit(CRASH_EXIT_CODE);
   }
+}
+
+/** Saves the logs of the cluster with this configuration directory where the test runner keeps them after a failure. */
+export function keepLogs(conf: string): void {
+  const { RFS_TEST_LOGS } = process.env;
+  if (RFS_TEST_LOGS === undefined) return;
+  const [from, to] = [join(dirname(conf), 'logs'), mkdtempSync(join(RFS_TEST_LOGS, 'cluster-'))];
+  const names = readdirSync(from);
+  if (statSync(from).dev === statSync(to).dev) {
+    for (const name of names) linkSync(join(from, name), join(to, name));
+    return;
+  }
+  // A descriptor outlives the cluster's directory.
+  const logs = names.map((name) => ({ name, descriptor: openSync(join(from, name), 'r') }));
+  process.once('exit', () => {
+    for (const { name, descriptor } of logs) writeFileSync(join(to, name), readFileSync(descriptor));
+  });
 }
 
 /**
