@@ -4,7 +4,7 @@ import type { LinkCalls, NameOptions } from '../api/index.js';
 import {
   checkNameOptions,
   checkOptions,
-  invalidArgument,
+  checkPath,
   missing,
   onCode,
   Refusal,
@@ -37,7 +37,7 @@ export function linkCalls(session: Session): LinkCalls {
     }) as LinkCalls['readlink'],
 
     async symlink(target, path, _type, options) {
-      if (typeof target !== 'string') throw invalidArgument('target', target, 'a string');
+      checkPath('target', target);
       await session.run({ syscall: 'symlink', path: target, dest: path }, checkOptions(options).signal, (client) =>
         client.createSymlink(target, session.resolve(path)),
       );

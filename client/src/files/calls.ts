@@ -17,7 +17,7 @@ export function fileCalls(session: Session): FileCalls {
   async function readFile(path: string, given?: BufferEncoding | (Abortable & { encoding?: BufferEncoding | null })) {
     const options = checkOptions(given, ['encoding']);
     return session.run({ syscall: 'open', path }, options.signal, async (client) =>
-      readRest(await openInput(client, session.resolve(path)), 0, options),
+      readRest(await openInput(session, client, session.resolve(path)), 0, options),
     );
   }
 
@@ -36,7 +36,7 @@ export function fileCalls(session: Session): FileCalls {
     appendFile: writeFileWith('a'),
 
     createReadStream: (path, options) =>
-      readStream(session, path, (client) => openInput(client, session.resolve(path)), options),
+      readStream(session, path, (client) => openInput(session, client, session.resolve(path)), options),
 
     createWriteStream(path, given) {
       const options = checkOptions(given, [...WRITE_OPTIONS, 'flags', 'encoding', 'highWaterMark']);
@@ -55,7 +55,7 @@ export function fileCalls(session: Session): FileCalls {
         if (flag !== 'r')
           return Writer.open(session, client, path, { ...options, flag }, (writer) => writeHandle(session, writer));
         const absolute = session.resolve(path);
-        const input = await openInput(client, absolute);
+        const input = await openInput(session, client, absolute);
         return readHandle(session, path, input, await statusAt(client, absolute));
       });
     },
@@ -87,7 +87,7 @@ export async function copyFile(
   mode: number,
 ): Promise<void> {
   const flag = mode & constants.COPYFILE_EXCL ? 'wx' : 'w';
-  const input = await openInput(client, source.path);
+  const input = await openInput(session, client, source.path);
   if (flag === 'w' && (await isSameFile(client, source, session.resolve(dest)))) return;
   await writeWhole(session, client, dest, { flag, exactMode: source.mode }, input.stream());
 }

@@ -18,7 +18,7 @@ const NO_DESCRIPTOR = 2 ** 31 - 1;
 /** The handle of a file that is open for reading. It holds nothing in the cluster. */
 export function readHandle(session: Session, path: string, input: DfsInputStream, status: FileStatus): FileHandle {
   const readAhead = new ReadAhead(input);
-  let current = 0;
+  const cursor = { position: 0 };
   let isClosed = false;
   const opened = (): DfsInputStream => {
     if (isClosed) throw new Refusal('EBADF', 'the file is closed');
@@ -29,12 +29,12 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
    * A failure restores it, so that no bytes are skipped.
    */
   async function readNext<T>(length: number, readAt: (position: number) => Promise<T>): Promise<T> {
-    const from = current;
-    current = Math.min(input.lengthBytes, from + length);
+    const from = cursor.position;
+    cursor.position = Math.min(input.lengthBytes, from + length);
     try {
       return await readAt(from);
     } catch (error) {
-      current = Math.min(current, from);
+      cursor.position = Math.min(cursor.position, from);
       throw error;
     }
   }
@@ -69,7 +69,7 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
   }
 
   function createReadStream(options?: ReadStreamOptions) {
-    const stream = readStream(session, path, async () => opened(), options, current);
+    const stream = readStream(session, path, async () => opened(), options, cursor);
     return options?.autoClose === false ? stream : stream.once('close', close);
   }
 
@@ -126,10 +126,7 @@ export function writeHandle(session: Session, writer: Writer): FileHandle {
 
   const flush = (syscall: 'hflush' | 'hsync') => async (options?: Abortable) => {
     const { signal } = checkOptions(options);
-    await writer.enqueue(syscall, signal, async (output) => {
-      if (status.isErasureCoded) throw new Refusal('ENOTSUP', 'an erasure-coded file is safe only when it is closed');
-      await (syscall === 'hflush' ? output.hflush({ signal }) : output.hsync({ updateLength: true, signal }));
-    });
+    await writer.flush(syscall, signal);
   };
 
   const writeFile: FileHandle['writeFile'] = async (data, options) => {

@@ -76,7 +76,7 @@ export class Writer {
   }
 
   /** Runs an operation after the earlier ones, unless `signal` has aborted by then. Fails with EBADF after `close`. */
-  enqueue(syscall: string, signal: AbortSignal | undefined, work: (output: DfsOutputStream) => Promise<void>) {
+  private enqueue(syscall: string, signal: AbortSignal | undefined, work: (output: DfsOutputStream) => Promise<void>) {
     return this.session.track({ syscall, path: this.path }, signal, async () => {
       if (this.isClosed) throw new Refusal('EBADF', 'the file is closed');
       const result = this.last.then(() => {
@@ -94,6 +94,7 @@ export class Writer {
     let restBytes = pieces.reduce((sum, { length }) => sum + length, 0);
     this.writtenBytes += restBytes;
     return this.enqueue('write', this.aborted.signal, async (output) => {
+      this.session.unflushed.set(this.status.fileId, () => this.flushForReader());
       try {
         for (const piece of pieces) {
           for (let at = 0; at < piece.length; at += SLICE_BYTES) {
@@ -115,6 +116,16 @@ export class Writer {
     for await (const piece of pieces) await this.write([piece], signal);
   }
 
+  /** Makes the earlier writes visible to new readers, or with `hsync` also durable. */
+  flush(syscall: 'hflush' | 'hsync', signal?: AbortSignal): Promise<void> {
+    return this.enqueue(syscall, signal, async (output) => {
+      if (this.status.isErasureCoded)
+        throw new Refusal('ENOTSUP', 'an erasure-coded file is safe only when it is closed');
+      await (syscall === 'hflush' ? output.hflush({ signal }) : output.hsync({ updateLength: true, signal }));
+      this.session.unflushed.delete(this.status.fileId);
+    });
+  }
+
   /** Completes the file after the earlier operations. Later calls have the same result. After `abort` it rejects. */
   close(): Promise<void> {
     this.closing ??= this.enqueue('close', this.aborted.signal, (output) => output.close()).finally(() => this.end());
@@ -128,8 +139,16 @@ export class Writer {
     this.end();
   }
 
+  /** If the writer has failed, its own calls report that, and a reader gets the bytes that the cluster has. */
+  private async flushForReader(): Promise<void> {
+    if (this.status.isErasureCoded && !this.isClosed)
+      throw new Refusal('EBUSY', 'this client is writing the erasure-coded file. Close it before reading it');
+    await Promise.allSettled([this.closing ?? this.flush('hflush')]);
+  }
+
   private end(): void {
     this.forget?.();
+    this.session.unflushed.delete(this.status.fileId);
     const { released } = this.output;
     if (released !== undefined) this.session.waitForRelease(this.path, released);
   }

@@ -103,6 +103,12 @@ export function checkNameOptions<T extends Abortable & { encoding?: BufferEncodi
   return { ...options, encode: (name) => (encoding ? Buffer.from(name).toString(encoding) : name) };
 }
 
+/** Throws a TypeError unless `path` is a string without a NUL character. */
+export function checkPath(name: string, path: string): void {
+  if (typeof path !== 'string') throw invalidArgument(name, path, 'a string');
+  if (path.includes('\0')) throw invalidArgument(name, path, 'a string without null bytes');
+}
+
 /** Returns a mode, which may be given as a string of octal digits. Throws a TypeError for anything else. */
 export function checkMode(mode: Mode): number {
   return checkInteger(

@@ -6,6 +6,7 @@ export {
   checkNameOptions,
   checkOptions,
   checkOwnOptions,
+  checkPath,
   invalidArgument,
 } from './arguments.js';
 export { type Call, codeOf, errorOf, isDirectoryError, missing, onCode, Refusal } from './errors.js';

@@ -4,7 +4,7 @@ import { systemClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { Abortable } from '../api/index.js';
 import { onAbort, throwIfAborted, untilAborted } from './abort.js';
-import { checkOptions, invalidArgument } from './arguments.js';
+import { checkOptions, checkPath } from './arguments.js';
 import { type Call, errorOf, missing, Refusal } from './errors.js';
 
 /** How long `close` and process exit wait for the namenode to release the lease of a failed writer. */
@@ -19,6 +19,8 @@ export class Session {
   private static readonly writing = new Set<Session>();
 
   readonly url: string;
+  /** By inode id, the functions that flush a writer's buffered bytes for a reader of this session. */
+  readonly unflushed = new Map<number, () => Promise<void>>();
   private readonly client: DfsClient;
   private readonly running = new Set<Promise<unknown>>();
   private keepAlive: Timer | undefined;
@@ -40,7 +42,7 @@ export class Session {
 
   /** The absolute and normalized form of a user's path. A relative one begins at `base`. */
   resolve(path: string, base = this.client.homeDirectory): string {
-    if (typeof path !== 'string') throw invalidArgument('path', path, 'a string');
+    checkPath('path', path);
     if (path === '') throw missing();
     if (`${path}/`.startsWith(`${this.url}/`)) return posix.resolve('/', path.slice(this.url.length + 1));
     if (path.startsWith('hdfs:///')) return posix.resolve(path.slice('hdfs://'.length));

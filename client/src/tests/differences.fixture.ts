@@ -72,6 +72,13 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
       return handle.readFile('utf8').finally(() => handle.close());
     },
   },
+  '`stat` of a file that is being written': {
+    example: async (fs, at) => {
+      const handle = await fs.open(at('file'), 'a');
+      await handle.write('!');
+      return (await fs.stat(at('file')).finally(() => handle.close())).size;
+    },
+  },
   paths: { example: (fs, at) => fs.readFile(at('none/../file')) },
   'a path below a file': {
     example: (fs, at) => fs.unlink(at('file/below')),

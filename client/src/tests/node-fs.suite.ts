@@ -44,6 +44,23 @@ const CASES: Readonly<Record<string, Case>> = {
     return [atimeMs, mtime];
   },
 
+  'a path with a NUL character': (fs, at) => fs.writeFile(at('a\0b'), ''),
+  'a link target with a NUL character': (fs, at) => fs.symlink('a\0b', at('new')),
+  "a handle's stream advances its position, unless it has a start": withHandle('r', async (handle) => [
+    await text(handle.createReadStream({ end: 2, autoClose: false })),
+    await text(handle.createReadStream({ end: 1, autoClose: false })),
+    await text(handle.createReadStream({ start: 1, autoClose: false })),
+    await handle.readFile('utf8'),
+  ]),
+  'copyFile and readFile of bytes that a handle has not flushed': (fs, at) =>
+    withHandle('a', async (handle) => {
+      await handle.write('1');
+      await fs.copyFile(at('file'), at('copy'));
+      await handle.write('2');
+      await fs.rename(at('file'), at('moved'));
+      return fs.readFile(at('moved'), 'utf8');
+    })(fs, at),
+
   'readFile as bytes': (fs, at) => fs.readFile(at('file')),
   'readFile with an encoding': (fs, at) => fs.readFile(at('full/../file'), 'hex'),
   'readFile with a wrong encoding': (fs, at) => fs.readFile(at('file'), 'none' as BufferEncoding),
