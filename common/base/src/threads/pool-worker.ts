@@ -56,6 +56,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   private handedCount = 0;
   private heartbeats = 0;
   private silentMs = 0;
+  private missedHeartbeat = false;
   private waitedMs = 0;
   private isStopped = false;
 
@@ -133,10 +134,16 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   checkHeartbeat(elapsedMs: number): number {
     const heartbeats = Atomics.load(this.counters, HEARTBEATS);
     const waitedMs = waitedForCoreMs(Atomics.load(this.counters, THREAD_ID));
-    this.silentMs = heartbeats === this.heartbeats ? this.silentMs + elapsedMs - (waitedMs - this.waitedMs) : 0;
+    this.missedHeartbeat = heartbeats === this.heartbeats;
+    this.silentMs = this.missedHeartbeat ? this.silentMs + elapsedMs - (waitedMs - this.waitedMs) : 0;
     this.heartbeats = heartbeats;
     this.waitedMs = waitedMs;
     return this.silentMs;
+  }
+
+  /** False if the last check found no heartbeat, and there has been none since. */
+  get isResponsive(): boolean {
+    return !this.missedHeartbeat || Atomics.load(this.counters, HEARTBEATS) !== this.heartbeats;
   }
 
   /** Stops the worker, and notifies the pool. */

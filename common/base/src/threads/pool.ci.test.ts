@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setImmediate as turn } from 'node:timers/promises';
+import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
 import { loadConfig } from '../config/index.js';
 import { acceptedConnections } from '../connections/index.js';
 import { StartRefused } from '../failure/index.js';
@@ -81,11 +81,28 @@ test('a worker that dies costs only its connections, and counters do not go back
     assert.ok(text.split('\n').includes(line), line);
 });
 
-test('the peers of a worker that hangs see their connections end, and no descriptor stays open', async (t) => {
+function makePipe(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-pool-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
+  return pipe;
+}
+
+test('a worker that has missed a heartbeat is not chosen, even with the least load', async (t) => {
+  const pipe = makePipe(t);
+  const { pool, clock } = await start(t, 2);
+  const [victim, healthy] = pool.workers;
+  victim?.channel.notify('block', pipe);
+  const writer = await open(pipe, 'w');
+  clock.advance(HANG_TIMEOUT_MS / 2);
+  // The other worker's next heartbeat comes in real time.
+  while (pool.choose((worker) => (worker === victim ? 0 : 1)) !== healthy) await sleep(10);
+  await writer.close();
+});
+
+test('the peers of a worker that hangs see their connections end, and no descriptor stays open', async (t) => {
+  const pipe = makePipe(t);
   const { pool, clock, lost, dial, greeted } = await start(t, 1);
   const descriptors = readdirSync('/dev/fd').length;
   const victim = pool.workers[0] as PoolWorker<EchoCalls>;

@@ -112,13 +112,13 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   }
 
   /**
-   * The worker with the least load; ties are broken round-robin. Undefined when the pool is closed, or no worker can
+   * The responsive worker with the least load; ties are broken round-robin. Undefined when the pool is closed, or no worker can
    * start.
    * @param loadOf by default the number of connections
    */
   choose(loadOf = (worker: PoolWorker<WorkerCalls>) => worker.connectionCount): PoolWorker<WorkerCalls> | undefined {
     if (this.state === 'closed') return undefined;
-    const ready = this.ready();
+    const ready = this.ready().filter(({ isResponsive }) => isResponsive);
     let best: WorkerThread<WorkerCalls> | undefined;
     for (const thread of ready.length > 0 ? ready : this.threads) {
       if (best === undefined || loadOf(thread) < loadOf(best)) best = thread;
