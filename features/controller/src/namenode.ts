@@ -3,6 +3,7 @@ import { Controller } from './controller.js';
 import { controllerOptions as options } from './settings.js';
 
 export const namenode: NamenodeFeature = {
+  name: 'controller',
   async open({ config, env: { clock, log: logger } }) {
     const acts = config.get(options.controllerActs);
     if (acts === 'always') {

@@ -24,6 +24,8 @@ export interface ClientsConfig {
   readonly maxXAttrBytes: number;
   /** Whether storage policies can be set, and by whom. */
   readonly storagePolicies: 'off' | 'superusers' | 'on';
+  /** True in a build without the feature that acts on tiering attributes. */
+  readonly lacksTiering?: boolean;
   /** The policy of files without a storage policy. */
   readonly defaultStoragePolicy: StoragePolicy;
   /** Whether superusers may add erasure coding policies. */

@@ -6,6 +6,7 @@ export {
   CommandKind,
   type SubtreeCheck,
 } from '../generated/command.js';
+export { isTieringXAttr } from './batch/attribute-rows.js';
 export {
   IGNORED_EVENTS,
   type ImportedBlock,

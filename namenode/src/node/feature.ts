@@ -17,6 +17,8 @@ import type { NamenodeEnv } from './env.js';
 
 /** The component of a feature that runs in each namenode. */
 export interface NamenodeFeature {
+  /** The name of the feature's directory. */
+  readonly name: string;
   /** Who may call each HTTP route of the feature. A route that is not listed prevents the start. */
   readonly routeAccess?: RouteAccess;
   /** Runs when the store is open, before the namenode serves any call. An error prevents the start. */
@@ -70,6 +72,8 @@ export interface CoreDependencies {
   /** Present if the feature puts access policies into the log. */
   readonly policies?: Pick<PolicyGateDeps, 'audit'>;
   readonly createController?: CreateController;
+  /** True if the feature applies tiering rules, lifecycle rules and storage settings, and satisfies storage policies. */
+  readonly hasTiering?: boolean;
 }
 
 export interface StartedFeature extends ApiExtension {

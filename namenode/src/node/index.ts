@@ -8,6 +8,7 @@ export { openDataProcess } from './data-process/launcher.js';
 export type { NamenodeEnv, OfflineEnv } from './env.js';
 export type { NamenodeFeature, OpenedNamenode, ServingNamenode, StartedFeature } from './feature.js';
 export { startJournalNode } from './journal-node.js';
+export { checkFeatureSettings, missingRoute } from './missing-features.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { nodeConfigOf } from './node-config.js';
 export { checkBackup, copyRows, readBackup } from './offline/backup-file.js';

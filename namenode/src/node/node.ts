@@ -11,6 +11,7 @@ import type { CoreDependencies, NamenodeFeature } from './feature.js';
 import { awaitAssignment, runSpare } from './federation/spare.js';
 import { openJoining, transferLeadership } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
+import { checkFeatureSettings } from './missing-features.js';
 import { nodeConfigOf } from './node-config.js';
 import { discardRestoredState } from './offline/stopped-node.js';
 import { openServices } from './open-services.js';
@@ -34,12 +35,13 @@ export interface RunningNamenode {
  * the leader.
  * @param bootstrap an empty directory becomes a new filesystem even though other members are configured
  */
-export function startNamenode(
+export async function startNamenode(
   config: Config,
   system: NamenodeEnv,
   features: readonly NamenodeFeature[],
   bootstrap = false,
 ): Promise<RunningNamenode> {
+  checkFeatureSettings(config, features);
   if (!config.get(options.isSpare))
     return withJournalRepair(config, system, (env, isFirst) =>
       startMember(config, env, features, bootstrap && isFirst),

@@ -67,7 +67,7 @@ export async function openServices(
   config: Config,
   env: NamenodeEnv,
   core: NamenodeCore,
-  { policies, createController }: CoreDependencies,
+  { policies, createController, hasTiering }: CoreDependencies,
   lifecycle: Lifecycle,
 ): Promise<NamenodeServices> {
   const { clock, random, log, defer, user } = env;
@@ -136,7 +136,7 @@ export async function openServices(
     logger: log,
     clock,
     defer,
-    config: { ...serviceConfig(config), callQueue: callQueueSettings(config) },
+    config: { ...serviceConfig(config), callQueue: callQueueSettings(config), lacksTiering: !hasTiering },
     limits: limitsFrom(config),
     hostName: rpcAddress(config).host,
     callers,

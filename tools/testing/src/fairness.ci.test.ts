@@ -1,6 +1,8 @@
 // Needs the features: console
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { get as httpGet } from 'node:http';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
@@ -90,6 +92,21 @@ describe('three namenodes that several users share', () => {
     await rfs('throttle', 'etl', 'off');
     await Promise.all(calls);
     for (const answer of await Promise.all(waiting)) assert.equal(answer.status, 200);
+  });
+
+  test('the HTTP requests of clients that have disconnected do not use up the rate of a throttled user', async () => {
+    await rfs('throttle', 'gone', '1');
+    await until('the throttle applies', async () => (await metric('rfs_throttled_users')) === 1);
+    // At one call per second, either half would outlast the test's timeout.
+    const requests = ['fsck?path=/', 'webhdfs/v1/?op=GETFILESTATUS'].flatMap((path) =>
+      Array.from({ length: 120 }, () =>
+        httpGet(`http://${first().http}/${path}&user.name=gone`).on('error', () => undefined),
+      ),
+    );
+    await until('the requests wait', async () => (await metric('rfs_call_queue_length')) > 210);
+    for (const request of requests) request.destroy();
+    await until('the queue is empty', async () => (await metric('rfs_call_queue_length')) === 0);
+    await rfs('throttle', 'gone', 'off');
   });
 
   test('concurrent changes of throttles are all stored', async () => {

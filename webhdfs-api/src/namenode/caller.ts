@@ -20,6 +20,8 @@ export interface Caller {
   readonly span: Span | undefined;
   /** The newest state id of all responses to this request's calls; NO_STATE_ID before the first response. */
   seenStateId: number;
+  /** True once the client has disconnected. */
+  readonly isAbandoned: () => boolean;
 }
 
 const CLIENT_ID_BYTES = 16;
@@ -54,6 +56,7 @@ export class Calls {
     };
     return new Promise((resolve) => {
       const sink: ReplySink<ResponseOf<M>> = {
+        isAbandoned: caller.isAbandoned,
         reply: (response, stateId = this.service.stateId) => {
           caller.seenStateId = Math.max(caller.seenStateId, stateId);
           resolve(response);

@@ -76,7 +76,8 @@ export class NamenodeEndpoint {
         sendDenial(response, login, this.headers(request));
         return;
       }
-      const caller = { login, stateId: stateIdOf(request), span, seenStateId: NO_STATE_ID };
+      const isAbandoned = () => request.socket.destroyed;
+      const caller = { login, stateId: stateIdOf(request), span, seenStateId: NO_STATE_ID, isAbandoned };
       const understood = this.parseRequest(request, target, caller);
       if (isFailure(understood)) {
         sendFailure(response, understood, this.headers(request));

@@ -38,11 +38,13 @@ export interface HttpServerOptions extends HttpPorts {
   readonly plugins?: readonly HttpPlugin[];
   /** Who may call the routes of optional features. */
   readonly routeAccess?: readonly RouteAccess[];
+  /** Why this server has no route for a path, if it knows a reason. */
+  readonly missingRoute?: (path: string) => Failure | undefined;
   /**
    * Delays an authenticated request until the call queue admits its user. A failure refuses the request. Routes that
    * authenticate on their own bypass this step.
    */
-  readonly awaitAdmission?: (identity: Identity) => Promise<Failure | undefined>;
+  readonly awaitAdmission?: (identity: Identity, isAbandoned: () => boolean) => Promise<Failure | undefined>;
 }
 
 /** The open ports. The number of a port that is not open is 0. */
@@ -111,7 +113,7 @@ export async function openHandedHttpServer(
 
 async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInstance; tls: TlsPort | undefined }> {
   const { https, authenticator } = options;
-  const app = await createApp(options.logger);
+  const app = await createApp(options);
   const routes = accessByRoute(options.routeAccess ?? []);
   app.addHook('onRoute', ({ url }) => assert(routes.has(url), `nobody has decided who may call ${url}`));
   app.addHook('onRequest', (request, reply, done) => {
@@ -131,7 +133,7 @@ async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInsta
   return { app, tls };
 }
 
-async function createApp(logger: Logger): Promise<FastifyInstance> {
+async function createApp({ logger, missingRoute }: HttpServerOptions): Promise<FastifyInstance> {
   const { default: fastify } = await import('fastify');
   const app = fastify({
     forceCloseConnections: 'idle',
@@ -146,8 +148,10 @@ async function createApp(logger: Logger): Promise<FastifyInstance> {
     const text = status >= 500 ? 'Internal error' : error.message;
     void reply.code(status).type(TEXT).send(`${text}\n`);
   });
-  app.setNotFoundHandler((_request, reply) => {
-    void reply.code(404).type(TEXT).send('Not found\n');
+  app.setNotFoundHandler(({ url }, reply) => {
+    const reason = missingRoute?.(url.replace(/\?.*/, ''));
+    if (reason !== undefined) void refuse(reply, reason, 404);
+    else void reply.code(404).type(TEXT).send('Not found\n');
   });
   return app;
 }
@@ -163,7 +167,7 @@ async function admit(
   authenticator.endWithLogin(login, reply.raw);
   const { isAdministrator } = authenticator.options;
   const isAllowed = access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity));
-  if (isAllowed === true) return awaitAdmission?.(login.identity);
+  if (isAllowed === true) return awaitAdmission?.(login.identity, () => request.raw.socket.destroyed);
   if (isFailure(isAllowed)) return isAllowed;
   const text = `User ${login.identity.user} is unauthorized to access this page; see dfs.cluster.administrators`;
   return failure('AccessControlException', text);

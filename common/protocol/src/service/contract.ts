@@ -95,6 +95,8 @@ export interface ReplySink<Response> {
    * responses. `resume` is then called later, unless the client disconnects, which ends the call.
    */
   holdWhileUnread?(resume: () => void): boolean;
+  /** True if the client of an HTTP request has disconnected. A queued call is then refused instead of served. */
+  isAbandoned?(): boolean;
 }
 
 /** The interface that all endpoints of a namenode call: Hadoop RPC and WebHDFS. */

@@ -11,6 +11,7 @@ import { BackupSchedule } from './schedule.js';
 import { openBackupStream } from './stream.js';
 
 export const namenode: NamenodeFeature = {
+  name: 'backup',
   routeAccess: { user: BACKUP_PATH },
   start(serving) {
     const {

@@ -18,6 +18,7 @@ const PAGES = fileURLToPath(new URL('../../../../features/console/dist/web', imp
 const MAX_MONITORING_BYTES = 16 * 1024 ** 2;
 
 export const namenode: NamenodeFeature = {
+  name: 'console',
   routeAccess: {
     anybody: '/*',
     user: `/api/v1/updates /api/v1/history /api/v1/events /api/v1/timeline /api/v1/monitoring /api/v1/node/history

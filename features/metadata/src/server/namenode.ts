@@ -13,6 +13,7 @@ import { wholeTreeExports } from './federated-export.js';
 import { queryRoutes } from './query-routes.js';
 
 export const namenode: NamenodeFeature = {
+  name: 'metadata',
   routeAccess: { user: '/api/v1/export /api/v1/query /api/v1/questions' },
   start({ config, env, api, service, state, blocks, scheduler }) {
     const { location, whenDurable } = state;

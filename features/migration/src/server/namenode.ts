@@ -9,6 +9,7 @@ import type { ImageEndpointOptions } from './image-endpoint.js';
 import { addImage } from './image-endpoint.js';
 
 export const namenode: NamenodeFeature = {
+  name: 'migration',
   routeAccess: { user: '/imagetransfer' },
   async open(opened) {
     await keepApacheFenced(opened);

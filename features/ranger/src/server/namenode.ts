@@ -14,6 +14,7 @@ import { isRootGroup, PolicyPoller } from './poller.js';
 import { policySourceOf } from './source.js';
 
 export const namenode: NamenodeFeature = {
+  name: 'ranger',
   open: async (opened) => ({ policies: { audit: await openRangerAudit(opened) } }),
   start(serving) {
     const policies = startPolicies(serving);

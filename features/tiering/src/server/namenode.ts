@@ -6,7 +6,11 @@ import { openDataProcess, trashSettings } from '@rfs/namenode/node';
 import { tieringOptions } from '../settings.js';
 import { TieringService } from './tiering.js';
 
-export const namenode: NamenodeFeature = { start: startTiering };
+export const namenode: NamenodeFeature = {
+  name: 'tiering',
+  open: async () => ({ hasTiering: true }),
+  start: startTiering,
+};
 
 /** Starts the background moves of data. They call this namenode at `rpcAddress`, as its own user. */
 function startTiering({

@@ -1,3 +1,4 @@
+// Needs the features: tiering
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ProcessCluster } from '@rfs/testing/cluster';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SATISFY_XATTR } from '@rfs/protocol/attributes';
+import { LIFECYCLE_XATTR, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR } from '@rfs/protocol/attributes';
 import { RELEASE } from '../../namespace/index.js';
 import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
 import type { ClientsConfig } from '../config.js';
@@ -19,4 +19,15 @@ test('setXAttr cannot make a request to satisfy a policy when storage policies a
 test('no request is taken whose mark could not be removed', () => {
   const { refusal } = leaderWith({ xattrsEnabled: false }).call('satisfyStoragePolicy', { src }, { user: 'root' });
   assert.match(refusal!.message, /Use rfs mover/);
+});
+
+test('a build without tiering refuses the requests that it would not act on', () => {
+  const node = leaderWith({ lacksTiering: true });
+  const results = [
+    node.call('satisfyStoragePolicy', { src }, { user: 'root' }),
+    ...[LIFECYCLE_XATTR, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR].map((xAttr) =>
+      node.call('setXAttr', { src, xAttr, flag: 1 }, { user: 'root' }),
+    ),
+  ];
+  for (const { refusal } of results) assert.match(refusal!.message, /needs the feature "tiering"/);
 });

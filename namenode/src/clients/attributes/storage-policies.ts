@@ -34,6 +34,12 @@ export function mayChange(
   );
 }
 
+/** Refuses a request that would have no effect without the feature "tiering". */
+export function checkTiering(subject: string, { config }: StoragePolicyDeps): Failure<ExceptionCode> | undefined {
+  if (!config.lacksTiering) return undefined;
+  return failure('UnsupportedOperationException', `${subject} needs the feature "tiering", which this build lacks`);
+}
+
 /** Without extended attributes, the mark could never be removed. */
 function checkMarks({ config }: StoragePolicyDeps): Failure<ExceptionCode> | undefined {
   if (config.xattrsEnabled) return undefined;
@@ -120,7 +126,8 @@ export const storagePolicies = {
     handler: handle({
       kind: CommandKind.SET_XATTR,
       what: ({ src }) => `Cannot satisfy storage policy for ${src}`,
-      check: (_request, deps, caller) => mayChange('satisfy', deps, caller) ?? checkMarks(deps),
+      check: (_request, deps, caller) =>
+        mayChange('satisfy', deps, caller) ?? checkMarks(deps) ?? checkTiering('satisfyStoragePolicy', deps),
       command: ({ src }, { machine, config }) => ({
         path: src,
         ...SATISFY_XATTR,

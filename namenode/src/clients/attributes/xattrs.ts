@@ -7,6 +7,7 @@ import {
   CommandKind,
   getXAttrs,
   isSameXAttr,
+  isTieringXAttr,
   type StateMachine,
   type XAttr,
   xattrSize,
@@ -14,7 +15,7 @@ import {
 import { attributeChange, type Calls, entryRead, treeFor } from '../call.js';
 import type { ClientsConfig } from '../config.js';
 import { type ChangeDeps, handle, nothing } from '../simple-change.js';
-import { mayChange } from './storage-policies.js';
+import { checkTiering, mayChange } from './storage-policies.js';
 
 export interface XAttrDeps extends ChangeDeps {
   readonly machine: StateMachine;
@@ -47,9 +48,10 @@ function checkSize({ name, value }: XAttrProto, { config }: XAttrDeps): Refusal 
   );
 }
 
-/** Refuses an attribute that the settings do not allow. */
+/** Refuses an attribute that the settings or the build do not allow. */
 function checkSettable(xAttr: XAttrProto, deps: XAttrDeps): Refusal | undefined {
-  return checkEnabled(deps) ?? checkSize(xAttr, deps);
+  const unsupported = isTieringXAttr(xAttr) ? checkTiering(`The attribute ${xAttr.name}`, deps) : undefined;
+  return checkEnabled(deps) ?? checkSize(xAttr, deps) ?? unsupported;
 }
 
 /** Like `checkSettable`, for attributes that must all be in the user namespace. */

@@ -33,10 +33,14 @@ export function putAcl(view: BatchView, inode: Inode, entries: readonly AclEntry
 
 const TIERING_XATTRS = [RULE_XATTR, LIFECYCLE_XATTR, SATISFY_XATTR, STORAGE_XATTR];
 
+/** True for an attribute on which the background jobs of the feature "tiering" act. */
+export function isTieringXAttr(xattr: Pick<XAttr, 'namespace' | 'name'>): boolean {
+  return TIERING_XATTRS.some((name) => isSameXAttr(xattr, name));
+}
+
 /** Replaces all extended attributes of an inode, and updates the index by which the leader finds tiering attributes. */
 export function putXAttrs(view: BatchView, inode: Inode, xattrs: readonly XAttr[]): void {
-  const isTiered = xattrs.some((xattr) => TIERING_XATTRS.some((name) => isSameXAttr(xattr, name)));
-  setTiered(view, inode, isTiered);
+  setTiered(view, inode, xattrs.some(isTieringXAttr));
   row.reset();
   encodeXAttrs(row, xattrs);
   putRow(view, inode, Table.XATTRS, InodeFlag.HAS_XATTRS);

@@ -10,6 +10,7 @@ import type { AdminApi } from '../../endpoints/index.js';
 import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp } from '../../endpoints/index.js';
 import { whenReadable } from '../core.js';
 import type { FeatureStatus, NamenodeFeature, ServingNamenode, StartedFeature } from '../feature.js';
+import { missingRoute } from '../missing-features.js';
 import { httpAddress } from './addresses.js';
 import { adminApiOf } from './api.js';
 import { openFsck } from './fsck.js';
@@ -62,10 +63,11 @@ export async function openHttpServer(
       openHttp({
         ...httpPorts(config, env, lifecycle),
         authenticator,
-        awaitAdmission: (identity) =>
+        awaitAdmission: (identity, isAbandoned) =>
           new Promise((resolve) =>
             running.services.routing.callQueue.awaitAdmission(
               { ...internalContext(identity.user), ...identity },
+              isAbandoned,
               resolve,
             ),
           ),
@@ -74,6 +76,7 @@ export async function openHttpServer(
         readTopReport,
         overviewAt,
         routeAccess: features.flatMap((each) => each.routeAccess ?? []),
+        missingRoute: (path) => missingRoute(path, features),
         metrics: core.metrics,
         logger: env.log,
         sites: sitePolicyOf(config, httpHosts(config), consoles),

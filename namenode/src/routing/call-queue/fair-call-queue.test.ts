@@ -193,7 +193,11 @@ test('the waiting HTTP requests of a throttled user count with the memory of the
   queue.setThrottles(new Map([['eve', 1]]));
   const refusals = new Set<string>();
   for (let i = 0; i < 2000; i++)
-    queue.awaitAdmission(internalContext('eve'), (refusal) => refusal && refusals.add(refusal.code));
+    queue.awaitAdmission(
+      internalContext('eve'),
+      () => false,
+      (refusal) => refusal && refusals.add(refusal.code),
+    );
   assert.deepEqual([...refusals], ['RetriableException']);
   assert.ok(queue.length > 1000 && queue.length <= 1024, `${queue.length} requests wait`);
 });

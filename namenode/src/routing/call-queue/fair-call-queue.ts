@@ -144,8 +144,8 @@ export class FairCallQueue {
    * Calls `done` when the caller is scheduled, for an HTTP request outside ClientProtocol. The request counts as one
    * call.
    */
-  awaitAdmission(context: CallContext, done: (refusal?: Failure) => void): void {
-    const sink = { reply: () => done(), fail: done };
+  awaitAdmission(context: CallContext, isAbandoned: () => boolean, done: (refusal?: Failure) => void): void {
+    const sink = { reply: () => done(), fail: done, isAbandoned };
     const sized = { ...context, requestBytes: HTTP_REQUEST_BYTES };
     this.admit('msync', {}, sized, sink, (_method, _request, _context, call) => call.reply({}));
   }
@@ -357,6 +357,10 @@ export class FairCallQueue {
     while (account.waiting.length > 0 && this.mayBegin(account) && this.iterationMs < endMs) {
       const call = this.dequeue(account);
       if (call.sink.holdWhileUnread?.(() => this.enqueue(call)) === true) continue;
+      if (call.sink.isAbandoned?.() === true) {
+        call.sink.fail(failure('IOException', 'The client has disconnected'));
+        continue;
+      }
       try {
         this.begin(call);
       } catch (error) {
