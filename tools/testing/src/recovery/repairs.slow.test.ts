@@ -52,16 +52,19 @@ async function writeFile({ write, replicasAt, blockAt }: Bed, random: Random, pa
   return { path, bytes, ranges, hasLostBlock };
 }
 
+/** A daemon has the pid 0 while `rfs up` restarts it. */
+const isRunning = (pid: number): boolean => pid > 0 && isAlive(pid);
+
 /** One transient fault. `rfs up` restarts the daemons that it kills. */
 async function injectFault({ cluster }: Bed, random: Random): Promise<void> {
   const { namenodes, datanodes } = cluster.now();
   const { pid } = pick(random, datanodes);
   const killed = pick(random, [[], [{ pid }], [pick(random, namenodes)], namenodes]);
   // Namenodes that restart while the datanode is paused have never heard from it.
-  if (isAlive(pid)) hang(pid);
-  for (const daemon of killed) if (isAlive(daemon.pid)) killHard(daemon.pid);
+  if (isRunning(pid)) hang(pid);
+  for (const daemon of killed) if (isRunning(daemon.pid)) killHard(daemon.pid);
   await sleep(random.below(killed.length > 1 ? 12_000 : 3000));
-  if (isAlive(pid)) resume(pid);
+  if (isRunning(pid)) resume(pid);
   await sleep(random.below(3000));
 }
 
