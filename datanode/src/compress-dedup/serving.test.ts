@@ -51,7 +51,8 @@ test('a reader of a damaged frame gets an error, and the replica is reported', a
   await compress(node.store, 1);
   const path = dataPath(node.store, 1);
   fs.writeFileSync(path, fs.readFileSync(path).fill(0, 200, 300));
-  await assert.rejects(read(client, node.port, block(1), 0, 1000));
+  const { data, isInconclusive } = await read(client, node.port, block(1), 0, 1000);
+  assert.deepEqual([data.length, isInconclusive], [0, false]);
   await node.store.serialized(block(1).blockId, async () => undefined);
   assert.equal(node.bad.length, 1);
   await node.end();

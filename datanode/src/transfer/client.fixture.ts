@@ -143,6 +143,8 @@ export class BlockWriter {
 export interface ReadResult {
   readonly status: Status;
   readonly data: Buffer;
+  /** Set for a refusal. */
+  readonly isInconclusive?: boolean | undefined;
 }
 
 /**
@@ -162,7 +164,8 @@ export async function readThrough(
     len: length,
   });
   const reply = await connection.nextMessage(BlockOpResponseProto);
-  if (reply.status !== Status.SUCCESS) return { status: reply.status, data: Buffer.alloc(0) };
+  if (reply.status !== Status.SUCCESS)
+    return { status: reply.status, data: Buffer.alloc(0), isInconclusive: reply.rfsIsInconclusive };
   const first = reply.readOpChecksumInfo!.chunkOffset;
   const into = Buffer.alloc(length + 1024);
   let end = 0;

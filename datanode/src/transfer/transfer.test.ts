@@ -249,8 +249,8 @@ test('a replica that is truncated during a read is not reported as damaged', asy
     });
     store.restamp(store.view(id)!, 1002 as GenerationStamp);
   });
-  await assert.rejects(read(client, node!.port, testBlock(9), 0, data.length), ConnectionLost);
-  finish();
+  const { status } = await read(client, node!.port, testBlock(9), 0, data.length).finally(() => finish());
+  assert.equal(status, Status.ERROR);
   await truncation;
   await store.serialized(id, () => Promise.resolve());
   assert.deepEqual(node!.bad, []);
@@ -261,8 +261,8 @@ test('a read is refused when the file of the replica is missing, and this is rep
   const [node] = await nodes(1);
   await writeBlock(client, [node!], 9, testData(1000));
   fs.unlinkSync(dataPath(node!, 9));
-  const { status } = await read(client, node!.port, testBlock(9), 0, 1000);
-  assert.notEqual(status, Status.SUCCESS);
+  const { status, isInconclusive } = await read(client, node!.port, testBlock(9), 0, 1000);
+  assert.deepEqual([status, isInconclusive], [Status.ERROR, true], 'the disk may only be unmounted');
   assert.deepEqual([node!.missing, node!.bad], [[9], []]);
   await node!.end();
 });

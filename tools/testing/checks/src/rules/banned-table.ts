@@ -330,6 +330,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'net', 'process'],
     reason: 'the daemons of rfs up as child processes',
   },
+  { path: 'tools/cli/src/terminal/interrupt.ts', kinds: ['exit'], reason: 'delivers a signal that it has deferred' },
   {
     path: 'tools/cli/src/terminal/standard-streams.ts',
     kinds: ['fs', 'net'],
@@ -412,6 +413,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     path: 'common/client/src/errno/',
     kinds: ['error text'],
     reason: "Apache's namenode tells some errors apart only by their text",
+  },
+  {
+    path: 'common/client/src/reading/block-reader.ts',
+    kinds: ['error text'],
+    reason: "Apache's datanode refuses all reads with one status",
   },
   { path: 'namenode/src/blocks/redundancy/deletion.ts', kinds: ['deletion'], reason: 'asserts that a replica may go' },
   {

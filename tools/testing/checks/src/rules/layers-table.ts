@@ -141,6 +141,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'tokens',
     'trial.ts',
     'cache-rows.ts',
+    'known-storages.ts',
     'change-feed',
     'reads',
     'block-scan',

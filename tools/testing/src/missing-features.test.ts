@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadConfig, namenodeOptions } from '@rfs/base/config';
+import { FEATURES } from '@rfs/main/program';
 import { checkFeatureSettings, missingRoute } from '@rfs/namenode/node';
-import { FEATURES } from './program/index.js';
 
 const configWith = (key: string) =>
   loadConfig(namenodeOptions, { properties: { [key]: 'true' }, system: { 'user.name': 'rfs' } });
