@@ -241,7 +241,9 @@ test('a first pipeline that is set up again does not remove acknowledged bytes',
     newStamp: 1002,
     minBytes: DATA.length,
   });
-  await assert.rejects(BlockWriter.open(client, [node.info], own, { newStamp: 1002 }));
+  const { reply } = await BlockWriter.open(client, [node.info], own, { newStamp: 1002 });
+  assert.equal(reply?.status, Status.ERROR);
+  assert.match(reply?.message ?? '', /blk_1_/);
   assert.equal(node.store.view(own.blockId)?.lengthBytes, DATA.length);
 });
 

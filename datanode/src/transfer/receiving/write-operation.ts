@@ -74,7 +74,14 @@ export async function writeBlock(
   try {
     const pipeline = { newStamp: stampOf(request), minBytes: request.minBytesRcvd, maxBytes: request.maxBytesRcvd };
     const storageType = storageTypeFromProto(request.storageType);
-    await service.writes.open({ kind: openingOf(request, block), block, storageType, format, pipeline }, receiver);
+    await service.writes
+      .open({ kind: openingOf(request, block), block, storageType, format, pipeline }, receiver)
+      .catch((error: Error) => {
+        // Apache's datanode only closes the connection, so its client cannot name the cause.
+        if (acks)
+          source.sendMessage(BlockOpResponseProto, { status: Status.ERROR, firstBadLink: '', message: error.message });
+        throw error;
+      });
     const { downstream, failed } = await connectDownstream(service, source, request, acks);
     if (failed) {
       await receiver.stop();
