@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { failure } from '@rfs/protocol/exceptions';
 import { RELEASE } from '../namespace/index.js';
 import { TestGroup, TestNode } from '../node/group.fixture.js';
 
@@ -24,4 +25,15 @@ test('in startup safe mode, a retry gets its cached response, and no other chang
     [{ result: true }, { result: true }, {}, { result: true }],
   );
   for (const { refusal } of others) assert.match(refusal?.message ?? '', /safe mode/);
+});
+
+test('a leader that accepts no changes still responds to the retry of an applied one', () => {
+  const leader = new TestGroup().node(1);
+  const remove = (callId: number, retryCount: number) =>
+    leader.call('delete', { src: '/a', recursive: true }, { callId, retryCount });
+  leader.call('mkdirs', { src: '/a', masked: { perm: 0o755 }, createParent: true });
+  remove(2000, 0);
+  leader.propose = (_data, sink) => sink.refused(failure('IOException', 'the disk is full'));
+  assert.deepEqual(remove(2000, 1).response, { result: true });
+  assert.equal(remove(2001, 1).refusal?.message, 'the disk is full');
 });

@@ -228,13 +228,15 @@ export class StateMachine {
 
   /** True if the retry cache records that this call succeeded as one of `kinds`; by default as any kind of command. */
   wasExecuted(clientId: Uint8Array, callId: number, kinds: readonly CommandKind[] = CACHED_KINDS): boolean {
+    return kinds.some((kind) => this.cachedReply(clientId, callId, kind) !== undefined);
+  }
+
+  /** The reply in the retry cache to a call that has succeeded as this kind of command. */
+  cachedReply(clientId: Uint8Array, callId: number, kind: CommandKind): unknown {
     const { store, keys } = this.tree;
     const client = this.retries.hashOf(clientId, 0);
     // Use the highest possible attempt number, so that failed attempts are ignored.
-    const attempt = Number.POSITIVE_INFINITY;
-    return kinds.some(
-      (kind) => this.retries.find(store, keys, client, clientId, 0, callId, kind, attempt) !== undefined,
-    );
+    return this.retries.find(store, keys, client, clientId, 0, callId, kind, Number.POSITIVE_INFINITY);
   }
 
   get retryEntries(): number {

@@ -2,6 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
+import { RowMiss, unlessDamaged } from '@rfs/base/store';
 import type { Span } from '@rfs/base/tracing';
 import type { CallContext, ReplySink } from '@rfs/protocol/service';
 import type { ProposalSink } from '../consensus/replicator/index.js';
@@ -30,7 +31,7 @@ export interface ReplicatedLog {
   readonly loop: { readonly batchSinceMs: number };
 }
 
-interface VersionedState {
+interface VersionedState extends Pick<StateMachine, 'appliedIndex' | 'cachedReply' | 'misses'> {
   readonly release: Release;
   readonly state: { readonly version: number };
   readonly decisions: Pick<StateMachine['decisions'], 'at'>;
@@ -90,14 +91,16 @@ export class Proposer {
     message: CommandMessage<K>,
     caller: Caller,
     context: CallContext,
-    sink: ProposalSink,
+    callSink: ProposalSink,
   ): void {
+    const remembered = context.callId >= 0 && context.clientId.length === 16;
+    const attempt = remembered ? attemptOf(context) : undefined;
+    const sink = attempt === undefined ? callSink : this.withRetryCache(callSink, kind, context);
     const refusal = this.refusalFor(kind, message) ?? (caller.superuserByRight ? undefined : this.disk?.refusal);
     if (refusal !== undefined) {
       sink.refused(refusal);
       return;
     }
-    const remembered = context.callId >= 0 && context.clientId.length === 16;
     const header = {
       timeMs: this.timeOf(context),
       user: caller.user,
@@ -106,13 +109,27 @@ export class Proposer {
       clientId: remembered ? retryIdOf(context) : undefined,
       callId: remembered ? context.callId : NO_CALL,
       clientMachine: context.clientAddress,
-      attempt: remembered ? attemptOf(context) : undefined,
+      attempt,
     };
     const { span } = context;
     const { observe } = caller.call;
     const observed = observe === undefined ? sink : this.withDecisions(sink, observe);
     const traced = span === undefined ? observed : new TracedChange(observed, span, this.log);
     this.log.propose(this.encoder.encode(kind, header, message), traced);
+  }
+
+  /** Wraps the sink of a retry, so that a leader which accepts no changes still responds to one that was applied. */
+  private withRetryCache(sink: ProposalSink, kind: CommandKind, context: CallContext): ProposalSink {
+    const { machine } = this;
+    const lookUp = () => unlessDamaged(() => machine.cachedReply(retryIdOf(context), context.callId, kind));
+    return {
+      applied: (result, index) => sink.applied(result, index),
+      refused: (failure) => {
+        const reply = this.leading ? machine.misses.orMiss(lookUp) : undefined;
+        if (reply === undefined || reply instanceof RowMiss) sink.refused(failure);
+        else sink.applied(reply, machine.appliedIndex as LogIndex);
+      },
+    };
   }
 
   /** Wraps a sink so that `observe` receives the authorizer's decisions from applying the command. */
