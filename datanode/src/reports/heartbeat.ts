@@ -82,6 +82,7 @@ function storageReport(volume: Volume, shuttingDown: boolean): StorageReportProt
       storageType: storageTypeToProto(volume.storageType),
     },
     nonDfsUsed: volume.foreignBytes,
+    ...(volume.hasSkippedReplicas && { rfsHasSkippedReplicas: true }),
   };
 }
 

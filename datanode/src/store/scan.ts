@@ -4,7 +4,7 @@ import { type DataFile, inspectData } from './compress-dedup/data-file.js';
 import type { CatalogRecord } from './content/catalog.js';
 import { truncateToVerified, type VerifiedPrefix } from './content/integrity.js';
 import { chooseMetaFile } from './content/meta-file-choice.js';
-import { isFileError } from './disk/disk-errors.js';
+import { isFileError, isPermissionError } from './disk/disk-errors.js';
 import type { FileStats, FileSystem } from './disk/files.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import {
@@ -64,7 +64,14 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
       sink.skipped(path, error as Error, volume);
     }
   };
-  const scan = { files, volume, sink, guard };
+  const guardReplicas: Scan['guard'] = (path, step) =>
+    guard(path, () =>
+      step().catch((error) => {
+        volume.hasSkippedReplicas ||= isPermissionError(error) || isOutOfSpace(error);
+        throw error;
+      }),
+    );
+  const scan = { files, volume, sink, guard: guardReplicas };
   const bootFile = `${volume.directory}/current/${BOOT_FILE}`;
   const bootId = (await files.bootId()) ?? '';
   let sameBoot = false;
@@ -83,7 +90,7 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   const { tmp } = volume.directories;
   for (const name of await files.list(tmp)) await guard(`${tmp}/${name}`, () => files.removeTree(`${tmp}/${name}`));
   await volume.trash.load(nowMs, guard);
-  await trashOrphanedChecksums(scan, nowMs);
+  await trashOrphanedChecksums({ ...scan, guard }, nowMs);
   await guard(volume.directories.damaged, () => volume.damaged.load());
   await guard(volume.directories.parityMismatches, () => volume.parityMismatches.load());
   volume.keepsDeleted = (await files.sizeBytes(volume.directories.upgradeMarker)) !== null;

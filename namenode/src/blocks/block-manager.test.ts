@@ -350,6 +350,16 @@ test('a block whose pending replicas are never reported is missing after a few h
   assert.equal(cluster.blocks.evidence.doubtAbout(B), undefined);
 });
 
+test('the reports of a storage prove no loss while it has skipped replicas', () => {
+  const cluster = new TestCluster().start(1).lead();
+  const states = [true, false].map((hasSkippedReplicas) => {
+    cluster.hasSkippedReplicas = hasSkippedReplicas;
+    cluster.heartbeats();
+    return cluster.blocks.evidence.stateOf(storageId(0));
+  });
+  assert.deepEqual(states, ['incomplete', 'reported']);
+});
+
 test('only the leader counts blocks that are being written to datanodes, until they are reported or given up', () => {
   const cluster = new TestCluster().start(1).lead();
   const block = (i: number) => (100 + i) as BlockId;

@@ -49,6 +49,7 @@ export class TestCluster {
   policy = HOT;
   /** What all datanodes report. */
   failedVolumes = 0;
+  hasSkippedReplicas = false;
   /** What the next heartbeat of any datanode reports. */
   readonly failedPulls: BlockId[] = [];
   /** What the heartbeats of each datanode say about parity. */
@@ -230,6 +231,7 @@ export class TestCluster {
     const reports = [storageId(i), ...(this.moreStorages.get(i) ?? [])].map((id) => ({
       storage: { id, type: this.types.get(i) ?? StorageType.DISK, health: 'NORMAL' as const },
       failed: false,
+      hasSkippedReplicas: this.hasSkippedReplicas,
       capacityBytes: FREE_BYTES,
       usedBytes: FREE_BYTES - remainingBytes,
       remainingBytes,

@@ -76,6 +76,7 @@ export interface StorageDescription {
 export interface StorageReport {
   readonly storage: StorageDescription;
   readonly failed: boolean;
+  readonly hasSkippedReplicas?: boolean | undefined;
   readonly capacityBytes: number;
   readonly usedBytes: number;
   readonly remainingBytes: number;

@@ -28,6 +28,10 @@ const OBSTACLES: Readonly<Record<Exclude<StorageState, 'reported'>, readonly [st
     'Start them with all their disks. If they are lost for good, run "rfs dfsadmin -declareLost DATANODE"',
   ],
   maintenance: ['are in maintenance, so their replicas cannot be read', 'Run "rfs dfsadmin -recommission DATANODE"'],
+  incomplete: [
+    'lacked the permission or the space to load some replicas',
+    'Their logs name the skipped files. Correct the cause, and restart them',
+  ],
   unreported: [
     'have not reported their replicas yet',
     'Try again, if necessary after "rfs dfsadmin -triggerBlockReport"',

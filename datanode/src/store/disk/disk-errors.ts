@@ -19,6 +19,12 @@ export function isFileError(error: unknown): boolean {
   return code !== undefined && code !== 'EBUSY' && !isDiskError(error) && !isShortage(error);
 }
 
+/** True if the datanode's user may not access a file or directory. */
+export function isPermissionError(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'EACCES' || code === 'EPERM';
+}
+
 /** True when the content of a file is lost: it lies on a bad sector, or its inode is damaged. */
 export function isMediaError(error: unknown): boolean {
   const { code, errno } = error as NodeJS.ErrnoException;

@@ -59,5 +59,20 @@ test('a start skips odd files and directories, and serves the rest of the volume
   await fixture.crash();
   assert.deepEqual(fixture.heard.slice(-3), ['skipped subdir7', 'skipped blk_2', 'skipped blk_3']);
   assert.deepEqual([fixture.store.volumes[0]!.failure, fixture.store.finalizedCount], [null, 1]);
+  assert.equal(fixture.store.volumes[0]!.hasSkippedReplicas, false);
+  await fixture.end();
+});
+
+test('a volume has skipped replicas if the start may not read a directory that can contain some', async () => {
+  const fixture = await new Fixture(1).start();
+  await stored(fixture.store, block(1), bytes(100));
+  for (const [denied, hasSkipped] of [
+    ['subdir0', true],
+    ['rfs-damaged', false],
+  ] as const) {
+    fixture.files.list = (path) => (path.endsWith(denied) ? Promise.reject(code('EACCES')) : nodeFiles.list(path));
+    await fixture.crash();
+    assert.equal(fixture.store.volumes[0]!.hasSkippedReplicas, hasSkipped);
+  }
   await fixture.end();
 });

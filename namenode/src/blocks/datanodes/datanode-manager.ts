@@ -164,6 +164,7 @@ export class DatanodeManager {
       storage.remainingBytes = entry.remainingBytes;
       storage.blockPoolUsedBytes = entry.blockPoolUsedBytes;
       storage.nonDfsUsedBytes = entry.nonDfsUsedBytes;
+      storage.hasSkippedReplicas = entry.hasSkippedReplicas === true;
       storage.heartbeatSinceTakeover = true;
       capacity += entry.capacityBytes;
       used += entry.usedBytes;

@@ -253,6 +253,8 @@ export class Storage {
   remainingBytes = 0;
   blockPoolUsedBytes = 0;
   nonDfsUsedBytes = 0;
+  /** True if the storage may have intact replicas that its datanode could not load, and does not report. */
+  hasSkippedReplicas = false;
   /** The number of full reports since the datanode registered (DatanodeStorageInfo.blockReportCount). */
   reportCount = 0;
   /** True if the storage has sent a full report, possibly before the last registration. */

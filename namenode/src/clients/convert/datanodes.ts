@@ -148,6 +148,7 @@ export function storageReport(message: StorageReportProto): StorageReport {
   return {
     storage: storageDescription(storage),
     failed: message.failed ?? false,
+    hasSkippedReplicas: message.rfsHasSkippedReplicas,
     capacityBytes: message.capacity ?? 0,
     usedBytes: message.dfsUsed ?? 0,
     remainingBytes: message.remaining ?? 0,
