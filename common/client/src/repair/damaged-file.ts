@@ -122,7 +122,7 @@ async function isReadable(input: DfsInputStream, offset: number): Promise<boolea
     if (error instanceof DamagedRangeError) return false;
     if (!(error instanceof FailureError && error.failure.code === 'BlockMissingException')) throw error;
     throw refusal(
-      `A datanode that may have byte ${offset} has failed to respond. Start it, and try again. ${error.message}`,
+      `A datanode that may have byte ${offset} could not serve it. Start it or check its log, and try again. ${error.message}`,
     );
   }
 }

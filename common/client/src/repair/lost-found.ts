@@ -14,7 +14,7 @@ import {
 
 const LOST_FOUND = '/lost+found';
 /** Only the owner may read a copy, because it lacks the protection of the file's directories and access policies. */
-const PRIVATE = 0o700;
+const PRIVATE = { directory: 0o700, file: 0o600 };
 
 /** The readable ranges of a damaged file, and the directory for their copies. */
 export interface Remains {
@@ -52,8 +52,10 @@ export async function planCopies(
   path: string,
   ranges: readonly ByteRange[],
 ): Promise<Remains> {
+  // No directory may be named .snapshot.
+  const first = LOST_FOUND + path.replace('/.snapshot/', '/_snapshot/');
   for (let number = 0; ; number++) {
-    const directory = LOST_FOUND + path + (number === 0 ? '' : `.${number}`);
+    const directory = number === 0 ? first : `${first}.${number}`;
     if ((await files.getFileInfo(directory)) === undefined) return { ranges, directory };
   }
 }
@@ -78,7 +80,7 @@ export async function copyToLostFound(
   const parent = posix.dirname(directory);
   // The name is random, so that concurrent runs cannot mix their copies.
   const staged = `${parent}/${Buffer.from(random.bytes(8)).toString('hex')}._COPYING_`;
-  await caller.mkdirs(staged, PRIVATE);
+  await caller.mkdirs(staged, PRIVATE.directory);
   try {
     for (const [index, range] of ranges.entries()) await copyRange(caller, file, range, `${staged}/${index}`);
     await caller.rename2(staged, directory);
@@ -90,7 +92,7 @@ export async function copyToLostFound(
 
 /** Encrypted bytes stay encrypted outside their zone. Their copy has the encrypted key and the offset that decrypt them. */
 async function copyRange(files: DfsClient, file: DamagedFile, range: ByteRange, path: string): Promise<void> {
-  const output = await files.create(path, { syncBlocks: true, createParent: false });
+  const output = await files.create(path, { mode: PRIVATE.file, syncBlocks: true, createParent: false });
   try {
     for await (const piece of file.read(range)) await output.write(piece);
     await output.close();

@@ -3,6 +3,7 @@ import { FailureError } from '@rfs/base/failure';
 import { type Loss, type LossReport, lossReport } from '@rfs/base/losses';
 import { wholeAcl } from '@rfs/protocol/attributes';
 import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
 import type { DfsClient, FileStatus } from '../dfs/index.js';
 import type { NamenodeConnector } from '../moving/index.js';
 import { inodePath } from '../moving/index.js';
@@ -44,6 +45,9 @@ export async function salvage(
   options: SalvageOptions,
 ): Promise<SalvageReport> {
   const { files, namenodes, clock } = connector;
+  // The namenode lists damaged files only by their ordinary paths, so nothing would be found.
+  if (/^\/\.reserved\/|\/\.snapshot\//.test(`${root}/`))
+    throw refusal(`${root} is a reserved path or in a snapshot. Use the ordinary path, or -move for a snapshot`);
   const top = await files.getFileInfo(root);
   if (top === undefined) throw refusal(`${root} does not exist`);
   await namenodes.call('rfsCheckStorageReports', {});
@@ -138,9 +142,10 @@ async function salvageFile(
   dryRun: boolean,
 ): Promise<Loss | undefined> {
   const { files, namenodes } = connector;
-  const version = (await files.entries.get(path))?.version;
+  const entry = await files.entries.get(path);
   const status = await files.getFileInfo(path);
-  if (version === undefined || status?.kind !== 'file') return undefined;
+  if (status?.kind !== 'file' || entry?.fileId !== status.fileId) return undefined;
+  const { version } = entry;
   const located = await locateForRepair(namenodes, path, version);
   const wasOpen = interrupted?.fileId === status.fileId;
   if (located.underConstruction && !(wasOpen && (await isInterrupted(connector, status))))
@@ -184,21 +189,27 @@ async function replaceByPrefix(
     ? { ecPolicyName: policyFromMessage(ecPolicy).name }
     : { ecPolicyName: REPLICATION_POLICY.name, replication };
   const output = await files.create(staged, { ...layout, blockSizeBytes, mode: 0, overwrite: true, syncBlocks: true });
+  // A user who may write to the directory can put another user's file at either path, and must not become its owner.
+  const [original, copy] = [inodePath(fileId), inodePath(output.fileId)];
   try {
     for await (const piece of file.read({ from: 0, to: lengthBytes })) await output.write(piece);
-    for (const xattr of await files.attributes.xattrs(RAW + path)) await files.attributes.setXAttr(staged, xattr);
+    // Raw attributes are not accessible through an inode path.
+    for (const xattr of await files.attributes.xattrs(RAW + path))
+      if (xattr.namespace === XAttrNamespace.RAW) await files.attributes.setXAttr(staged, xattr);
     // The content of an open file cannot be replaced, so the copy replaces its inode.
     if (underConstruction) {
-      await files.setOwner(staged, owner, group);
-      await files.attributes.setAcl(staged, wholeAcl(mode, hasAcl ? await files.attributes.aclEntries(path) : []));
-      await files.setPermission(staged, mode);
+      for (const xattr of await files.attributes.xattrs(original)) await files.attributes.setXAttr(copy, xattr);
+      await files.setOwner(copy, owner, group);
+      await files.attributes.setAcl(copy, wholeAcl(mode, hasAcl ? await files.attributes.aclEntries(original) : []));
+      await files.setPermission(copy, mode);
     }
     const how = underConstruction ? 'REPLACE_FILE' : 'REPLACE_CONTENT';
     await file.confirmLosses();
     await output.publish({ target: RAW + path, mode: how, ifVersion, isRepair: true });
   } catch (error) {
     output.abort();
-    await files.delete(staged, false);
+    // Not by its inode: if only the response was lost, the copy has become the file.
+    if ((await files.getFileInfo(staged))?.fileId === output.fileId) await files.delete(staged, false);
     throw error;
   }
 }

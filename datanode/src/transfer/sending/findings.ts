@@ -41,6 +41,9 @@ export function noteRead({ main }: TransferService, { view, data }: ReadableRepl
 
 /** True if the failure of a read shows that this datanode has no valid copy of the range. */
 export function provesDamage(error: unknown): boolean {
+  const { code, path } = error as NodeJS.ErrnoException;
+  // The data file is opened first. If that is missing too, the disk may only be unmounted.
+  if (code === 'ENOENT') return path?.endsWith('.meta') === true;
   if (!(error instanceof FailureError)) return error instanceof CorruptReplica || isMediaError(error);
   // An IOException reports an old generation stamp or a damaged file format.
   return error.failure.code === 'ReplicaNotFoundException' || error.failure.code === 'IOException';

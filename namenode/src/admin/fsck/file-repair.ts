@@ -37,12 +37,15 @@ export function repairFile(
   const fail = ({ message }: Failure): void =>
     done(`${text}\n${path} was not ${remove ? 'deleted' : 'moved'}: ${message}\n`, true);
   const removeFile = (): void => {
-    if (remove && dryRun) text += `\n${path} would be deleted\n`;
-    if (remove && !dryRun) {
+    if (!remove) finish();
+    else if (path.includes('/.snapshot/'))
+      fail(failure('IOException', 'A snapshot cannot be changed. Delete the snapshot when you no longer need it'));
+    else if (dryRun) done(`${text}\n${path} would be deleted\n`, false);
+    else {
       const rfsIfUnchanged = { version, modifiedMs: found.file.mtimeMs };
       const request = { src: path, recursive: false, rfsIfUnchanged, rfsIsRepair: true };
       service.call('delete', request, context, { reply: finish, fail });
-    } else finish();
+    }
   };
   const readFile = (): void =>
     rescue({ path, version, copies: move && !dryRun }, context.user, (remains) => {

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { DaemonProcess, hang, isAlive, killHard, resume, until } from '../cluster/index.js';
+import { type CreateFileOptions, DfsClient } from '@rfs/client/dfs';
+import { callAsync, protocols } from '@rfs/protocol/rpc';
+import { DaemonProcess, hang, isAlive, killHard, resume, rpcOf, until } from '../cluster/index.js';
 import { BLOCK_BYTES, flipByte, startRepairCluster } from './repairs.fixture.js';
 
 const DATA = Buffer.from(seededRandom(1).bytes(3 * BLOCK_BYTES));
@@ -43,6 +45,59 @@ test("fsck's repairs keep all readable bytes", async (t) => {
     await until('the replicas are in the trash', async () =>
       /"replicas": ?3\b/.test((await rfs('dfsadmin -replicaTrash status --json')).out),
     );
+  });
+
+  await t.test('a replica whose meta file is missing counts as lost', async () => {
+    await writeDamaged('/unverifiable', (file) => {
+      const meta = readdirSync(dirname(file)).find((name) => name.startsWith(`${basename(file)}_`));
+      rmSync(join(dirname(file), meta!));
+    });
+    assert.equal((await rfs('fsck /unverifiable -salvage')).code, 0);
+    assert.deepEqual(await read('/unverifiable'), DATA.subarray(0, BLOCK_BYTES));
+  });
+
+  await t.test('a file in a snapshot can be copied, but neither deleted nor salvaged', async () => {
+    await writeDamaged('/dir/f', rmSync);
+    await rfs('dfsadmin -allowSnapshot /dir');
+    await dfs.snapshots.create('/dir', 's');
+    for (const path of ['/dir/.snapshot/s', '/.reserved/raw/dir'])
+      assert.match((await rfs(`fsck ${path} -salvage`)).err, /Use the ordinary path/);
+    await dfs.delete('/dir/f', false);
+    for (const action of ['-delete --dry-run', '-move -delete'])
+      assert.match((await rfs(`fsck /dir -includeSnapshots ${action}`)).out, /not deleted: A snapshot cannot/);
+    const copy = '/lost+found/dir/_snapshot/s/f/1';
+    assert.deepEqual(await read(copy), DATA.subarray(2 * BLOCK_BYTES));
+    assert.equal((await dfs.getFileInfo(copy))?.mode, 0o600);
+    await dfs.snapshots.remove('/dir', 's');
+  });
+
+  await t.test('-salvage neither gives away nor deletes a file that takes the place of its copy', async ({ mock }) => {
+    const src = '/shared/bait';
+    for (const path of [src, '/shared/secret']) await write(path, DATA.subarray(0, 100), { mode: 0o600 });
+    await dfs.setOwner(src, 'mallory', 'staff');
+    const secret = await dfs.getFileInfo('/shared/secret');
+    const rpc = rpcOf(cluster);
+    await callAsync(rpc, protocols.client, 'append', { src, clientName: 'gone' });
+    await callAsync(rpc, protocols.client, 'fsync', { src, client: 'gone', lastBlockLength: 200 });
+    rpc.close();
+    mock.method(DfsClient.prototype, 'recoverLease', () => Promise.reject(new Error('refused by the test')));
+    const { create } = DfsClient.prototype;
+    let staged = '';
+    mock.method(
+      DfsClient.prototype,
+      'create',
+      async function (this: DfsClient, path: string, options: CreateFileOptions) {
+        const output = await create.call(this, path, options);
+        staged = `/shared/${basename(path)}`;
+        await dfs.rename2(staged, '/shared/aside');
+        await dfs.rename2('/shared/secret', staged);
+        return output;
+      },
+    );
+    assert.match((await rfs('fsck /shared -salvage')).out, /Skipped .* was moved or deleted/);
+    const found = await dfs.getFileInfo(staged);
+    assert.deepEqual([found?.fileId, found?.owner], [secret?.fileId, secret?.owner]);
+    await dfs.delete('/shared', true);
   });
 
   await t.test('an entry that replaces the file during the copy is kept', async () => {
