@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -39,4 +40,16 @@ test('the second file stays as it is when the first write fails', async () => {
 
 test('the caller hears when only the second write fails', async () => {
   assert.deepEqual(await writeBoth('update', 'read'), ['EBADF', '..abab', '..']);
+});
+
+test('the mode of a data directory is set without a call that blocks the thread', async (t) => {
+  const directory = fs.mkdtempSync(join(tmpdir(), 'rfs-files-'));
+  for (const name of ['statSync', 'chmodSync'] as const) t.mock.method(fs, name, () => assert.fail(name));
+  syncBuiltinESMExports();
+  await nodeFiles.makeDirectory(directory, 0o750).finally(() => {
+    t.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+  assert.equal(fs.statSync(directory).mode & 0o777, 0o750);
+  fs.rmdirSync(directory);
 });

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import { resolve as absolute, dirname } from 'node:path';
-import { descriptorLimit, lockDirectory, setPermissions, unlessAbsent } from '@rfs/base/disk';
+import { descriptorLimit, lockDirectory, unlessAbsent } from '@rfs/base/disk';
 import { readCached, runSteps, WRITE } from './descriptors.js';
 import type {
   BlockFile,
@@ -140,7 +140,8 @@ export const nodeFiles: FileSystem = {
   list: (directory) => unlessAbsent(fsp.readdir(directory), []),
   async makeDirectory(directory, mode) {
     const first = await fsp.mkdir(directory, { recursive: true });
-    if (mode !== undefined) setPermissions(directory, mode);
+    // A synchronous call to a stalled disk would block the timer that fails the disk.
+    if (mode !== undefined && ((await fsp.stat(directory)).mode & 0o7777) !== mode) await fsp.chmod(directory, mode);
     // Sync the new ancestors too. Losing any of them would lose a synced replica.
     for (
       let made = absolute(directory);
