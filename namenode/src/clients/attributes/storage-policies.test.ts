@@ -16,6 +16,18 @@ test('setXAttr cannot make a request to satisfy a policy when storage policies a
   assert.match(set({ storagePolicies: 'off' })!.message, /dfs.storage.policy.enabled/);
 });
 
+test('an attribute in a batch is checked like a single one', () => {
+  const node = leaderWith({ storagePolicies: 'off' });
+  const refusalOf = (name: string) => {
+    const xAttr = { ...STORAGE_XATTR, name: 'note', value: Buffer.from('text') };
+    const rfsBatch = { xAttrs: [{ ...xAttr, name }] };
+    return node.call('setXAttr', { src, xAttr, flag: 3, rfsBatch }, { user: 'root' }).refusal?.message ?? '';
+  };
+  assert.match(refusalOf(SATISFY_XATTR.name), /dfs.storage.policy.enabled/);
+  assert.match(refusalOf(STORAGE_XATTR.name), /Invalid storage settings/);
+  assert.equal(refusalOf('other'), '');
+});
+
 test('no request is taken whose mark could not be removed', () => {
   const { refusal } = leaderWith({ xattrsEnabled: false }).call('satisfyStoragePolicy', { src }, { user: 'root' });
   assert.match(refusal!.message, /Use rfs mover/);

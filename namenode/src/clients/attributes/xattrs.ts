@@ -49,15 +49,15 @@ function checkSize({ name, value }: XAttrProto, { config }: XAttrDeps): Refusal 
 }
 
 /** Refuses an attribute that the settings or the build do not allow. */
-function checkSettable(xAttr: XAttrProto, deps: XAttrDeps): Refusal | undefined {
+function checkSettable(xAttr: XAttrProto, deps: XAttrDeps, caller: Caller): Failure | undefined {
   const unsupported = isTieringXAttr(xAttr) ? checkTiering(`The attribute ${xAttr.name}`, deps) : undefined;
-  return checkEnabled(deps) ?? checkSize(xAttr, deps) ?? unsupported;
+  return checkEnabled(deps) ?? checkSize(xAttr, deps) ?? unsupported ?? checkSatisfy(xAttr, deps, caller);
 }
 
 /** Like `checkSettable`, for attributes that must all be in the user namespace. */
-export function checkUserXAttrs(xAttrs: readonly XAttrProto[], deps: XAttrDeps): Refusal | undefined {
+export function checkUserXAttrs(xAttrs: readonly XAttrProto[], deps: XAttrDeps, caller: Caller): Failure | undefined {
   const other = xAttrs.find(({ namespace }) => namespace !== XAttrNamespace.USER);
-  if (other === undefined) return xAttrs.map((xAttr) => checkSettable(xAttr, deps)).find(isFailure);
+  if (other === undefined) return xAttrs.map((xAttr) => checkSettable(xAttr, deps, caller)).find(isFailure);
   return failure('HadoopIllegalArgumentException', `The attribute ${other.name} is not in the user namespace`);
 }
 
@@ -95,9 +95,7 @@ export const xattrs = {
       kind: CommandKind.SET_XATTR,
       what: ({ src }) => `Cannot set XAttr on ${src}`,
       check: ({ xAttr = UNNAMED, rfsBatch }, deps, caller) =>
-        checkSettable(xAttr, deps) ??
-        checkUserXAttrs(rfsBatch?.xAttrs ?? [], deps) ??
-        checkSatisfy(xAttr, deps, caller),
+        checkSettable(xAttr, deps, caller) ?? checkUserXAttrs(rfsBatch?.xAttrs ?? [], deps, caller),
       command: ({ src, xAttr = UNNAMED, flag = 0, rfsBatch }, { config }) => ({
         path: src,
         namespace: xAttr.namespace,

@@ -30,7 +30,7 @@ export const publishing = {
       const { src, dst: target, mode, ifVersion, xAttrs: xattrs, blockSize: blockSizeBytes } = request;
       const refusal =
         checkPathLength(target, 'publish') ??
-        checkUserXAttrs(xattrs, deps) ??
+        checkUserXAttrs(xattrs, deps, caller) ??
         deps.checkStartup(() => `Cannot publish ${src}`, { context, kind: CommandKind.PUBLISH }) ??
         (request.isRepair ? beginRepair(deps, caller, target, ifVersion) : undefined);
       if (refusal !== undefined) {

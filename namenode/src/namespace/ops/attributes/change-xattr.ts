@@ -106,8 +106,7 @@ export function setXAttr(context: OpContext, command: SetXAttrCommand): true | R
     return checkFlags(command, zoneAt(view.tree, inode) !== undefined) ?? setZoneXAttr(view, inode, value ?? NO_VALUE);
   }
   const existing = xattrsOf(view.tree, inode);
-  const xattr = { namespace, name, value: value ?? NO_VALUE };
-  const changes = new Map(command.batch?.xattrs.map((each) => [each.name, each.value])).set(name, xattr.value);
+  const changes = new Map(command.batch?.xattrs.map((each) => [each.name, each.value])).set(name, value ?? NO_VALUE);
   const isChanged = (each: XAttr): boolean => each.namespace === namespace && changes.has(each.name);
   const written = [...changes].flatMap(([name, value]) => (value === undefined ? [] : [{ namespace, name, value }]));
   const removed = existing.filter((each) => isChanged(each) && changes.get(each.name) === undefined);
@@ -119,7 +118,7 @@ export function setXAttr(context: OpContext, command: SetXAttrCommand): true | R
     checkFlags(command, exists) ??
     checkCount(xattrs, command.limit) ??
     checkTotalSize(xattrs) ??
-    checkMeaning(view, inode, xattr);
+    firstOf(written, (each) => checkMeaning(view, inode, each));
   if (denied !== undefined) return denied;
   putXAttrs(view, inode, xattrs);
   view.save(inode);
