@@ -56,9 +56,11 @@ export function traversalOutcome(tree: Tree, caller: Caller, path: ResolvedPath)
     ? requestFor(tree, caller, dirs.at(-1) as Directory, joinPath(path.components, dirs.length - 1), Access.EXECUTE)
     : requestFor(tree, caller, last, resource, Access.EXECUTE);
   // The name of a part contains its MD5, so a lookup in another user's upload would confirm a guess of the content.
-  const verdict = (isAboutAncestor ? stagingDenial(request) : undefined) ?? verdictFor(authorizer, request);
+  const staged = isAboutAncestor ? stagingDenial(request) : undefined;
+  const verdict = staged ?? verdictFor(authorizer, request);
   const allowed = verdict?.allowed ?? authorizer.fallsBack;
-  const refusal = allowed ? undefined : permissionDenied(caller.user, Access.EXECUTE, resource);
+  // The caller may have given only an inode id, so the message must not name the part.
+  const refusal = allowed ? undefined : permissionDenied(caller.user, Access.EXECUTE, staged ? request.path : resource);
   return { request, resource, allowed, verdict, refusal };
 }
 

@@ -14,6 +14,7 @@ import {
   TreeWalk,
   visibleChanges,
 } from '../index.js';
+import { resolveInodes } from '../permissions/resolve.js';
 import { policiesCommand } from './policies.fixture.js';
 
 const DENIED = 'AccessControlException';
@@ -88,4 +89,8 @@ test("neither a snapshot diff nor a lookup reveals the names in another user's u
   assert.match(diff('bob', '/d'), /"object","id":\d+,"moved":false.*"a.csv"/);
   const isRefused = (name: string) => isFailure(getFileInfo(tree, callerOf('bob'), upload + name));
   assert.deepEqual(['', '/part-created', '/part-absent'].map(isRefused), [false, true, true]);
+  const { id } = orThrow(resolveInodes(tree, `${upload}/part-created`)).last!;
+  const byId = getFileInfo(tree, callerOf('bob'), `/.reserved/.inodes/${id}`);
+  assert.ok(isFailure(byId));
+  assert.ok(byId.message.endsWith(`inode="${upload}"`), byId.message);
 });
