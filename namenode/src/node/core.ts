@@ -114,7 +114,7 @@ export async function openCore(
     bootstraps,
     bootstrap: () => bootstrapCommand(config, env, additional?.name, fetched),
     stateClusterId: () => machine.groupId,
-    isInSafeMode: () => machine.state.safeMode,
+    safeModePeriod: () => (machine.state.safeMode ? machine.state.exitCount : undefined),
     versions: {
       known: NEWEST_VERSION,
       get valid() {

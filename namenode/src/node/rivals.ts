@@ -43,7 +43,7 @@ export function openRivalMonitor(
   env: NamenodeEnv,
   member: Member,
   directories: NameDirectories,
-  isInSafeMode: () => boolean,
+  safeModePeriod: () => number | undefined,
 ): RivalMonitor {
   const { replicator, group, links } = member;
   const marker = join(directories.first, NODE_FILES.superseded);
@@ -54,12 +54,13 @@ export function openRivalMonitor(
   const [marked, storedReason] = readPrivateText(marker)?.split('\n') ?? [];
   if (marked === owner()) throw refusal(storedReason);
   const caller = callerOf(env, member, 'rival monitor');
+  const isInInitialSafeMode = watchInitialSafeMode(member, safeModePeriod);
   return new RivalMonitor({
     clock: env.clock,
     claim: () => ({
       group: describeGroup(member),
       hasLease: group.leased(),
-      isTentative: replicator.isSoleVoter && isInSafeMode(),
+      isTentative: replicator.isSoleVoter && isInInitialSafeMode(),
     }),
     unlinkedAddresses: () => otherAddresses(member).filter((address) => !links.isLinked(address)),
     exchange: (address, claim) => exchangeClaims(caller, address, claim),
@@ -76,6 +77,8 @@ export function openRivalMonitor(
       }
       env.fatal(refusal(reason));
     },
+    onStray: (reason) =>
+      env.fatal(new StartRefused(`${reason}. ${HOW_TO_REJOIN}. To keep this state instead, stop that group first`)),
     onConflict: (reason) => {
       replicator.conflict = reason;
       if (reason === undefined) env.log.info('the other Raft group has stopped; changes are accepted again');
@@ -84,10 +87,21 @@ export function openRivalMonitor(
   });
 }
 
+/** Returns a function that tells whether the manual safe mode in which this process began to lead still lasts. */
+function watchInitialSafeMode({ group }: Member, safeModePeriod: () => number | undefined): () => boolean {
+  let initial: { readonly period: number | undefined } | undefined;
+  const lasts = (): boolean => {
+    if (group.leading) initial ??= { period: safeModePeriod() };
+    return initial?.period !== undefined && initial.period === safeModePeriod();
+  };
+  group.watch(lasts);
+  return lasts;
+}
+
 function contenderOf({ replicator, group: { incarnation } }: Member): Contender | undefined {
   const { storedRoster, lastIndex, isSoleVoter } = replicator;
-  const { clusterId, lastId } = storedRoster;
-  return incarnation && { clusterId, incarnation, lastIndex, soleVoter: isSoleVoter ? { lastId } : undefined };
+  const { clusterId } = storedRoster;
+  return incarnation && { clusterId, incarnation, lastIndex, soleVoter: isSoleVoter ? storedRoster : undefined };
 }
 
 /** The member addresses of the other members in the configuration and in the journal. */

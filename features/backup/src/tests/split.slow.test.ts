@@ -88,24 +88,26 @@ test('the original group stops for good when it meets the restored group', async
   const restored = await serving(start(0));
   await assert.rejects(start(1).rpc(), /two Raft groups of cluster CID-.*belongs to the original group/);
   await runAt(restored, FORCE_EXIT);
+  // A later safe mode does not undo the operator's choice.
+  await runAt(restored, 'dfsadmin -safemode enter');
   const originals = await without([restored], async () => {
     const started = await Promise.all([serving(start(1)), serving(start(2))]);
     await until('the original group works', async () => (await runAt(started[0], 'fs -mkdir -p /split')).code === 0);
     return started;
   });
   for (const original of originals) await untilLogged(original, /which supersedes it.*exiting/);
+  await runAt(restored, 'dfsadmin -safemode leave');
   assert.equal((await runAt(restored, 'fs -mkdir /kept')).code, 0);
   await restored.end('SIGTERM');
   await assert.rejects(start(1).rpc(), /which supersedes it.*remove \S+superseded/);
 });
 
-test('a member that was restored by mistake cannot leave safe mode, and the working group continues', async (t) => {
+test('a member that was restored by mistake exits, and the working group continues', async (t) => {
   const { runAt, restore, start } = await stoppedGroup(t);
   await restore(0);
   const stray = await serving(start(0));
   const [original] = await without([stray], () => Promise.all([serving(start(1)), serving(start(2))]));
-  await untilLogged(stray, /another Raft group serves/);
-  assert.match((await runAt(stray, FORCE_EXIT)).err, /has two Raft groups/);
+  await untilLogged(stray, /leads the original group.*exiting/);
   assert.equal((await runAt(original, 'fs -mkdir /new/kept')).code, 0);
 });
 

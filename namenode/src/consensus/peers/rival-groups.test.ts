@@ -74,9 +74,10 @@ test('a stray member does not keep the members of a working group from restartin
 
 test('a sole voter does not start if another voter proves that its journal was rolled back', () => {
   const beside = (facts: object) =>
-    decide({ ...MEMBERS.original, soleVoter: { lastId: 2 } }, [running(MEMBERS.original, facts)]);
+    decide({ ...MEMBERS.original, soleVoter: { lastId: 2, members: [{ id: 2 }] } }, [running(MEMBERS.original, facts)]);
   assert.throws(() => beside({ self: 3, committedIndex: 0 }), /rolled back/);
   assert.throws(() => beside({ self: 2, committedIndex: 51 }), /rolled back/);
-  assert.equal(beside({ self: 2, committedIndex: 40 }), 'start', 'a removed member');
+  assert.equal(beside({ self: 2, committedIndex: 40 }), 'start');
+  assert.equal(beside({ self: 1, committedIndex: 51 }), 'start', 'a removed member that has continued alone');
   assert.equal(beside({ self: 3, members: [{ member: { id: 3 }, voter: false }] }), 'start', 'a learner');
 });

@@ -19,7 +19,7 @@ export const HOW_TO_REJOIN =
 export interface Contender extends Pick<DescribeGroupResponseProto, 'clusterId' | 'lastIndex' | 'isStarting'> {
   readonly incarnation: IncarnationProto;
   /** Set if the member can lead alone. `lastId` is the highest Raft id that its log has issued. */
-  readonly soleVoter?: { readonly lastId: number } | undefined;
+  readonly soleVoter?: { readonly lastId: number; readonly members: readonly { readonly id: number }[] } | undefined;
 }
 
 /**
@@ -94,7 +94,10 @@ export function supersedes(one: IncarnationProto, other: IncarnationProto): bool
 export function checkRollback(own: Contender, other: DescribeGroupResponseProto): string | undefined {
   if (own.soleVoter === undefined || !isSameGroup(own, other)) return undefined;
   const isLearner = other.members.some(({ member, voter }) => member.id === other.self && !voter);
-  if (isLearner || (other.self <= own.soleVoter.lastId && other.committedIndex <= own.lastIndex)) return undefined;
+  const { lastId, members } = own.soleVoter;
+  // A removed member never returns under its id. If its log is longer, it was rolled back itself and has continued alone.
+  const isAhead = members.some(({ id }) => id === other.self) && other.committedIndex > own.lastIndex;
+  if (isLearner || (other.self <= lastId && !isAhead)) return undefined;
   return `The journal of this node was rolled back to a time when it was the only voter, and member ${other.self} belongs to the group that has continued since`;
 }
 

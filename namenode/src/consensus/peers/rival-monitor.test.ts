@@ -26,6 +26,7 @@ function memberOf(own: GroupClaimProto) {
     exchange: async (address) => responses.get(address) ?? failure('ConnectException', 'timed out'),
     checkRollback: () => undefined,
     onSuperseded: () => events.push('stops'),
+    onStray: () => events.push('exits'),
     onConflict: (reason) => events.push(reason === undefined ? 'resumes' : 'refuses'),
   });
   return { monitor, responses, events };
@@ -51,7 +52,7 @@ test('a group stops for one that was restored from it, and unrelated restores bo
 test('neither a member without a quorum nor a single restored namenode in safe mode affects a working group', () => {
   for (const stray of [SIBLING, DESCENDANT]) {
     assert.equal(reaction(RESTORED, { ...stray, hasLease: false }), 'serves');
-    assert.equal(meet(RESTORED, { ...stray, isTentative: true }), 'serves refuses');
+    assert.equal(meet(RESTORED, { ...stray, isTentative: true }), 'serves exits');
   }
 });
 

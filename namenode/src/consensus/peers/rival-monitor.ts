@@ -21,6 +21,8 @@ export interface RivalMonitorDeps {
   readonly checkRollback: (other: DescribeGroupResponseProto) => string | undefined;
   /** Called when this member must stop permanently. */
   readonly onSuperseded: (reason: string) => void;
+  /** Called when this member is tentative and must exit. Otherwise it would serve old data, and datanodes would obey neither group. */
+  readonly onStray: (reason: string) => void;
   /** Called with the reason when this member must refuse changes, and with undefined when it may accept them again. */
   readonly onConflict: (reason: string | undefined) => void;
 }
@@ -36,7 +38,8 @@ interface Rival {
 
 /**
  * Only the leader of a quorum speaks for its group, so a stray member stops nobody. A member stops if such a group
- * supersedes its own. If neither group gives way, it refuses changes until the other group has lost its majority.
+ * supersedes its own, or if it is tentative. If neither group gives way, it refuses changes until the other group
+ * has lost its majority.
  */
 export class RivalMonitor {
   private readonly deps: RivalMonitorDeps;
@@ -103,7 +106,8 @@ export class RivalMonitor {
       `Cluster ${group.clusterId} has two Raft groups. This node belongs to ${describeIncarnation(ours)}, and ` +
       `${leader.rpc} leads ${describeIncarnation(theirs)}`;
     if (supersedes(theirs, ours)) this.deps.onSuperseded(`${facts}, which supersedes it`);
-    else if (own.isTentative || !supersedes(ours, theirs)) {
+    else if (own.isTentative) this.deps.onStray(facts);
+    else if (!supersedes(ours, theirs)) {
       const reason = `${facts}. Changes are refused until you stop the members of one group. See "rfs doctor"`;
       const voters = group.members.filter(({ voter }) => voter).map(({ member }) => peerAddress(member));
       this.rivals.set(theirs.id, { reason, voters, gone: new Set() });

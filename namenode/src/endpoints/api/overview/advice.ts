@@ -2,7 +2,9 @@ import type { Advice } from '../contract/overview.js';
 
 const advice = (text: string, ...commands: readonly string[]): Advice => ({ text, commands });
 
-const CHECK_DISK = advice('Check the disk of its name directory: free some space, or replace the disk.');
+const CHECK_DISK = advice(
+  'See its log. If the disk of its name directory is the cause, free some space or replace the disk.',
+);
 const MAKE_SPACE = advice(
   'Delete files, or add datanodes or disks. Files in the trash take space too; this empties your own trash:',
   'rfs fs -expunge -immediate',
