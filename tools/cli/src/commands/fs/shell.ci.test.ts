@@ -194,6 +194,17 @@ test('an incomplete file is never visible: not while it is written, and not afte
   assert.equal((await fs(['-ls', '-C', '/half*'])).err, "ls: `/half*': No such file or directory\n");
 });
 
+test('a file with the longest possible name can be copied in both directions', async () => {
+  const name = `x${'é'.repeat(127)}`;
+  writeFileSync(join(work, 'short'), 'text');
+  await good('-put', 'short', `/${name}`);
+  await good('-get', `/${name}`, name);
+  await good('-get', '-f', `/${name}`, name);
+  assert.equal(readFileSync(join(work, name), 'utf8'), 'text');
+  assert.match((await fs(['-put', 'short', `/${name}x`])).err, /limit=255 length=256/);
+  assert.equal(await good('-ls', '-C', '/xé*'), `/${name}\n`);
+});
+
 test('SIGTERM removes the temporary file of a copy', async () => {
   const child = spawn(process.execPath, [PROGRAM, 'fs', '--conf', cluster.description.conf, '-put', '-', '/ended']);
   const exists = async () => (await fs(['-ls', '/ended*'])).code === 0;

@@ -5,6 +5,9 @@ import type { FileSystems } from '../files/registry.js';
 import { findMatches } from '../glob/find.js';
 import { absolute, baseName, type Name, parentOf, parseName, quotePath, showName } from './name.js';
 
+/** Names usually have at most 255 bytes, and that of a local checksum file, `.NAME.crc`, must fit too. */
+const MAX_NAME_BYTES = 250;
+
 /** A path that a command works on: the path as the user typed it, its filesystem, and its status. */
 export class Item {
   readonly files: ShellFiles;
@@ -89,9 +92,13 @@ export class Item {
     return itemWithStatus(this.files, this.childName(baseName(other.path)));
   }
 
-  /** The item for the same path with a suffix, with its status. */
+  /** The item for the same path with a suffix, with its status. A long name is shortened so that the suffix fits. */
   async suffixed(suffix: string): Promise<Item> {
-    return itemWithStatus(this.files, { ...this.name, path: this.name.path + suffix });
+    const { path } = this.name;
+    const start = path.lastIndexOf('/') + 1;
+    const room = new Uint8Array(MAX_NAME_BYTES - Buffer.byteLength(suffix));
+    const { read } = new TextEncoder().encodeInto(path.slice(start), room);
+    return itemWithStatus(this.files, { ...this.name, path: path.slice(0, start + read) + suffix });
   }
 
   private childName(child: string): Name {

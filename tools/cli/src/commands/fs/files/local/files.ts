@@ -142,7 +142,7 @@ export class LocalFiles implements ShellFiles {
     if (parent !== undefined) await on(parent, () => mkdir(parent, { recursive: true }));
     const file = await on(path, () => open(path, overwrite ? 'w' : 'wx'));
     if (!writeChecksum) {
-      await rm(checksumPath(path), { force: true });
+      await removeChecksumFile(path);
       return new LocalSink(file, path);
     }
     return new LocalSink(file, path, await ChecksumFile.start(await open(checksumPath(path), 'w')));
@@ -160,7 +160,7 @@ export class LocalFiles implements ShellFiles {
   async remove(path: string, recursive: boolean): Promise<boolean> {
     const status = await this.status(path);
     if (status === undefined) return false;
-    await rm(checksumPath(path), { force: true });
+    await removeChecksumFile(path);
     await on(path, () => {
       if (status.kind !== 'directory') return unlink(path);
       return recursive ? rm(path, { recursive: true }) : rmdir(path);
@@ -244,6 +244,13 @@ function statusOf(path: string, stats: Stats): FileStatus {
 /** The path of the checksum file for a local file. */
 function checksumPath(path: string): string {
   return join(parentOf(path) ?? '/', `.${baseName(path)}.crc`);
+}
+
+async function removeChecksumFile(path: string): Promise<void> {
+  await rm(checksumPath(path), { force: true }).catch((error: NodeJS.ErrnoException) => {
+    // A file whose name is near the limit cannot have one.
+    if (error.code !== 'ENAMETOOLONG') throw localFailure(error, checksumPath(path));
+  });
 }
 
 async function on<T>(path: string, work: () => Promise<T>): Promise<T> {
