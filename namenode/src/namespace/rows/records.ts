@@ -391,7 +391,7 @@ export function encodeState(writer: ByteWriter, state: StateRow): void {
     writer.int64(toMs);
     writer.int64(byMs);
   }
-  if (state.recoveryPointMs + state.exitCount + state.skippedStamps.length === 0) return;
+  if (state.recoveryPointMs + state.exitCount + state.forcedExitCount + state.skippedStamps.length === 0) return;
   writer.int64(state.recoveryPointMs);
   writer.int64(state.exitCount);
   writer.int64(state.forcedExitCount);
