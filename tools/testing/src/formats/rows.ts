@@ -7,7 +7,7 @@ import { BACKUP_FILE } from './archive.js';
 import type { KeptCluster } from './cluster.js';
 
 /** A start changes these, for example by its new term and its new ports. */
-const CHANGED_BY_A_START: readonly number[] = [Table.META];
+const CHANGED_BY_A_START: readonly number[] = [Table.META, Table.KNOWN_STORAGES];
 
 /**
  * Throws unless this build has made the same rows of the archive's journals as the release that has written them. Members of
