@@ -64,8 +64,8 @@ export async function drill(t: TestContext, before: readonly string[], after: re
   await withClient(restored, (client) => assert.rejects(client.mkdirs('/b/early'), /safe mode/));
   await guide.run('rfs restore --adopt', environment, 1);
   await guide.run('rfs dfsadmin -safemode', environment);
-  // Too early, which must do no harm.
-  await guide.run('rfs fsck', environment, 1);
+  // Too early, which must do no harm. It fails, because it leaves the files with newer replicas alone.
+  await guide.run('rfs fsck', environment, 255);
   await guide.run('rfs restore --adopt', environment);
   await withClient(restored, async (client) => {
     assert.deepEqual(await contentsOf(client, 'log'), [`${contentFor('log')}more`]);
