@@ -114,14 +114,13 @@ function serveLocations(
     sink.fail(found);
     return;
   }
-  const usual = locationSource(deps, context, deps.blockTokens.source(context, ['read']), true);
-  const source = request.rfsIsRepair === true ? { ...usual, isRepair: true } : usual;
-  if (source.isRepair === true) {
+  const source = locationSource(deps, context, deps.blockTokens.source(context, ['read']), true);
+  if (request.rfsIsRepair === true) {
     // Readers and datanodes report damaged replicas only to the leader.
     const refusal = source.leads
       ? checkReplicasKnown(deps, found)
       : failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.');
-    reply(sink, refusal ?? locatedBlocks(source, found), (locations) => ({ locations }));
+    reply(sink, refusal ?? locatedBlocks({ ...source, isRepair: true }, found), (locations) => ({ locations }));
     return;
   }
   let located = locatedBlocks(source, found);

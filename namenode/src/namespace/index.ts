@@ -1,9 +1,9 @@
-export type { KnownStorage } from '../generated/command.js';
 export {
   AclChange,
   type CacheDirectiveRecord,
   type CachePoolRecord,
   CommandKind,
+  type KnownStorage,
   type SubtreeCheck,
 } from '../generated/command.js';
 export { isTieringXAttr } from './batch/attribute-rows.js';

@@ -4,7 +4,7 @@ import { isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { RowMiss, unlessDamaged } from '@rfs/base/store';
 import type { Span } from '@rfs/base/tracing';
-import type { CallContext, ReplySink } from '@rfs/protocol/service';
+import { type CallContext, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { ProposalSink } from '../consensus/replicator/index.js';
 import {
   type Caller,
@@ -93,7 +93,7 @@ export class Proposer {
     context: CallContext,
     callSink: ProposalSink,
   ): void {
-    const remembered = context.callId >= 0 && context.clientId.length === 16;
+    const remembered = hasCallId(context);
     const attempt = remembered ? attemptOf(context) : undefined;
     const sink = attempt === undefined ? callSink : this.withRetryCache(callSink, kind, context);
     const refusal = this.refusalFor(kind, message) ?? (caller.superuserByRight ? undefined : this.disk?.refusal);

@@ -21,7 +21,6 @@ export interface FileVersion {
 
 /** A file whose damage was examined. Its methods throw FailureError, also if the file has changed since. */
 export interface DamagedFile {
-  readonly path: string;
   readonly located: LocatedBlocksProto;
   /** The intact blocks, and the verified prefix of each other block. Adjacent ranges are merged. */
   readonly readable: readonly ByteRange[];
@@ -62,7 +61,6 @@ export async function examine(files: DfsClient, file: FileVersion, located: Loca
     if (to > from) readable.push({ from: readable.at(-1)?.to === from ? readable.pop()!.from : from, to });
   }
   return {
-    path,
     located,
     readable,
     async *read({ from, to }) {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { type Loss, type LossReport, lossReport } from '@rfs/base/losses';
 import { wholeAcl } from '@rfs/protocol/attributes';
@@ -116,9 +117,7 @@ async function recoverLeases({ files, clock }: NamenodeConnector, statuses: read
   const untilMs = clock.monotonicMs() + RECOVERY_TIMEOUT_MS;
   const recover = async (path: string): Promise<void> => {
     await files.recoverLease(path);
-    while (clock.monotonicMs() < untilMs && !(await files.isFileClosed(path))) {
-      await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
-    }
+    while (clock.monotonicMs() < untilMs && !(await files.isFileClosed(path))) await pause(clock, POLL_MS);
   };
   // A refusal leaves the file open, and it is then replaced.
   await Promise.allSettled(statuses.map(({ fileId }) => recover(inodePath(fileId))));

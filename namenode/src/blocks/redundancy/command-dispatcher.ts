@@ -104,13 +104,10 @@ export class CommandDispatcher {
       examined++
     ) {
       const { id, stamp, reason } = queue;
+      const toTrash = reason === DeletionReason.UNKNOWN || reason === DeletionReason.FSCK;
       if (reason === DeletionReason.SURPLUS && this.mustWait(id)) queue.push(id, stamp, reason);
       else if (this.isStillInvalid(datanode, id, reason))
-        (reason === DeletionReason.UNKNOWN || reason === DeletionReason.FSCK ? trashed : removed).push({
-          id,
-          stamp,
-          lengthBytes: 0,
-        });
+        (toTrash ? trashed : removed).push({ id, stamp, lengthBytes: 0 });
     }
     return { removed, trashed };
   }
