@@ -19,9 +19,11 @@ export function recordCompression({ env, blocks, state, lifecycle }: ServingName
   const text = (): string => Array.from(known, ([uuid, name]) => `${uuid} ${name}\n`).join('');
   let saved = text();
   const update = (): void => {
-    for (const { uuid, name, alive, adminState, compressionSavedBytes } of blocks.datanodes.all()) {
-      if (adminState === 'DECOMMISSIONED' || (alive && compressionSavedBytes === 0)) known.delete(uuid);
-      else if (alive) known.set(uuid, name);
+    for (const datanode of blocks.datanodes.all()) {
+      const { uuid, name, adminState, compressionSavedBytes } = datanode;
+      const hasReported = datanode.alive && datanode.heartbeatSinceRegistration;
+      if (adminState === 'DECOMMISSIONED' || (hasReported && compressionSavedBytes === 0)) known.delete(uuid);
+      else if (hasReported) known.set(uuid, name);
     }
     if (text() === saved) return;
     try {
