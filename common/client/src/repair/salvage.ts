@@ -208,7 +208,8 @@ async function replaceByPrefix(
   } catch (error) {
     output.abort();
     // Not by its inode: if only the response was lost, the copy has become the file.
-    if ((await files.getFileInfo(staged))?.fileId === output.fileId) await files.delete(staged, false);
+    const entry = await files.entries.get(staged);
+    if (entry?.fileId === output.fileId) await files.entries.delete(staged, entry.version);
     throw error;
   }
 }

@@ -100,6 +100,15 @@ test("fsck's repairs keep all readable bytes", async (t) => {
     await dfs.delete('/shared', true);
   });
 
+  await t.test('a failed -salvage keeps the file and removes its staged copy', async () => {
+    await writeDamaged('/full/f', rmSync);
+    await rfs('dfsadmin -setSpaceQuota 1 /full');
+    assert.match((await rfs('fsck /full -salvage')).out, /Skipped .*quota/);
+    assert.equal((await dfs.getFileInfo('/full/f'))?.lengthBytes, DATA.length);
+    assert.match((await rfs('fs -ls /full')).out, /^Found 1 items/);
+    await dfs.delete('/full', true);
+  });
+
   await t.test('an entry that replaces the file during the copy is kept', async () => {
     await writeDamaged('/replaced', rmSync);
     await write('/output/part-0', DATA);
