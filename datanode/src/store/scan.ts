@@ -4,7 +4,7 @@ import { type DataFile, inspectData } from './compress-dedup/data-file.js';
 import type { CatalogRecord } from './content/catalog.js';
 import { truncateToVerified, type VerifiedPrefix } from './content/integrity.js';
 import { chooseMetaFile } from './content/meta-file-choice.js';
-import { isFileError, isPermissionError } from './disk/disk-errors.js';
+import { isFileError, isMediaError, isPermissionError } from './disk/disk-errors.js';
 import type { FileStats, FileSystem } from './disk/files.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import {
@@ -67,7 +67,8 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   const guardReplicas: Scan['guard'] = (path, step) =>
     guard(path, () =>
       step().catch((error) => {
-        volume.hasSkippedReplicas ||= isPermissionError(error) || isOutOfSpace(error);
+        // An I/O error may be transient, and the scan does not try again.
+        volume.hasSkippedReplicas ||= isPermissionError(error) || isOutOfSpace(error) || isMediaError(error);
         throw error;
       }),
     );

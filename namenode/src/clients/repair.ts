@@ -29,8 +29,8 @@ const OBSTACLES: Readonly<Record<Exclude<StorageState, 'reported'>, readonly [st
   ],
   maintenance: ['are in maintenance, so their replicas cannot be read', 'Run "rfs dfsadmin -recommission DATANODE"'],
   incomplete: [
-    'lacked the permission or the space to load some replicas',
-    'Their logs name the skipped files. Correct the cause, and restart them',
+    'could not load some replicas, which may be intact',
+    'Their logs name the skipped files. Correct the cause or remove the disk, and restart them',
   ],
   unreported: [
     'have not reported their replicas yet',

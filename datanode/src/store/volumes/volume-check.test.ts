@@ -63,14 +63,15 @@ test('a start skips odd files and directories, and serves the rest of the volume
   await fixture.end();
 });
 
-test('a volume has skipped replicas if the start may not read a directory that can contain some', async () => {
+test('a volume has skipped replicas if the start cannot read a directory that can contain some', async () => {
   const fixture = await new Fixture(1).start();
   await stored(fixture.store, block(1), bytes(100));
-  for (const [denied, hasSkipped] of [
-    ['subdir0', true],
-    ['rfs-damaged', false],
+  for (const [name, error, hasSkipped] of [
+    ['subdir0', 'EACCES', true],
+    ['subdir0', 'EIO', true],
+    ['rfs-damaged', 'EACCES', false],
   ] as const) {
-    fixture.files.list = (path) => (path.endsWith(denied) ? Promise.reject(code('EACCES')) : nodeFiles.list(path));
+    fixture.files.list = (path) => (path.endsWith(name) ? Promise.reject(code(error)) : nodeFiles.list(path));
     await fixture.crash();
     assert.equal(fixture.store.volumes[0]!.hasSkippedReplicas, hasSkipped);
   }

@@ -41,7 +41,7 @@ export class Volume {
   readonly damaged: BlockMarkers;
   /** The block groups whose parity did not match, each with the index of its suspected internal block. */
   readonly parityMismatches: BlockMarkers;
-  /** True if the startup scan lacked the permission or the space to load a replica, which may therefore be intact. */
+  /** True if the startup scan could not load a replica that may be intact. */
   hasSkippedReplicas = false;
   /**
    * True during a trial or an Apache rolling upgrade. All deleted replicas then go to the trash, and none is purged.
