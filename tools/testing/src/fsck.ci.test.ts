@@ -57,6 +57,11 @@ test('rfs fsck says HEALTHY, and CORRUPT with the name of the file that lost all
     );
     assert.match(explanations[0].happened, /^no good replica is left\. /);
 
+    // Between the two block reports, the namenode may have scheduled a copy from the second datanode.
+    await until('no copy of the lost block is pending', async () => {
+      const { out } = await rfs('fsck', '/lost', '-move', '--dry-run');
+      return !out.includes('is being copied or repaired');
+    });
     assert.equal((await rfs('fsck', '/lost', '-move')).code, 1);
     assert.equal((await rfs('fs', '-test', '-d', '/lost+found/lost')).code, 0);
     assert.equal((await rfs('fsck', '/', '-delete')).code, 1);
