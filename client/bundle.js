@@ -9,12 +9,12 @@ import { build } from 'esbuild';
 const DIST = join(import.meta.dirname, 'dist');
 const TSC = join(import.meta.dirname, '../node_modules/.bin/tsc');
 
-/** The package has none of the project's compiled C files, and must not look for them outside of its directory. */
-const withoutCompiledFiles = {
-  name: 'without compiled files',
+/** The package does not have the native addon, and must not look for it outside of its directory. */
+const withoutAddon = {
+  name: 'without addon',
   setup: ({ onLoad }) =>
-    onLoad({ filter: /base.dist.system.compiled\.js$/ }, () => ({
-      contents: 'export const compiledFunctions = () => ({});',
+    onLoad({ filter: /base.dist.system.addon\.js$/ }, () => ({
+      contents: 'export const addon = undefined, addonAbsence = undefined;',
     })),
 };
 
@@ -37,14 +37,14 @@ const common = {
 
 rmSync(join(DIST, 'bundle'), { recursive: true, force: true });
 const [{ metafile }] = await Promise.all([
-  build({ ...common, format: 'esm', splitting: true, plugins: [withoutCompiledFiles], metafile: true }),
+  build({ ...common, format: 'esm', splitting: true, plugins: [withoutAddon], metafile: true }),
   // For loaders that cannot require an ES module, such as that of Jest.
   build({
     ...common,
     format: 'cjs',
     outExtension: { '.js': '.cjs' },
     define: { 'import.meta.url': '__filename' },
-    plugins: [withoutCompiledFiles, withSharedClient],
+    plugins: [withoutAddon, withSharedClient],
   }),
   // The declaration files.
   promisify(execFile)(TSC, ['--project', join(import.meta.dirname, 'tsconfig.declarations.json')]),

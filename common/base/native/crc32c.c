@@ -1,20 +1,47 @@
 /*
- * The CRC32C of many chunks, with the instruction that x86 processors have for it since 2008. One instruction takes three
- * cycles, but the next can begin after one. So four chunks are computed at the same time.
- *
- * findBadChunk(data, bytesPerChecksum, sums): the index of the first chunk that does not match its checksum, or -1.
- * computeChunks(data, bytesPerChecksum, sums): writes the checksums.
- *
- * The last chunk may be shorter. Each checksum has four bytes, big-endian. The caller checks that `sums` is long enough.
+ * The CRC32C of many chunks, with the processor's instruction: SSE 4.2 on x64, and the CRC extension on arm64. An instruction
+ * takes up to three cycles, but the next can begin after one. So four chunks are computed at the same time.
  */
-#include <node_api.h>
+#include "addon.h"
 
-#ifdef __x86_64__
-#include <nmmintrin.h>
+#include <limits.h>
 #include <string.h>
 
-#define LANES 4
+#if defined(__x86_64__)
+#include <cpuid.h>
+#include <nmmintrin.h>
+
 #define USES_CRC __attribute__((target("sse4.2")))
+#define CRC_OF_WORD _mm_crc32_u64
+#define CRC_OF_BYTE _mm_crc32_u8
+typedef uint64_t crc_register;
+
+static bool has_crc_instruction(void) {
+  unsigned int eax, ebx, ecx, edx;
+  return __get_cpuid(1, &eax, &ebx, &ecx, &edx) && (ecx & bit_SSE4_2);
+}
+#elif defined(__aarch64__) && defined(__AARCH64EL__)
+#include <sys/auxv.h>
+
+/* The functions of arm_acle.h need a compiler option in older versions of Clang. */
+#ifdef __clang__
+#define USES_CRC __attribute__((target("crc")))
+#define CRC_OF_WORD __builtin_arm_crc32cd
+#define CRC_OF_BYTE __builtin_arm_crc32cb
+#else
+#define USES_CRC __attribute__((target("+crc")))
+#define CRC_OF_WORD __builtin_aarch64_crc32cx
+#define CRC_OF_BYTE __builtin_aarch64_crc32cb
+#endif
+typedef uint32_t crc_register;
+
+static bool has_crc_instruction(void) { return getauxval(AT_HWCAP) & HWCAP_CRC32; }
+#else
+#error "the addon is for x64 and arm64"
+#endif
+
+#define LANES 4
+#define CHECKSUM_BYTES 4
 
 struct chunks {
   const uint8_t *data;
@@ -29,20 +56,20 @@ static uint64_t word_at(const uint8_t *from) {
 }
 
 USES_CRC static uint32_t crc_of(const uint8_t *from, size_t bytes) {
-  uint64_t crc = 0xffffffff;
-  for (; bytes >= 8; from += 8, bytes -= 8) crc = _mm_crc32_u64(crc, word_at(from));
-  for (; bytes > 0; from++, bytes--) crc = _mm_crc32_u8(crc, *from);
+  crc_register crc = 0xffffffff;
+  for (; bytes >= 8; from += 8, bytes -= 8) crc = CRC_OF_WORD(crc, word_at(from));
+  for (; bytes > 0; from++, bytes--) crc = CRC_OF_BYTE(crc, *from);
   return ~crc;
 }
 
 /* The CRCs of LANES chunks, whose length is a multiple of 8. */
 USES_CRC static void crcs_of(const uint8_t *from, size_t chunk_bytes, uint32_t *into) {
-  uint64_t a = 0xffffffff, b = a, c = a, d = a;
+  crc_register a = 0xffffffff, b = a, c = a, d = a;
   for (const uint8_t *end = from + chunk_bytes; from < end; from += 8) {
-    a = _mm_crc32_u64(a, word_at(from));
-    b = _mm_crc32_u64(b, word_at(from + chunk_bytes));
-    c = _mm_crc32_u64(c, word_at(from + 2 * chunk_bytes));
-    d = _mm_crc32_u64(d, word_at(from + 3 * chunk_bytes));
+    a = CRC_OF_WORD(a, word_at(from));
+    b = CRC_OF_WORD(b, word_at(from + chunk_bytes));
+    c = CRC_OF_WORD(c, word_at(from + 2 * chunk_bytes));
+    d = CRC_OF_WORD(d, word_at(from + 3 * chunk_bytes));
   }
   into[0] = ~a, into[1] = ~b, into[2] = ~c, into[3] = ~d;
 }
@@ -60,60 +87,56 @@ static size_t next_crcs(const struct chunks *all, size_t first, uint32_t *into) 
   return 1;
 }
 
-static struct chunks arguments_of(napi_env env, napi_callback_info info) {
-  size_t count = 3, sums_bytes;
+/* Reads the arguments (data, bytesPerChecksum, checksums). Returns false after it has thrown an error. */
+static bool get_chunks(napi_env env, napi_callback_info info, struct chunks *all) {
   napi_value arguments[3];
-  int64_t chunk_bytes = 1;
-  struct chunks all = {NULL, 0, 1, NULL};
-  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  napi_get_buffer_info(env, arguments[0], (void **)&all.data, &all.bytes);
-  napi_get_value_int64(env, arguments[1], &chunk_bytes);
-  napi_get_buffer_info(env, arguments[2], (void **)&all.sums, &sums_bytes);
-  all.chunk_bytes = chunk_bytes;
-  return all;
+  struct iovec data, sums;
+  int64_t chunk_bytes;
+  if (!get_arguments(env, info, 3, arguments) || !get_bytes(env, arguments[0], "data", &data) ||
+      !get_integer(env, arguments[1], "bytesPerChecksum", 1, UINT_MAX, &chunk_bytes) ||
+      !get_bytes(env, arguments[2], "checksums", &sums)) {
+    return false;
+  }
+  size_t needed = CHECKSUM_BYTES * ((data.iov_len + chunk_bytes - 1) / chunk_bytes);
+  if (sums.iov_len < needed) {
+    throw_range_error(env, "checksums must have %zu bytes, but has %zu", needed, sums.iov_len);
+    return false;
+  }
+  *all = (struct chunks){data.iov_base, data.iov_len, chunk_bytes, sums.iov_base};
+  return true;
 }
 
 static napi_value find_bad_chunk(napi_env env, napi_callback_info info) {
-  struct chunks all = arguments_of(env, info);
+  struct chunks all;
+  if (!get_chunks(env, info, &all)) return NULL;
   uint32_t crcs[LANES], stored;
-  int64_t bad = -1;
-  for (size_t first = 0, count; bad < 0 && (count = next_crcs(&all, first, crcs)) > 0; first += count) {
-    for (size_t i = 0; bad < 0 && i < count; i++) {
-      memcpy(&stored, all.sums + 4 * (first + i), 4);
-      if (stored != __builtin_bswap32(crcs[i])) bad = first + i;
+  for (size_t first = 0, count; (count = next_crcs(&all, first, crcs)) > 0; first += count) {
+    for (size_t i = 0; i < count; i++) {
+      memcpy(&stored, all.sums + CHECKSUM_BYTES * (first + i), CHECKSUM_BYTES);
+      if (stored != __builtin_bswap32(crcs[i])) return number(env, first + i);
     }
   }
-  napi_value result;
-  napi_create_int64(env, bad, &result);
-  return result;
+  return number(env, -1);
 }
 
 static napi_value compute_chunks(napi_env env, napi_callback_info info) {
-  struct chunks all = arguments_of(env, info);
+  struct chunks all;
+  if (!get_chunks(env, info, &all)) return NULL;
   uint32_t crcs[LANES];
   for (size_t first = 0, count; (count = next_crcs(&all, first, crcs)) > 0; first += count) {
     for (size_t i = 0; i < count; i++) {
       uint32_t stored = __builtin_bswap32(crcs[i]);
-      memcpy(all.sums + 4 * (first + i), &stored, 4);
+      memcpy(all.sums + CHECKSUM_BYTES * (first + i), &stored, CHECKSUM_BYTES);
     }
   }
   return NULL;
 }
 
-static void add(napi_env env, napi_value exports, const char *name, napi_callback callback) {
-  napi_value function;
-  napi_create_function(env, name, NAPI_AUTO_LENGTH, callback, NULL, &function);
-  napi_set_named_property(env, exports, name, function);
+bool export_crc32c(napi_env env, napi_value exports) {
+  if (!has_crc_instruction()) {
+    napi_throw_error(env, NULL, "the processor has no CRC32C instruction");
+    return false;
+  }
+  return export_function(env, exports, "findBadChunk", find_bad_chunk) &&
+         export_function(env, exports, "computeChunks", compute_chunks);
 }
-
-/* Exports nothing on processors without the instruction. */
-NAPI_MODULE_INIT() {
-  if (!__builtin_cpu_supports("sse4.2")) return exports;
-  add(env, exports, "findBadChunk", find_bad_chunk);
-  add(env, exports, "computeChunks", compute_chunks);
-  return exports;
-}
-
-#else
-NAPI_MODULE_INIT() { return exports; }
-#endif

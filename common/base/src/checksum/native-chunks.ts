@@ -1,18 +1,14 @@
-import { compiledFunctions } from '../system/index.js';
+import { addon } from '../system/index.js';
 import * as portable from './chunks.js';
 
-interface Native {
-  readonly findBadChunk: (data: Uint8Array, bytesPerChecksum: number, checksums: Uint8Array) => number;
-  readonly computeChunks: (data: Uint8Array, bytesPerChecksum: number, checksums: Uint8Array) => void;
-}
-
-const { findBadChunk, computeChunks: compute } = compiledFunctions<Native>('common/base/native/crc32c.node');
+const findBadChunk = addon?.findBadChunk;
+const compute = addon?.computeChunks;
 
 /**
  * Checks each chunk of `data` against its CRC32C in `checksums` (big-endian, four bytes a chunk). The last chunk may be
  * partial. Returns the index of the first chunk that does not match, or -1.
  *
- * PERF: 20 GB/s, and 4 GB/s without the compiled function.
+ * PERF: 20 GB/s, and 4 GB/s without the native addon.
  */
 export const verifyChunks: typeof portable.verifyChunks =
   findBadChunk === undefined

@@ -1,7 +1,6 @@
+export { addon, addonAbsence } from './addon.js';
 export { systemClock, unrefClock } from './clock.js';
-export { compiledFunctions } from './compiled.js';
 export { usableCores } from './cores.js';
-export { send, sendFile, wakeAfter } from './descriptors.js';
 export { loadKoffi } from './koffi.js';
 export {
   closeOnExec,
@@ -18,5 +17,6 @@ export { ownRequire } from './packages.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';
 export { SocketDescriptor } from './socket-descriptor.js';
+export { send, sendFile, wakeAfter } from './sockets.js';
 export { systemTcp, type TcpState } from './tcp.js';
 export { VirtualClock } from './virtual-clock.js';

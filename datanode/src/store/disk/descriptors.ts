@@ -1,5 +1,5 @@
 import { getSystemErrorName } from 'node:util';
-import { compiledFunctions } from '@rfs/base/system';
+import { addon } from '@rfs/base/system';
 
 export const [OPEN, CLOSE, RENAME, WRITE, SYNC_DIRECTORY] = [0, 1, 2, 3, 4] as const;
 
@@ -17,13 +17,6 @@ export type NativeStep =
  */
 type StepsDone = (completed: number, errno: number, ...opened: number[]) => void;
 
-interface Native {
-  readonly readCached: (descriptor: number, into: Uint8Array, position: number) => number;
-  readonly runSteps: (steps: readonly NativeStep[], done: StepsDone) => number;
-}
-
-const native = compiledFunctions<Native>('common/base/native/descriptors.node');
-
 /** Files longer than this are preallocated in increments of this size. A truncation releases the unused space. */
 export const PREALLOCATION_BYTES = 8 * 1024 * 1024;
 
@@ -31,7 +24,7 @@ export const PREALLOCATION_BYTES = 8 * 1024 * 1024;
  * Reads the data that is in the page cache. Returns the number of bytes, which is always 0 without the native module.
  */
 export function readCached(descriptor: number, into: Uint8Array, position: number): number {
-  return Math.max(0, native.readCached?.(descriptor, into, position) ?? 0);
+  return Math.max(0, addon?.readCached(descriptor, into, position) ?? 0);
 }
 
 /**
@@ -39,8 +32,8 @@ export function readCached(descriptor: number, into: Uint8Array, position: numbe
  * until `done` is called. Undefined without the native module.
  */
 export const runSteps: ((steps: readonly NativeStep[], done: StepsDone) => void) | undefined =
-  native.runSteps &&
+  addon &&
   ((steps, done) => {
-    const errno = native.runSteps!(steps, done);
+    const errno = addon!.runSteps(steps, done);
     if (errno !== 0) throw new Error(`the disk calls could not be submitted (${getSystemErrorName(errno)})`);
   });

@@ -17,9 +17,12 @@ const README = 'tools/rfs/npm-readme.md';
 const FILES = [
   'CHANGELOG.md',
   'SECURITY.md',
+  'common/base/native/addon.c',
+  'common/base/native/addon.h',
   'common/base/native/compile.sh',
   'common/base/native/crc32c.c',
-  'common/base/native/descriptors.c',
+  'common/base/native/files.c',
+  'common/base/native/sockets.c',
   'docs/README.md',
   'docs/architecture.md',
   'docs/explanation',

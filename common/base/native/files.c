@@ -1,17 +1,9 @@
 /*
- * What rfs does with descriptors and Node.js has no function for. Each function returns a negative error number
- * when it fails.
+ * The system calls on files that Node.js has no function for. Each returns a negative error number when it fails.
  *
  * readCached(descriptor, into, position): fills `into` from a file if all of that is in memory, and returns its length.
  * It never waits for the disk. RWF_NOWAIT alone does not promise this, because the system may then begin to read from a
  * disk that does not answer. So cachestat (Linux 6.5) asks first. Systems without it give an error.
- *
- * send(socket, bytes): sends as much as the socket takes at once, and returns the number of these bytes.
- *
- * sendFile(socket, head, file, position, length): does the same with `head` and then a part of a file. The system does
- * not copy the file's pages.
- *
- * wakeAfter(socket, bytes): the socket counts as readable only when this many bytes have arrived.
  *
  * runSteps(steps, done): makes several system calls in one job of Node.js's thread pool, in order, until one fails. A step is
  * [OPEN, path, flags], [CLOSE, file], [RENAME, from, to], [WRITE, file, pieces, position] or [SYNC_DIRECTORY, path]. `done`
@@ -19,35 +11,23 @@
  * was opened. The caller must keep the pieces until then. Only CLOSE may close such a descriptor. Those that are still open
  * when a worker thread exits are closed, as Node.js does with its own.
  */
-#define _GNU_SOURCE
-#define _FILE_OFFSET_BITS 64
+#include "addon.h"
+
 #include <errno.h>
 #include <fcntl.h>
-#include <node_api.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
-#include <sys/uio.h>
-#include <unistd.h>
-#ifdef __linux__
-#include <linux/magic.h>
-#include <sys/sendfile.h>
 #include <sys/statfs.h>
-#endif
+#include <sys/syscall.h>
+#include <unistd.h>
 
 /* The headers of many systems are older than their kernels. */
 #define CACHESTAT 451
 struct cachestat_range { uint64_t offset, length; };
 struct cachestat { uint64_t cached, dirty, writeback, evicted, recently_evicted; };
-
-static napi_value number(napi_env env, int64_t value) {
-  napi_value result;
-  napi_create_int64(env, value, &result);
-  return result;
-}
 
 static int64_t integer_of(napi_env env, napi_value value) {
   int64_t integer = -1;
@@ -72,51 +52,18 @@ static int is_cached(int descriptor, uint64_t position, uint64_t length) {
 }
 
 static napi_value read_cached(napi_env env, napi_callback_info info) {
-  ssize_t bytes = -1;
-  errno = EAGAIN;
-#ifdef RWF_NOWAIT
-  size_t count = 3;
   napi_value arguments[3];
-  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  int descriptor = integer_of(env, arguments[0]);
-  struct iovec into = bytes_of(env, arguments[1]);
-  int64_t position = integer_of(env, arguments[2]);
-  if (is_cached(descriptor, position, into.iov_len)) bytes = preadv2(descriptor, &into, 1, position, RWF_NOWAIT);
-#endif
+  int file;
+  struct iovec into;
+  int64_t position;
+  if (!get_arguments(env, info, 3, arguments) || !get_descriptor(env, arguments[0], "file", &file) ||
+      !get_bytes(env, arguments[1], "into", &into) ||
+      !get_integer(env, arguments[2], "position", 0, MAX_SAFE_INTEGER, &position)) {
+    return NULL;
+  }
+  if (!is_cached(file, position, into.iov_len)) return number(env, -EAGAIN);
+  ssize_t bytes = preadv2(file, &into, 1, position, RWF_NOWAIT);
   return number(env, bytes < 0 ? -errno : bytes);
-}
-
-#ifdef __linux__
-static napi_value send_bytes(napi_env env, napi_callback_info info) {
-  size_t count = 2;
-  napi_value arguments[2];
-  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  struct iovec bytes = bytes_of(env, arguments[1]);
-  ssize_t sent = send(integer_of(env, arguments[0]), bytes.iov_base, bytes.iov_len, MSG_NOSIGNAL);
-  return number(env, sent < 0 ? -errno : sent);
-}
-
-static napi_value send_file(napi_env env, napi_callback_info info) {
-  size_t count = 5;
-  napi_value arguments[5];
-  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  int socket = integer_of(env, arguments[0]);
-  struct iovec head = bytes_of(env, arguments[1]);
-  ssize_t sent = send(socket, head.iov_base, head.iov_len, MSG_MORE | MSG_NOSIGNAL);
-  if (sent != (ssize_t)head.iov_len) return number(env, sent < 0 ? -errno : sent);
-  off_t position = integer_of(env, arguments[3]);
-  ssize_t more = sendfile(socket, integer_of(env, arguments[2]), &position, integer_of(env, arguments[4]));
-  return number(env, more < 0 ? sent : sent + more);
-}
-#endif
-
-static napi_value wake_after(napi_env env, napi_callback_info info) {
-  size_t count = 2;
-  napi_value arguments[2];
-  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  int bytes = integer_of(env, arguments[1]);
-  int result = setsockopt(integer_of(env, arguments[0]), SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof bytes);
-  return number(env, result < 0 ? -errno : 0);
 }
 
 /*
@@ -133,13 +80,11 @@ static napi_value wake_after(napi_env env, napi_callback_info info) {
 
 /* ext4 reserves space for each 4 KB of a write, unless the file has it already. Other file systems do better alone. */
 static void make_room(int file, off_t position) {
-#ifdef __linux__
   struct statfs system;
   if (position == 0 || position % ROOM_BYTES != 0 || fstatfs(file, &system) != 0) return;
   if (system.f_type != EXT4_SUPER_MAGIC || (uint64_t)system.f_bavail * system.f_bsize < MIN_FREE_BYTES) return;
   /* The write also works if this fails. */
   fallocate(file, FALLOC_FL_KEEP_SIZE, position, ROOM_BYTES);
-#endif
 }
 
 /* True when everything was written. Changes the pieces. */
@@ -198,7 +143,7 @@ static void set_owned(napi_env env, int file, int is_open) {
 }
 
 /* Node.js calls this when a thread exits, after its jobs have completed. */
-static void close_owned(napi_env env, void *data, void *hint) {
+static void close_owned(UNUSED napi_env env, void *data, UNUSED void *hint) {
   struct owned *owned = data;
   for (size_t file = 0; file < owned->length; file++) {
     if (owned->is_open[file]) close(file);
@@ -239,7 +184,7 @@ static int run_step(struct step *step, int is_first) {
   return EINVAL;
 }
 
-static void run_job(napi_env env, void *data) {
+static void run_job(UNUSED napi_env env, void *data) {
   struct job *job = data;
   for (; job->completed < job->count; job->completed++) {
     job->error = run_step(&job->steps[job->completed], job->completed == 0);
@@ -256,7 +201,7 @@ static void free_job(struct job *job) {
   free(job);
 }
 
-static void end_job(napi_env env, napi_status status, void *data) {
+static void end_job(napi_env env, UNUSED napi_status status, void *data) {
   struct job *job = data;
   napi_value done, nobody, results[2 + 2 * job->completed];
   size_t count = 0;
@@ -347,22 +292,11 @@ static napi_value run_steps(napi_env env, napi_callback_info info) {
   return number(env, 0);
 }
 
-static void add(napi_env env, napi_value exports, const char *name, napi_callback callback) {
-  napi_value function;
-  napi_create_function(env, name, NAPI_AUTO_LENGTH, callback, NULL, &function);
-  napi_set_named_property(env, exports, name, function);
-}
-
-NAPI_MODULE_INIT() {
-  add(env, exports, "readCached", read_cached);
-  add(env, exports, "wakeAfter", wake_after);
+bool export_files(napi_env env, napi_value exports) {
   struct owned *owned = calloc(1, sizeof *owned);
-  if (owned != NULL && napi_set_instance_data(env, owned, close_owned, NULL) == napi_ok) {
-    add(env, exports, "runSteps", run_steps);
+  if (owned == NULL || napi_set_instance_data(env, owned, close_owned, NULL) != napi_ok) {
+    free(owned);
+    return false;
   }
-#ifdef __linux__
-  add(env, exports, "send", send_bytes);
-  add(env, exports, "sendFile", send_file);
-#endif
-  return exports;
+  return export_function(env, exports, "readCached", read_cached) && export_function(env, exports, "runSteps", run_steps);
 }

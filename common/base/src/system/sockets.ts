@@ -1,30 +1,22 @@
-import { compiledFunctions } from './compiled.js';
-
-interface Native {
-  readonly wakeAfter: typeof wakeAfter;
-  readonly send: typeof send;
-  readonly sendFile: typeof sendFile;
-}
-
-const native = compiledFunctions<Native>('common/base/native/descriptors.node');
+import { addon } from './addon.js';
 
 /**
  * Lets received data wait in the kernel until there are this many bytes (SO_RCVLOWAT). Does nothing without the native
- * module.
+ * addon.
  */
 export function wakeAfter(descriptor: number, bytes: number): void {
-  native.wakeAfter?.(descriptor, bytes);
+  addon?.wakeAfter(descriptor, bytes);
 }
 
 /**
  * Sends as many bytes as the socket accepts without blocking, and returns their number. Returns 0 without the native
- * module or after an error. An ordinary write of the rest then encounters the error again.
+ * addon or after an error. An ordinary write of the rest then encounters the error again.
  */
 export function send(socket: number, bytes: Uint8Array): number {
-  return Math.max(0, native.send?.(socket, bytes) ?? 0);
+  return Math.max(0, addon?.send(socket, bytes) ?? 0);
 }
 
 /** Like {@link send}, with `head` followed by `length` bytes of a file. The result counts both. */
 export function sendFile(socket: number, head: Uint8Array, file: number, position: number, length: number): number {
-  return Math.max(0, native.sendFile?.(socket, head, file, position, length) ?? 0);
+  return Math.max(0, addon?.sendFile(socket, head, file, position, length) ?? 0);
 }

@@ -1,0 +1,44 @@
+/*
+ * The native addon of rfs, for Linux on x64 and arm64. common/base/src/system/addon.ts declares and documents its functions.
+ * Include this file first: it selects the features of the C library.
+ */
+#ifndef RFS_ADDON_H
+#define RFS_ADDON_H
+
+#define _GNU_SOURCE
+#define NAPI_VERSION 8
+#include <node_api.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/uio.h>
+
+#define UNUSED __attribute__((unused))
+/* JavaScript's Number.MAX_SAFE_INTEGER. The sum of two such numbers fits in an int64_t. */
+#define MAX_SAFE_INTEGER 9007199254740991LL
+
+/*
+ * The readers of arguments. Each returns false after it has thrown a TypeError or a RangeError that contains `name`. The
+ * caller must then return to JavaScript. A `value` of NULL, as from a failed call of Node-API, is refused.
+ */
+
+/* Reads exactly `count` arguments. */
+bool get_arguments(napi_env env, napi_callback_info info, size_t count, napi_value *arguments);
+/* Reads an integer from `min` to `max`, inclusive. */
+bool get_integer(napi_env env, napi_value value, const char *name, int64_t min, int64_t max, int64_t *integer);
+/* Reads a file descriptor. Node.js reports -1 for a socket without one, which then fails with EBADF. */
+bool get_descriptor(napi_env env, napi_value value, const char *name, int *descriptor);
+/* Reads the address and length of a Uint8Array. They are valid while JavaScript keeps the array. */
+bool get_bytes(napi_env env, napi_value value, const char *name, struct iovec *bytes);
+
+/* Throws a RangeError with a message in the format of printf, and returns NULL. */
+napi_value throw_range_error(napi_env env, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+napi_value number(napi_env env, int64_t value);
+bool export_function(napi_env env, napi_value exports, const char *name, napi_callback callback);
+
+/* Each subject adds its functions to the exports, once per thread. False prevents the addon from loading. */
+bool export_crc32c(napi_env env, napi_value exports);
+bool export_files(napi_env env, napi_value exports);
+bool export_sockets(napi_env env, napi_value exports);
+
+#endif
