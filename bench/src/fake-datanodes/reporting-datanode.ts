@@ -4,7 +4,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { BlockPoolService, NamenodeActor } from '@rfs/datanode/reports';
-import { jobsOn, nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '@rfs/datanode/store';
+import { DiskSet, jobsOn, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '@rfs/datanode/store';
 import type { BlockProto, BlockReceivedAndDeletedRequestProto } from '@rfs/protocol/messages';
 import { ClientIdentity, protocols, ReconnectingRpcClient, type RpcCaller } from '@rfs/protocol/rpc';
 import { sleep } from '../peers/index.js';
@@ -20,7 +20,12 @@ const TIMES = {
 /** Any port will do: nobody connects to these datanodes. */
 const FIRST_PORT = 1001;
 const SPACE = { totalBytes: 2 ** 50, freeBytes: 2 ** 50, availableBytes: 2 ** 50 };
-const FILES = { ...nodeFiles, space: async () => SPACE };
+const DISKS = new DiskSet({
+  ...{ thread: 0, threads: 64, workers: 0, clock: systemClock, syncsBehindWrites: false },
+  timeouts: { stallMs: 600_000, failureMs: 600_000 },
+});
+DISKS.add('');
+const FILES = { ...DISKS.files, space: async () => SPACE };
 const POLL_MS = 2;
 const ignore = (): void => undefined;
 

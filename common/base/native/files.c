@@ -1,15 +1,6 @@
 /*
- * The system calls on files that Node.js has no function for. Each returns a negative error number when it fails.
- *
- * readCached(descriptor, into, position): fills `into` from a file if all of that is in memory, and returns its length.
- * It never waits for the disk. RWF_NOWAIT alone does not promise this, because the system may then begin to read from a
- * disk that does not answer. So cachestat (Linux 6.5) asks first. Systems without it give an error.
- *
- * runSteps(steps, done): makes several system calls in one job of Node.js's thread pool, in order, until one fails. A step is
- * [OPEN, path, flags], [CLOSE, file], [RENAME, from, to], [WRITE, file, pieces, position] or [SYNC_DIRECTORY, path]. `done`
- * gets the number of completed steps, the error number of the next one, and the descriptor and the size of each file that
- * was opened. The caller must keep the pieces until then. Only CLOSE may close such a descriptor. Those that are still open
- * when a worker thread exits are closed, as Node.js does with its own.
+ * The system calls on files that Node.js has no function for. common/base/src/system/addon.ts declares the two functions, and
+ * datanode/src/store/disk/system-calls.ts describes the steps.
  */
 #include "addon.h"
 
@@ -29,22 +20,12 @@
 struct cachestat_range { uint64_t offset, length; };
 struct cachestat { uint64_t cached, dirty, writeback, evicted, recently_evicted; };
 
-static int64_t integer_of(napi_env env, napi_value value) {
-  int64_t integer = -1;
-  napi_get_value_int64(env, value, &integer);
-  return integer;
-}
-
-static struct iovec bytes_of(napi_env env, napi_value value) {
-  struct iovec bytes = {NULL, 0};
-  napi_get_buffer_info(env, value, &bytes.iov_base, &bytes.iov_len);
-  return bytes;
-}
-
-/* True when all pages of a part of a file are in memory. */
+/*
+ * True when all pages of a range of a file are in memory. RWF_NOWAIT alone may begin to read from a disk that does not
+ * respond. cachestat needs Linux 6.5.
+ */
 static int is_cached(int descriptor, uint64_t position, uint64_t length) {
-  static uint64_t page = 0;
-  if (page == 0) page = sysconf(_SC_PAGESIZE);
+  uint64_t page = sysconf(_SC_PAGESIZE);
   struct cachestat_range range = {position, length};
   struct cachestat found;
   if (syscall(CACHESTAT, descriptor, &range, &found, 0) != 0) return 0;
@@ -73,54 +54,88 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
  */
 #define PAGE_BYTES (256 * 1024)
 #define CALL_PIECES 64
-/* The same as ROOM_BYTES in datanode/src/store/disk/descriptors.ts. */
-#define ROOM_BYTES (8 * 1024 * 1024)
-/* On a disk with less free space, one file could take what another one needs. */
-#define MIN_FREE_BYTES (128ULL * ROOM_BYTES)
+/* On a disk with less free space, one file could preallocate what another one needs. */
+#define MIN_FREE_BYTES (1024ULL * 1024 * 1024)
+#define MAX_STEPS 65536
+#define MAX_OPENS 16
+#define MAX_PIECES (1 << 24)
 
-/* ext4 reserves space for each 4 KB of a write, unless the file has it already. Other file systems do better alone. */
-static void make_room(int file, off_t position) {
-  struct statfs system;
-  if (position == 0 || position % ROOM_BYTES != 0 || fstatfs(file, &system) != 0) return;
-  if (system.f_type != EXT4_SUPER_MAGIC || (uint64_t)system.f_bavail * system.f_bsize < MIN_FREE_BYTES) return;
-  /* The write also works if this fails. */
-  fallocate(file, FALLOC_FL_KEEP_SIZE, position, ROOM_BYTES);
-}
-
-/* True when everything was written. Changes the pieces. */
-static int write_all(int file, struct iovec *pieces, uint32_t count, off_t position, int is_data) {
-  for (struct iovec *end = pieces + count; pieces < end;) {
-    struct iovec call[CALL_PIECES];
-    size_t most = PAGE_BYTES - position % PAGE_BYTES, bytes = 0;
-    int used = 0;
-    for (; pieces < end && used < CALL_PIECES && bytes < most; used++) {
-      size_t part = pieces->iov_len < most - bytes ? pieces->iov_len : most - bytes;
-      call[used] = (struct iovec){pieces->iov_base, part};
-      bytes += part;
-      *pieces = (struct iovec){(char *)pieces->iov_base + part, pieces->iov_len - part};
-      if (pieces->iov_len == 0) pieces++;
-    }
-    if (is_data) make_room(file, position);
-    if (pwritev(file, call, used, position) != (ssize_t)bytes) return 0;
-    position += bytes;
-  }
-  return 1;
-}
-
-enum kind { OPEN, CLOSE, RENAME, WRITE, SYNC_DIRECTORY };
+enum kind { OPEN, CLOSE, RENAME, SYNC_DIRECTORY, WRITE, START_WRITEBACK, AWAIT_WRITEBACK, PREFETCH, EVICT };
 
 struct step {
   enum kind kind;
-  int file, flags;
+  int file;
   char *path, *to;
   struct iovec *pieces;
   uint32_t piece_count;
-  off_t position, size;
+  /* `length` is that of a range, the increment of a write's preallocation, or the size of an opened file. */
+  int64_t flags, position, length;
 };
+
+/* ext4 reserves space for each 4 KB of a write, unless the file has it already. Other file systems do better alone. */
+static void preallocate(int file, off_t position, off_t increment) {
+  struct statfs system;
+  if (increment == 0 || position == 0 || position % increment != 0 || fstatfs(file, &system) != 0) return;
+  if (system.f_type != EXT4_SUPER_MAGIC || (uint64_t)system.f_bavail * system.f_bsize < MIN_FREE_BYTES) return;
+  /* The write also works if this fails. */
+  fallocate(file, FALLOC_FL_KEEP_SIZE, position, increment);
+}
+
+/* Continues after a short write, so that the next call reports its cause. Changes the pieces. */
+static int write_all(struct step *step) {
+  struct iovec *pieces = step->pieces, *end = pieces + step->piece_count;
+  for (off_t position = step->position;;) {
+    while (pieces < end && pieces->iov_len == 0) pieces++;
+    if (pieces == end) return 0;
+    struct iovec call[CALL_PIECES];
+    int used = 0;
+    for (size_t left = PAGE_BYTES - position % PAGE_BYTES; pieces + used < end && used < CALL_PIECES && left > 0; used++) {
+      call[used] = pieces[used];
+      if (call[used].iov_len > left) call[used].iov_len = left;
+      left -= call[used].iov_len;
+    }
+    preallocate(step->file, position, step->length);
+    ssize_t written = pwritev(step->file, call, used, position);
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) return written < 0 ? errno : EIO;
+    position += written;
+    for (size_t left = written; left > 0;) {
+      size_t part = pieces->iov_len < left ? pieces->iov_len : left;
+      *pieces = (struct iovec){(char *)pieces->iov_base + part, pieces->iov_len - part};
+      left -= part;
+      if (pieces->iov_len == 0) pieces++;
+    }
+  }
+}
+
+/* A file system or a sandbox without sync_file_range leaves the writeback to the kernel. */
+static int write_back(const struct step *step, unsigned flags) {
+  if (sync_file_range(step->file, step->position, step->length, flags) == 0) return 0;
+  return errno == ENOSYS || errno == EPERM || errno == EOPNOTSUPP || errno == ESPIPE ? 0 : errno;
+}
+
+/*
+ * Linux shortens each POSIX_FADV_WILLNEED to the larger of the device's readahead and its largest request, which are
+ * unknown here. So the first pass makes large requests, and the second one fills any gaps. Reading the last byte waits
+ * for the range.
+ */
+static int prefetch(const struct step *step) {
+  static const off_t pass_bytes[] = {1024 * 1024, 128 * 1024};
+  off_t end = step->position + step->length;
+  for (size_t pass = 0; pass < sizeof pass_bytes / sizeof *pass_bytes; pass++) {
+    for (off_t at = step->position; at < end; at += pass_bytes[pass]) {
+      int error = posix_fadvise(step->file, at, end - at < pass_bytes[pass] ? end - at : pass_bytes[pass], POSIX_FADV_WILLNEED);
+      if (error != 0) return error;
+    }
+  }
+  char last;
+  return pread(step->file, &last, 1, end - 1) < 0 ? errno : 0;
+}
 
 struct job {
   napi_async_work work;
-  napi_ref done;
+  /* The steps are referenced so that the buffers of writes stay allocated. */
+  napi_ref done, arguments;
   uint32_t count, completed;
   int error;
   struct step steps[];
@@ -159,7 +174,7 @@ static int open_file(struct step *step) {
   if (step->file < 0) return errno;
   if (step->flags & O_TRUNC) return 0;
   int error = fstat(step->file, &found) == 0 ? 0 : errno;
-  if (error == 0) step->size = found.st_size;
+  if (error == 0) step->length = found.st_size;
   else close(step->file);
   return error;
 }
@@ -172,24 +187,25 @@ static int sync_directory(const char *path) {
   return error;
 }
 
-/* Returns an error number, or 0. Of several writes, the first one is that of a replica's data. */
-static int run_step(struct step *step, int is_first) {
+/* Returns an error number, or 0. */
+static int run_step(struct step *step) {
   switch (step->kind) {
   case OPEN: return open_file(step);
   case CLOSE: return close(step->file) == 0 || errno == EINTR ? 0 : errno;
   case RENAME: return rename(step->path, step->to) == 0 ? 0 : errno;
-  case WRITE: return write_all(step->file, step->pieces, step->piece_count, step->position, is_first) ? 0 : EIO;
   case SYNC_DIRECTORY: return sync_directory(step->path);
+  case WRITE: return write_all(step);
+  case START_WRITEBACK: return write_back(step, SYNC_FILE_RANGE_WRITE);
+  case AWAIT_WRITEBACK: return write_back(step, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+  case PREFETCH: return prefetch(step);
+  case EVICT: return posix_fadvise(step->file, step->position, step->length, POSIX_FADV_DONTNEED);
   }
   return EINVAL;
 }
 
 static void run_job(UNUSED napi_env env, void *data) {
   struct job *job = data;
-  for (; job->completed < job->count; job->completed++) {
-    job->error = run_step(&job->steps[job->completed], job->completed == 0);
-    if (job->error != 0) return;
-  }
+  while (job->completed < job->count && (job->error = run_step(&job->steps[job->completed])) == 0) job->completed++;
 }
 
 static void free_job(struct job *job) {
@@ -203,7 +219,7 @@ static void free_job(struct job *job) {
 
 static void end_job(napi_env env, UNUSED napi_status status, void *data) {
   struct job *job = data;
-  napi_value done, nobody, results[2 + 2 * job->completed];
+  napi_value done, nobody, results[2 + 2 * MAX_OPENS];
   size_t count = 0;
   results[count++] = number(env, job->completed);
   results[count++] = number(env, -job->error);
@@ -213,83 +229,107 @@ static void end_job(napi_env env, UNUSED napi_status status, void *data) {
     if (step->kind != OPEN || at >= job->completed) continue;
     set_owned(env, step->file, 1);
     results[count++] = number(env, step->file);
-    results[count++] = number(env, step->size);
+    results[count++] = number(env, step->length);
   }
   napi_get_reference_value(env, job->done, &done);
   napi_delete_reference(env, job->done);
+  napi_delete_reference(env, job->arguments);
   napi_delete_async_work(env, job->work);
   free_job(job);
   napi_get_undefined(env, &nobody);
   napi_call_function(env, nobody, done, count, results, NULL);
 }
 
-/* This and the next three functions fail when there is no memory, or while the thread is being terminated. */
+/* This and the following functions also fail when there is no memory, or while the thread is being terminated. */
 static napi_value element(napi_env env, napi_value array, uint32_t index) {
   napi_value value;
   return napi_get_element(env, array, index, &value) == napi_ok ? value : NULL;
 }
 
-static char *text_of(napi_env env, napi_value value) {
+static bool get_length(napi_env env, napi_value array, const char *name, uint32_t max, uint32_t *length) {
+  if (napi_get_array_length(env, array, length) == napi_ok && *length <= max) return true;
+  throw_range_error(env, "%s must be an array of at most %u elements", name, max);
+  return false;
+}
+
+static bool get_path(napi_env env, napi_value value, char **path) {
   size_t length;
-  if (napi_get_value_string_utf8(env, value, NULL, 0, &length) != napi_ok) return NULL;
-  char *text = malloc(length + 1);
-  if (text != NULL) napi_get_value_string_utf8(env, value, text, length + 1, NULL);
-  return text;
-}
-
-static int read_pieces(napi_env env, napi_value pieces, struct step *step) {
-  if (napi_get_array_length(env, pieces, &step->piece_count) != napi_ok) return 0;
-  step->pieces = calloc(step->piece_count + 1, sizeof *step->pieces);
-  for (uint32_t at = 0; step->pieces != NULL && at < step->piece_count; at++) {
-    napi_value piece = element(env, pieces, at);
-    if (piece == NULL) return 0;
-    step->pieces[at] = bytes_of(env, piece);
+  if (napi_get_value_string_utf8(env, value, NULL, 0, &length) == napi_ok && (*path = malloc(length + 1)) != NULL &&
+      napi_get_value_string_utf8(env, value, *path, length + 1, NULL) == napi_ok && strlen(*path) == length) {
+    return true;
   }
-  return step->pieces != NULL;
+  throw_range_error(env, "path must be a string without null bytes");
+  return false;
 }
 
-static int read_step(napi_env env, napi_value from, struct step *step) {
-  step->kind = integer_of(env, element(env, from, 0));
-  napi_value subject = element(env, from, 1);
-  switch (step->kind) {
+static bool get_pieces(napi_env env, napi_value pieces, struct step *step) {
+  if (!get_length(env, pieces, "pieces", MAX_PIECES, &step->piece_count)) return false;
+  if ((step->pieces = calloc(step->piece_count + 1, sizeof *step->pieces)) == NULL) return false;
+  for (uint32_t at = 0; at < step->piece_count; at++) {
+    if (!get_bytes(env, element(env, pieces, at), "piece", &step->pieces[at])) return false;
+  }
+  return true;
+}
+
+/* A length of 0 would mean the rest of the file. */
+static bool get_range(napi_env env, napi_value from, int64_t min_length, struct step *step) {
+  return get_descriptor(env, element(env, from, 1), "file", &step->file) &&
+         get_integer(env, element(env, from, 2), "position", 0, MAX_SAFE_INTEGER, &step->position) &&
+         get_integer(env, element(env, from, 3), "length", min_length, MAX_SAFE_INTEGER, &step->length);
+}
+
+static bool get_step(napi_env env, napi_value from, struct step *step) {
+  int64_t kind;
+  if (!get_integer(env, element(env, from, 0), "kind", OPEN, EVICT, &kind)) return false;
+  switch (step->kind = kind) {
   case OPEN:
-    step->flags = integer_of(env, element(env, from, 2));
-    return (step->path = text_of(env, subject)) != NULL && step->flags >= 0;
-  case CLOSE: return (step->file = integer_of(env, subject)) >= 0;
-  case RENAME: return (step->path = text_of(env, subject)) != NULL && (step->to = text_of(env, element(env, from, 2))) != NULL;
-  case WRITE:
-    step->file = integer_of(env, subject);
-    step->position = integer_of(env, element(env, from, 3));
-    return step->position >= 0 && read_pieces(env, element(env, from, 2), step);
-  case SYNC_DIRECTORY: return (step->path = text_of(env, subject)) != NULL;
+    return get_path(env, element(env, from, 1), &step->path) &&
+           get_integer(env, element(env, from, 2), "flags", 0, INT32_MAX, &step->flags);
+  case CLOSE: return get_descriptor(env, element(env, from, 1), "file", &step->file);
+  case RENAME: return get_path(env, element(env, from, 1), &step->path) && get_path(env, element(env, from, 2), &step->to);
+  case SYNC_DIRECTORY: return get_path(env, element(env, from, 1), &step->path);
+  case WRITE: return get_range(env, from, 0, step) && get_pieces(env, element(env, from, 4), step);
+  default: return get_range(env, from, 1, step);
   }
-  return 0;
+}
+
+static bool get_steps(napi_env env, napi_value steps, struct job *job) {
+  for (uint32_t at = 0, opens = 0; at < job->count; at++) {
+    if (!get_step(env, element(env, steps, at), &job->steps[at])) return false;
+    if (job->steps[at].kind == OPEN && ++opens > MAX_OPENS) {
+      throw_range_error(env, "steps may open at most %d files", MAX_OPENS);
+      return false;
+    }
+  }
+  return true;
 }
 
 static napi_value run_steps(napi_env env, napi_callback_info info) {
-  size_t count = 2;
-  uint32_t step_count;
+  uint32_t count;
+  napi_valuetype type;
   napi_value arguments[2], name;
-  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  if (napi_get_array_length(env, arguments[0], &step_count) != napi_ok) return number(env, -ECANCELED);
-  struct job *job = calloc(1, sizeof *job + step_count * sizeof(struct step));
-  if (job == NULL) return number(env, -ENOMEM);
-  job->count = step_count;
-  int is_valid = napi_create_string_latin1(env, "runSteps", NAPI_AUTO_LENGTH, &name) == napi_ok;
-  for (uint32_t at = 0; is_valid && at < step_count; at++) {
-    is_valid = read_step(env, element(env, arguments[0], at), &job->steps[at]);
+  if (!get_arguments(env, info, 2, arguments) || !get_length(env, arguments[0], "steps", MAX_STEPS, &count)) return NULL;
+  if (napi_typeof(env, arguments[1], &type) != napi_ok || type != napi_function) {
+    return throw_range_error(env, "done must be a function");
   }
-  if (!is_valid || napi_create_async_work(env, NULL, name, run_job, end_job, job, &job->work) != napi_ok) {
-    free_job(job);
-    return number(env, -ENOMEM);
+  struct job *job = calloc(1, sizeof *job + count * sizeof(struct step));
+  if (job != NULL) job->count = count;
+  if (job == NULL || !get_steps(env, arguments[0], job) ||
+      napi_create_string_latin1(env, "runSteps", NAPI_AUTO_LENGTH, &name) != napi_ok ||
+      napi_create_async_work(env, NULL, name, run_job, end_job, job, &job->work) != napi_ok) {
+    if (job != NULL) free_job(job);
+    /* This has no effect if an exception is pending. */
+    napi_throw_error(env, "ENOMEM", "there is no memory for the steps");
+    return NULL;
   }
   /* As soon as the job has closed a descriptor, another job may get the same number. */
-  for (uint32_t at = 0; at < step_count; at++) {
+  for (uint32_t at = 0; at < count; at++) {
     if (job->steps[at].kind == CLOSE) set_owned(env, job->steps[at].file, 0);
   }
+  napi_create_reference(env, arguments[0], 1, &job->arguments);
   napi_create_reference(env, arguments[1], 1, &job->done);
   napi_queue_async_work(env, job->work);
-  return number(env, 0);
+  return NULL;
 }
 
 bool export_files(napi_env env, napi_value exports) {

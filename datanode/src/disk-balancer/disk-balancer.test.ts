@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { type FileSystem, systemFiles } from '../store/index.js';
 import { block, bytes, content, stored } from '../store/store.fixture.js';
 import { dataPath } from '../transfer/client.fixture.js';
 import { TestNode } from '../transfer/node.fixture.js';
@@ -60,17 +59,12 @@ test('damaged replicas are reported and stay, and errors of the target do not bl
 
   const other = await lopsided();
   t.after(() => other.end());
-  const { inOrder, open } = systemFiles;
+  const { backgroundFiles } = other.diskSets[1];
+  const { open } = backgroundFiles;
   const readOnly = Object.assign(new Error('read-only'), { code: 'EROFS' });
-  if (inOrder === undefined) {
-    t.mock.method(systemFiles, 'open', (...[path, mode]: Parameters<typeof open>) =>
-      mode === 'create' ? Promise.reject(readOnly) : open(path, mode),
-    );
-  } else {
-    t.mock.method(systemFiles as Required<FileSystem>, 'inOrder', (steps: Parameters<typeof inOrder>[0]) =>
-      steps.some((step) => step.kind === 'open' && step.mode === 'create') ? Promise.reject(readOnly) : inOrder(steps),
-    );
-  }
+  t.mock.method(backgroundFiles, 'open', (...[path, mode]: Parameters<typeof open>) =>
+    mode === 'create' ? Promise.reject(readOnly) : open(path, mode),
+  );
   await new DiskBalancer(other.pool, SETTINGS).balance();
   await other.store.serialized(1 as BlockId, () => Promise.resolve());
   const failures = other.store.volumes.map(({ failure }) => failure?.message);

@@ -3,7 +3,6 @@ import type { JmxObject } from '@rfs/base/jmx';
 import { type HistogramSeries, RecentAverage } from '@rfs/base/metrics';
 import type { ReportLatencies } from '../reports/index.js';
 import type { ScanCounters } from '../scanner/index.js';
-import type { DiskLatencies } from '../store/index.js';
 import type { TransferCounters, TransferLatencies } from '../transfer/index.js';
 import type { ReconstructionQueue } from '../workers/index.js';
 
@@ -14,7 +13,8 @@ const NS_PER_SECOND = 1e9;
 export interface Latencies {
   readonly transfers: TransferLatencies;
   readonly reports: ReportLatencies;
-  readonly disks: DiskLatencies;
+  /** Writes and syncs, including their time in the queue of the disk's scheduler. */
+  readonly disks: Readonly<Record<'write' | 'sync', HistogramSeries>>;
 }
 
 /** The data source of the DataNodeActivity bean. */

@@ -28,6 +28,7 @@ export interface BlockPoolOptions extends Pick<PoolService, 'workers' | 'counter
   readonly random: Random;
   readonly log: Logger;
   readonly files: FileSystem;
+  readonly backgroundFiles: FileSystem;
   readonly directories: StorageDirectories;
   readonly choice: VolumeChoosingPolicy;
   /** How many volumes may fail; -1 means all but one. */
@@ -107,6 +108,7 @@ export class BlockPool {
     const beganMs = clock.monotonicMs();
     const store: ReplicaStore = await openStore(directories, namespace, {
       files: options.files,
+      backgroundFiles: options.backgroundFiles,
       clock,
       choice,
       runJob: workers.runJob,

@@ -4,7 +4,7 @@ import { Throttle } from '@rfs/base/env';
 import { WorkerPool } from '@rfs/base/threads';
 import type { ReplicaCache } from '../cache/index.js';
 import { BlockPoolService, ClusterDatanodes, type DatanodeAddress } from '../reports/index.js';
-import type { NamespaceIdentity, ReplicaStore } from '../store/index.js';
+import type { NamespaceIdentity, ReplicaStore, SlowDisk } from '../store/index.js';
 import {
   countersOf,
   newCounterCells,
@@ -106,6 +106,11 @@ export class DataLayer {
     this.publishMetrics();
   }
 
+  /** The disks that are much slower than the others, slowest first. */
+  get slowDisks(): SlowDisk[] {
+    return this.disks.slowDisks.among(this.pool?.store.volumes ?? []);
+  }
+
   /** Starts the workers, and opens the data port and the domain socket. Resolves to the address of the data port. */
   async listen(http: HttpSide): Promise<Address> {
     const { config, env, lifecycle, revocations } = this.base;
@@ -115,8 +120,8 @@ export class DataLayer {
       (opened) => opened.close(),
     );
     this.threads = threads;
-    env.mayHang(() => this.disks.files.isStuck || threads.hangs);
-    this.disks.files.onDiskAdded = () => this.updateWorkers();
+    env.mayHang(() => this.disks.diskSet.isStuck || threads.hangs);
+    this.disks.diskSet.onDiskAdded = () => this.updateWorkers();
     if (revocations !== undefined) revocations.onChange = () => this.updateWorkers();
     this.updateWorkers();
     lifecycle.add('replicas', () => this.pool?.close());
@@ -171,12 +176,12 @@ export class DataLayer {
   private workerState(): WorkerState {
     const { access, revocations } = this.base;
     const {
-      files,
+      diskSet,
       directories: { datanodeUuid },
     } = this.disks;
     const { pool, dataPort } = this;
     return {
-      disks: files.disks,
+      disks: diskSet.shared,
       keys: access.knownKeys,
       revocations: revocations?.revokedAtMs ?? new Map(),
       pool: pool && { poolId: pool.store.poolId, versions: pool.store.versions.cells, datanodeUuid, dataPort },
@@ -192,7 +197,7 @@ export class DataLayer {
     const { namenodes, counters, balancing } = this;
     const { config, env } = this.base;
     const { clock, random, log, user, credentials } = env;
-    const { files, directories } = this.disks;
+    const { diskSet, slowDisks, directories } = this.disks;
     const { datanodeUuid } = directories;
     const { readTimeoutMs: timeoutMs, useHostname } = transferSettings(config);
     const remote = { user, credentials, clock, random, timeoutMs, useHostname };
@@ -200,9 +205,10 @@ export class DataLayer {
       clock,
       random: random.fork('scanners'),
       log,
-      files,
+      files: diskSet.files,
+      backgroundFiles: diskSet.backgroundFiles,
       directories,
-      choice: volumeChoice(config, random.fork('volumes')),
+      choice: slowDisks.avoidedBy(volumeChoice(config, random.fork('volumes'))),
       toleratedFailures: config.get(options.failedVolumesTolerated),
       diskBalancer: config.live(diskBalancerSettings),
       workers: new Workers((loadOf) => this.threads.choose(loadOf)),
@@ -220,7 +226,7 @@ export class DataLayer {
       this.slots.invalidate(blockId);
       this.cache.drop(blockId);
     };
-    files.serve();
+    diskSet.serve();
     this.updateWorkers();
     return this.pool.store;
   }
@@ -229,6 +235,8 @@ export class DataLayer {
     const { metrics } = this.base;
     const store = () => this.namenodes.store;
     publishVolumeMetrics(metrics, store, () => this.disks.directories.failed.length);
+    const slowHelp = 'Volumes whose disks are much slower than the others.';
+    metrics.measure('rfs_datanode_volumes_slow', slowHelp, () => this.slowDisks.length);
     publishReportMetrics(metrics, this.namenodes.owners);
     publishDiskBalancerMetrics(metrics, () => this.pool?.diskBalancer);
     publishMetrics(metrics, store, this.counters, () => this.pool?.deletions);

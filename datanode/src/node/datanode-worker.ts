@@ -3,12 +3,12 @@ import { clientOptions, datanodeOptions } from '@rfs/base/config';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { runWorker, type WorkerService } from '@rfs/base/threads';
 import { openTracer } from '@rfs/base/tracing';
-import { maxKeptReplicas, QueuedFiles, systemFiles } from '../store/index.js';
+import { DiskSet, maxKeptReplicas } from '../store/index.js';
 import { NodeTransferSocket, nodeNetwork, openDomainPeer } from '../transfer/index.js';
 import { DataWorker, WORKER_ERRORS } from '../workers/index.js';
 import { openHttpServer } from './http-server.js';
-import { latenciesOf } from './latencies.js';
-import { accessSettings, bandwidths, diskTimeouts, stripedReadSettings, transferSettings } from './settings.js';
+import { diskLatencyObserver, latenciesOf } from './latencies.js';
+import { accessSettings, bandwidths, diskSettings, stripedReadSettings, transferSettings } from './settings.js';
 import { DATA_PORT, type DatanodeWorkerCalls, type DatanodeWorkerContext, DOMAIN_SOCKET } from './worker-data.js';
 
 async function start(context: DatanodeWorkerContext): Promise<WorkerService<DatanodeWorkerCalls>> {
@@ -21,14 +21,14 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
     lifecycle.add('traces', () => tracer.close());
   }
   const latencies = latenciesOf(data.latencies);
-  const files = new QueuedFiles({
-    ...{ files: systemFiles, clock, threads: data.threads, workers, thread },
-    timeouts: diskTimeouts(config),
-    latencies: latencies.disks,
+  const diskSet = new DiskSet({
+    ...{ clock, threads: data.threads, workers, thread },
+    ...diskSettings(config),
+    onLatency: diskLatencyObserver(latencies.disks),
   });
-  files.serve();
+  diskSet.serve();
   const worker = new DataWorker({
-    ...{ main, workers, thread, clock, files, log, tracer },
+    ...{ main, workers, thread, clock, diskSet, log, tracer },
     shared: data.shared,
     network: nodeNetwork,
     latencies: latencies.transfers,
@@ -36,7 +36,7 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
     access: accessSettings(config),
     bandwidths: config.live(bandwidths),
     client: stripedReadSettings(config),
-    keptReplicas: maxKeptReplicas(await files.descriptorLimit()),
+    keptReplicas: maxKeptReplicas(await diskSet.files.descriptorLimit()),
   });
   worker.calls.update(data.state);
   lifecycle.add('transfers', () => worker.close());

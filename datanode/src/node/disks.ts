@@ -1,12 +1,14 @@
 import { datanodeOptions as options } from '@rfs/base/config';
 import type { FailedDirectory } from '../reports/index.js';
-import { QueuedFiles, StorageDirectories, systemFiles } from '../store/index.js';
+import { DiskSet, SlowDisks, StorageDirectories } from '../store/index.js';
 import type { DatanodeBase } from './base.js';
-import { diskTimeouts, toleratedFailures, volumeLocations, workerCount } from './settings.js';
+import { diskLatencyObserver } from './latencies.js';
+import { diskSettings, slowDiskSettings, toleratedFailures, volumeLocations, workerCount } from './settings.js';
 
-/** The data directories of a datanode, and the queues of their disks. */
+/** The data directories of a datanode, and the schedulers of their disks. */
 export interface Disks {
-  readonly files: QueuedFiles;
+  readonly diskSet: DiskSet;
+  readonly slowDisks: SlowDisks;
   readonly directories: StorageDirectories;
   /** The directories that could not be opened. */
   readonly failedDirectories: () => FailedDirectory[];
@@ -16,25 +18,24 @@ export interface Disks {
 export async function openDisks({ config, env, lifecycle, latencies }: DatanodeBase): Promise<Disks> {
   const { clock, random, log, threads } = env;
 
-  const files = new QueuedFiles({
-    files: systemFiles,
+  const diskSet = new DiskSet({
+    ...diskSettings(config),
     clock,
-    timeouts: diskTimeouts(config),
     onStall: (directory) =>
       log.warn('a disk does not respond; it counts as failed after dfs.datanode.disk.check.timeout', { directory }),
     threads,
     workers: workerCount(config),
     thread: 0,
-    latencies: latencies.disks,
+    onLatency: diskLatencyObserver(latencies.disks),
   });
-  for (const { path } of config.get(options.dataDirs)) files.addDisk(path);
-  env.mayHang(() => files.isStuck);
-  lifecycle.add('disks', () => files.stop());
+  for (const { path } of config.get(options.dataDirs)) diskSet.add(path);
+  env.mayHang(() => diskSet.isStuck);
+  lifecycle.add('disks', () => diskSet.stop());
   const directories = await lifecycle.open(
     'data directories',
     () =>
       StorageDirectories.open({
-        files,
+        files: diskSet.files,
         random: random.fork('storage'),
         locations: volumeLocations(config),
         reservation: { bytes: config.get(options.reservedBytes), percent: config.get(options.reservedPercent) },
@@ -48,5 +49,9 @@ export async function openDisks({ config, env, lifecycle, latencies }: DatanodeB
   const failedAtMs = clock.nowMs();
   const failedDirectories = () =>
     directories.failed.map(({ location }) => ({ directory: location.directory, failedAtMs }));
-  return { files, directories, failedDirectories };
+  const slowDisks = new SlowDisks(
+    (volume, ioClass) => diskSet.averageServiceMs(volume.directory, ioClass),
+    config.live(slowDiskSettings),
+  );
+  return { diskSet, slowDisks, directories, failedDirectories };
 }

@@ -1,5 +1,6 @@
 import { HistogramSeries, type HistogramShard, LATENCY_BUCKETS, type Metrics } from '@rfs/base/metrics';
 import type { Latencies } from '../endpoints/index.js';
+import type { IoClass } from '../store/index.js';
 
 /** Declares the latency histograms of a datanode's operations. */
 export function declareLatencies(metrics: Metrics): Latencies {
@@ -20,6 +21,13 @@ export function declareLatencies(metrics: Metrics): Latencies {
       full: family.of('block_report'),
     },
     disks: { write: family.of('disk_write'), sync: family.of('disk_sync') },
+  };
+}
+
+/** Records the latencies of writes and syncs that a disk's scheduler reports in ms. */
+export function diskLatencyObserver(histograms: Latencies['disks']): (ioClass: IoClass, latencyMs: number) => void {
+  return (ioClass, latencyMs) => {
+    if (ioClass === 'write' || ioClass === 'sync') histograms[ioClass].observe(latencyMs / 1000);
   };
 }
 

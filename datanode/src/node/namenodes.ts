@@ -88,6 +88,7 @@ export function reportToNamenodes(
         writtenBytes: counters.bytesWritten,
         parity: data.pool?.reconstructions.parity.message,
         slowPeers: data.peers.slow(clock.monotonicMs()),
+        slowDisks: data.slowDisks,
       }),
       cache,
       failedDirectories,

@@ -10,6 +10,7 @@ import {
   AvailableSpacePolicy,
   type DiskTimeouts,
   RoundRobinPolicy,
+  type SlowDiskSettings,
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
@@ -32,9 +33,20 @@ export function workerCount(config: Config, cores = usableCores()): number {
   );
 }
 
-export function diskTimeouts(config: Config): DiskTimeouts {
-  // The stall timeout must be shorter than the client's timeout, or the client would blame a neighbouring datanode.
-  return { stallMs: config.get(options.socketTimeoutMs) / 2, failureMs: config.get(options.diskTimeoutMs) };
+export function diskSettings(config: Config): { timeouts: DiskTimeouts; syncsBehindWrites: boolean } {
+  return {
+    // The stall timeout must be shorter than the client's timeout, or the client would blame a neighbouring datanode.
+    timeouts: { stallMs: config.get(options.socketTimeoutMs) / 2, failureMs: config.get(options.diskTimeoutMs) },
+    syncsBehindWrites: config.get(options.syncBehindWrites),
+  };
+}
+
+export function slowDiskSettings(config: Config): SlowDiskSettings {
+  return {
+    minServiceMs: config.get(options.slowDiskMinimumMs),
+    minDisks: config.get(options.slowDiskMinimumDisks),
+    maxExcluded: config.get(options.slowDisksToExclude) ?? Number.POSITIVE_INFINITY,
+  };
 }
 
 export function transferSettings(config: Config): TransferSettings {
@@ -45,6 +57,9 @@ export function transferSettings(config: Config): TransferSettings {
     maxConnections: config.get(options.maximumTransfers),
     maxMoves: config.get(options.concurrentMoves),
     syncOnClose: config.get(options.syncOnClose),
+    readaheadBytes: config.get(options.readaheadBytes),
+    dropsBehindReads: config.get(options.dropBehindReads),
+    dropsBehindWrites: config.get(options.dropBehindWrites),
     pinning: config.get(options.blockPinning),
     useHostname: config.get(options.useHostname),
   };

@@ -9,7 +9,7 @@ import {
   DatanodeStorageProto_StorageState as StorageState,
   type VolumeFailureSummaryProto,
 } from '@rfs/protocol/messages';
-import type { Volume } from '../store/index.js';
+import type { SlowDisk, Volume } from '../store/index.js';
 import { storageTypeToProto } from '../transfer/index.js';
 
 /** How busy a datanode is. The namenode uses this to place replicas. */
@@ -23,6 +23,7 @@ export interface DatanodeLoad {
   readonly writtenBytes: number;
   /** Other datanodes that receive data much more slowly than their peers. */
   readonly slowPeers: SlowPeerReportProto[];
+  readonly slowDisks?: readonly SlowDisk[];
   readonly parity?: RfsParityFindingsProto | undefined;
 }
 
@@ -57,7 +58,10 @@ export function heartbeatRequest(
     ...(summary === undefined ? {} : { volumeFailureSummary: summary }),
     requestFullBlockReportLease: wantsLease,
     slowPeers: load.slowPeers,
-    slowDisks: [],
+    slowDisks: (load.slowDisks ?? []).map(({ volume, ioClass, serviceMs }) => ({
+      basePath: volume.directory,
+      [ioClass === 'read' ? 'meanReadIoLatency' : 'meanWriteIoLatency']: serviceMs,
+    })),
     rfsCompressionSavedBytes: working.reduce((sum, { savings }) => sum + savings.compressionBytes, 0),
     rfsSharingSavedBytes: working.reduce((sum, { savings }) => sum + savings.sharingBytes, 0),
     rfsDigests: digests,

@@ -91,7 +91,7 @@ export class DirectoryScanner {
   private async scanDirectory(volume: Volume, subdir: number, known: readonly BlockId[]): Promise<void> {
     const { store, reconciler, log } = this.options;
     const directory = `${volume.directories.finalized}/${subdirPath(subdir)}`;
-    const { blocks, stamps } = replicasOf(await store.files.list(directory));
+    const { blocks, stamps } = replicasOf(await store.backgroundFiles.list(directory));
     const onDisk = new Set(blocks);
     for (const blockId of onDisk) {
       if (this.pacer.stopped) return;
@@ -128,7 +128,7 @@ export class DirectoryScanner {
     if (view.state !== 'FINALIZED') return false;
     const { data, meta } = store.pathsAt(volume, blockId, view.generationStamp);
     const sizeBytes = volume.savings.fileOf(blockId)?.sizeBytes ?? view.lengthBytes;
-    if ((await store.files.sizeBytes(data)) !== sizeBytes) return true;
-    return (await store.files.sizeBytes(meta)) === null;
+    if ((await store.backgroundFiles.sizeBytes(data)) !== sizeBytes) return true;
+    return (await store.backgroundFiles.sizeBytes(meta)) === null;
   }
 }

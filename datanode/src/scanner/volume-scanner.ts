@@ -57,7 +57,7 @@ export class VolumeScanner {
     this.pace = { throttle: new Throttle(clock, settings.bytesPerSecond), signal: this.pacer.signal };
     this.cursorPath = `${volume.directories.pool}/scanner.cursor`;
     this.cursor = newCursor(clock.nowMs());
-    this.walk = new VolumeWalk(store.files, volume, this.cursor);
+    this.walk = new VolumeWalk(store.backgroundFiles, volume, this.cursor);
   }
 
   start(): void {
@@ -84,8 +84,8 @@ export class VolumeScanner {
     const { store, volume, clock, log } = this.options;
     let restMs = 0;
     try {
-      this.cursor = await readCursor(store.files, this.cursorPath, clock.nowMs());
-      this.walk = new VolumeWalk(store.files, volume, this.cursor);
+      this.cursor = await readCursor(store.backgroundFiles, this.cursorPath, clock.nowMs());
+      this.walk = new VolumeWalk(store.backgroundFiles, volume, this.cursor);
       this.savedMs = clock.monotonicMs();
     } catch (error) {
       log.warn('the scan of a volume starts again: its cursor could not be read', {
@@ -120,7 +120,7 @@ export class VolumeScanner {
       const restMs = cursor.roundStartMs + settings.periodMs - clock.nowMs();
       if (restMs > 0) return restMs;
       this.cursor = newCursor(clock.nowMs());
-      this.walk = new VolumeWalk(this.options.store.files, volume, this.cursor);
+      this.walk = new VolumeWalk(this.options.store.backgroundFiles, volume, this.cursor);
       this.justRead.beginRound();
     }
     const read = this.justRead.take((blockId) => this.walk.passed(blockId));
@@ -151,7 +151,7 @@ export class VolumeScanner {
     const { store, clock, log, volume } = this.options;
     this.savedMs = clock.monotonicMs();
     try {
-      await writeCursor(store.files, this.cursorPath, this.cursor, clock.nowMs());
+      await writeCursor(store.backgroundFiles, this.cursorPath, this.cursor, clock.nowMs());
     } catch (error) {
       log.warn('the cursor of a scan could not be saved', { directory: volume.directory, error });
       store.diskError(volume, error as Error);

@@ -9,7 +9,7 @@ export { dropDuplicate, invalidate } from './deleting/deletion.js';
 export { restoreTrash } from './deleting/restore.js';
 export { TrashEmptier } from './deleting/trash-emptier.js';
 export { isFileError, isMediaError } from './disk/disk-errors.js';
-export type { DiskTimeouts, SharedDisk } from './disk/disk-queue.js';
+export { DiskSet } from './disk/disk-set.js';
 export type { BlockFile, FileSystem } from './disk/files.js';
 export { BACKGROUND } from './disk/files.js';
 export {
@@ -27,11 +27,12 @@ export {
   checksumFormat,
   checksumsLength,
   META_HEADER_BYTES,
+  metaLength,
 } from './disk/meta-header.js';
-export { borrowedFile, nodeFiles } from './disk/node-files.js';
-export { type DiskLatencies, QueuedFiles } from './disk/queued-files.js';
+export type { SharedDisk } from './disk/scheduler/disk-state.js';
+export type { DiskTimeouts } from './disk/scheduler/io-scheduler.js';
+export type { IoClass } from './disk/scheduler/policy.js';
 export { closing, inOrder } from './disk/steps.js';
-export { systemFiles } from './disk/system-files.js';
 export { type JobName, jobsOn, type RunJob } from './jobs/jobs.js';
 export { type Pace, spend } from './jobs/pace.js';
 export { CorruptReplica, type Verdict } from './jobs/verify.js';
@@ -51,6 +52,7 @@ export { ReplicaVersions } from './replica-versions.js';
 export { replicasOf } from './scan.js';
 export { changeVolumes, type VolumeChanges } from './volumes/change-volumes.js';
 export { copyChecksums, moveToVolume, settleMove, type VolumeMove } from './volumes/move-volume.js';
+export { type SlowDisk, type SlowDiskSettings, SlowDisks } from './volumes/slow-disks.js';
 export { type NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 export type { StorageType, Volume, VolumeLocation } from './volumes/volume.js';
 export { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from './volumes/volume-choice.js';

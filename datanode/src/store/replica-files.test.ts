@@ -5,7 +5,7 @@ import { VirtualClock } from '@rfs/base/system';
 import { checksumsOf } from './content/chunk-checksums.js';
 import { readBytes } from './content/integrity.js';
 import { invalidate } from './deleting/deletion.js';
-import { nodeFiles } from './disk/node-files.js';
+import { nodeFiles } from './disk/node-files.fixture.js';
 import { ReplicaFileCache } from './replica-file-cache.js';
 import type { ReplicaFiles } from './replica-files.js';
 import type { ReplicaLocation } from './replica-location.js';

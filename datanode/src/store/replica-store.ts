@@ -59,6 +59,8 @@ export interface ReplicaView {
 
 export interface StoreOptions {
   readonly files: FileSystem;
+  /** The same files for work that yields to clients, such as scans and deletions. The default is `files`. */
+  readonly backgroundFiles?: FileSystem;
   readonly clock: Clock;
   readonly poolId: string;
   readonly choice: VolumeChoosingPolicy;
@@ -70,6 +72,7 @@ export interface StoreOptions {
 /** The replicas of one block pool on all volumes (FsDatasetImpl): finalized ones in typed arrays, others as objects. */
 export class ReplicaStore {
   readonly files: FileSystem;
+  readonly backgroundFiles: FileSystem;
   readonly clock: Clock;
   readonly poolId: string;
   readonly events: ReplicaEvents;
@@ -90,6 +93,7 @@ export class ReplicaStore {
 
   constructor(options: StoreOptions) {
     this.files = options.files;
+    this.backgroundFiles = options.backgroundFiles ?? options.files;
     this.clock = options.clock;
     this.poolId = options.poolId;
     this.choice = options.choice;
@@ -403,8 +407,8 @@ export class ReplicaStore {
   }
 
   /** Removes the data first, because checksums without data do not count as a replica. */
-  async removeFiles(paths: ReplicaPaths): Promise<void> {
-    await this.files.remove(paths.data);
-    await this.files.remove(paths.meta);
+  async removeFiles(paths: ReplicaPaths, files = this.files): Promise<void> {
+    await files.remove(paths.data);
+    await files.remove(paths.meta);
   }
 }

@@ -9,7 +9,7 @@ import { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
 import { DigestQueue } from './content/digest-queue.js';
 import type { FileSystem } from './disk/files.js';
 import { type ChecksumFormat, ChecksumType, META_HEADER_BYTES } from './disk/meta-header.js';
-import { nodeFiles } from './disk/node-files.js';
+import { nodeFiles } from './disk/node-files.fixture.js';
 import { jobsOn } from './jobs/jobs.js';
 import { openStore } from './open-store.js';
 import { ReplicaFileCache } from './replica-file-cache.js';

@@ -10,7 +10,7 @@ import { seededRandom } from '@rfs/base/system';
 import { checksumsOf } from './content/chunk-checksums.js';
 import { invalidate } from './deleting/deletion.js';
 import { subdirOf } from './disk/layout.js';
-import { nodeFiles } from './disk/node-files.js';
+import { nodeFiles } from './disk/node-files.fixture.js';
 import {
   block,
   bytes,

@@ -179,7 +179,7 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
     );
     const storageType = storageTypeFromProto(request.storageType);
     try {
-      await writes.open({ kind: 'createTemporary', block, storageType, format }, receiver);
+      await writes.open({ kind: 'createTemporary', block, storageType, format }, receiver, settings.dropsBehindWrites);
       await receiver.receive(null);
     } catch (error) {
       await receiver.stop();

@@ -16,13 +16,12 @@ import {
   type Block,
   blockText,
   DigestQueue,
+  DiskSet,
   openStore,
-  QueuedFiles,
   type ReplicaStore,
   RoundRobinPolicy,
   StorageDirectories,
   type StorageType,
-  systemFiles,
 } from '../store/index.js';
 import {
   ConnectionLimits,
@@ -81,6 +80,9 @@ export class TestNode {
     keepaliveMs: 60_000,
     maxConnections: 100,
     maxMoves: 4,
+    readaheadBytes: 8 << 20,
+    dropsBehindReads: false,
+    dropsBehindWrites: false,
     syncOnClose: false,
     pinning: true,
     useHostname: false,
@@ -101,8 +103,8 @@ export class TestNode {
   /** The data ports that are not in the node's cluster. */
   readonly foreignPorts = new Set<number>();
   private server!: Server;
-  /** The disk queues of the main thread and of the worker. */
-  private queues: readonly QueuedFiles[] = [];
+  /** The disks of the main thread and of the worker. */
+  diskSets!: readonly [main: DiskSet, worker: DiskSet];
   private taker!: DigestQueue;
   private listeners: (() => void)[] = [];
 
@@ -128,21 +130,20 @@ export class TestNode {
     node.hang = () => channel.close('the worker hangs');
     const workers = new Workers(() => thread);
     const latencies = declareLatencies(new Metrics());
-    const queuesOf = (thread: number): QueuedFiles =>
-      new QueuedFiles({
-        files: systemFiles,
+    const diskSetOf = (thread: number): DiskSet =>
+      new DiskSet({
         clock: systemClock,
         timeouts: { stallMs: 600_000, failureMs: 600_000 },
-        latencies: latencies.disks,
+        syncsBehindWrites: true,
         threads: 64,
         workers: 1,
         thread,
       });
-    const [mainFiles, files] = [queuesOf(0), queuesOf(1)];
-    node.queues = [mainFiles, files];
-    mainFiles.addDisk(node.root);
+    node.diskSets = [diskSetOf(0), diskSetOf(1)];
+    const [mainDisks, diskSet] = node.diskSets;
+    mainDisks.add(node.root);
     const directories = await StorageDirectories.open({
-      files: mainFiles,
+      files: mainDisks.files,
       random: seededRandom(node.root),
       locations: types.map((storageType, i) => ({ directory: join(node.root, `data${i}`), storageType })),
       reservation: { bytes: 0, percent: 0 },
@@ -150,7 +151,8 @@ export class TestNode {
       toleratedFailures: 0,
     });
     const store = await openStore(directories, NAMESPACE, {
-      files: mainFiles,
+      files: mainDisks.files,
+      backgroundFiles: mainDisks.backgroundFiles,
       clock,
       choice: new RoundRobinPolicy(),
       runJob: workers.runJob,
@@ -195,7 +197,7 @@ export class TestNode {
     };
     channel.serve(mainCalls(deps, thread));
     node.worker = new DataWorker({
-      ...{ main, workers: 1, thread: 1, clock, network, files, log, tracer: undefined, settings, keptReplicas: 100 },
+      ...{ main, workers: 1, thread: 1, clock, network, diskSet, log, tracer: undefined, settings, keptReplicas: 100 },
       shared: { counters: node.counterCells, balancing: balancing.state, traffic: newTrafficThrottles(clock) },
       latencies: latencies.transfers,
       access: accessSettingsOf(security),
@@ -207,7 +209,7 @@ export class TestNode {
     node.server = await listen((socket) => network.wrap?.(socket, accept) ?? accept(socket));
     node.port = (node.server.address() as AddressInfo).port;
     node.worker.calls.update({
-      disks: mainFiles.disks,
+      disks: mainDisks.shared,
       keys: testAccess(security, clock, () => undefined).knownKeys,
       revocations: new Map(),
       pool: { poolId: POOL_ID, datanodeUuid: name, dataPort: node.port, versions: store.versions.cells },
@@ -222,7 +224,7 @@ export class TestNode {
 
   /** True while a disk call of the store or of the worker is running. */
   get usesDisk(): boolean {
-    return this.queues.some((files) => files.isBusy);
+    return this.diskSets[0].isBusy;
   }
 
   get context(): TransferContext {
@@ -268,7 +270,7 @@ export class TestNode {
     this.worker.close();
     await this.taker.stop();
     await this.store.close();
-    for (const files of this.queues) files.stop();
+    for (const diskSet of this.diskSets) diskSet.stop();
     fs.rmSync(this.root, { recursive: true });
   }
 

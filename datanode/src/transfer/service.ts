@@ -21,6 +21,10 @@ export interface TransferSettings {
   readonly maxConnections: number;
   readonly maxMoves: number;
   readonly syncOnClose: boolean;
+  /** The largest window that is read ahead of a stream, and whether data is evicted after its use. Clients may override them. */
+  readonly readaheadBytes: number;
+  readonly dropsBehindReads: boolean;
+  readonly dropsBehindWrites: boolean;
   /** True if replicas on a client's favored datanodes are pinned (dfs.datanode.block-pinning.enabled). */
   readonly pinning: boolean;
   /** True to connect to other datanodes by host name. */

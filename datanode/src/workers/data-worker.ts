@@ -6,7 +6,7 @@ import type { Channel } from '@rfs/base/threads';
 import type { Tracer } from '@rfs/base/tracing';
 import type { ClientSettings } from '@rfs/client/settings';
 import type { Revocations } from '@rfs/protocol/tokens';
-import { jobsOn, type QueuedFiles, ReplicaFileCache, ReplicaReaders, ReplicaVersions } from '../store/index.js';
+import { type DiskSet, jobsOn, ReplicaFileCache, ReplicaReaders, ReplicaVersions } from '../store/index.js';
 import {
   AccessControl,
   type AccessSettings,
@@ -48,7 +48,7 @@ export interface DataWorkerOptions {
   readonly shared: SharedLimits;
   readonly clock: Clock;
   readonly network: TransferNetwork;
-  readonly files: QueuedFiles;
+  readonly diskSet: DiskSet;
   readonly log: Logger;
   readonly tracer: Tracer | undefined;
   readonly latencies: TransferLatencies;
@@ -92,7 +92,7 @@ export class DataWorker {
     this.access = new AccessControl({ ...options.access, revocations: this.revocations }, clock, (...refusal) =>
       main.notify('refused', ...refusal),
     );
-    this.writes = new ReplicaWrites(main, options.files);
+    this.writes = new ReplicaWrites(main, options.diskSet);
     this.admissions = new Admissions(main, this.counters);
     this.context = {
       clock,
@@ -111,7 +111,7 @@ export class DataWorker {
 
   readonly calls: WorkerCalls = {
     update: ({ disks, keys, revocations, pool }) => {
-      this.options.files.follow(disks);
+      this.options.diskSet.follow(disks);
       for (const exported of keys) this.access.addKeys(exported);
       this.revokedAtMs = revocations;
       if (pool !== null) this.service ??= this.openPool(pool);
@@ -121,7 +121,8 @@ export class DataWorker {
     closePorts: () => this.dataPort.close(),
     runJob: (task, name, args, state) => {
       const throttle = state && this.throttleOf(state);
-      return this.run(task, (signal) => jobsOn(this.options.files)(name, args as never, { throttle, signal }));
+      const { files, backgroundFiles } = this.options.diskSet;
+      return this.run(task, (signal) => jobsOn(files, backgroundFiles)(name, args as never, { throttle, signal }));
     },
     copy: (command) => copyReplica(this.ready, command),
     pull: (task, command) => {
@@ -169,7 +170,8 @@ export class DataWorker {
 
   private openPool({ poolId, datanodeUuid, dataPort, versions }: NonNullable<WorkerState['pool']>): TransferService {
     const { options, context, counters, access } = this;
-    const { main, clock, files, shared, log, tracer, settings, latencies } = options;
+    const { main, clock, shared, log, tracer, settings, latencies } = options;
+    const { files } = options.diskSet;
     this.fileCache = new ReplicaFileCache(clock, new ReplicaVersions(versions), options.keptReplicas / options.workers);
     const readers = new ReplicaReaders(files, this.fileCache, {
       poolId,

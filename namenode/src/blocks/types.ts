@@ -93,6 +93,13 @@ export interface VolumeFailures {
   readonly lostBytes: number;
 }
 
+/** A disk that its datanode finds much slower than its other disks. */
+export interface SlowDisk {
+  readonly directory: string;
+  /** The mean time of its slowest kind of operation. */
+  readonly latencyMs: number;
+}
+
 export interface HeartbeatReport {
   readonly reports: readonly StorageReport[];
   readonly xceiverCount: number;
@@ -113,6 +120,7 @@ export interface HeartbeatReport {
   readonly sharingSavedBytes?: number | undefined;
   /** The downstream datanodes that this datanode found slow, by ip:infoPort. */
   readonly slowPeers?: readonly { readonly name: string; readonly times: SlowTimes }[];
+  readonly slowDisks?: readonly SlowDisk[];
   /** The blocks that the datanode failed to pull. */
   readonly failedPulls?: readonly BlockId[];
   readonly parity?: ParityFindings | undefined;

@@ -13,6 +13,7 @@ export {
   type ClockOffset,
   datanodeIdMessage,
   datanodeInfoMessage,
+  slowDisks,
   slowPeers,
   storageDescription,
   storageReport,

@@ -53,7 +53,7 @@ const DISTRIBUTIONS = {
       dfs.datanode.registered.port=31000 dfs.datanode.synconclose=true dfs.datanode.sync.behind.writes=true
       dfs.namenode.handler.count=50 dfs.datanode.handler.count=50 dfs.namenode.replication.max-streams=4
       dfs.namenode.replication.max-streams-hard-limit=8 dfs.datanode.max.transfer.threads=8192 io.file.buffer.size=131072`,
-    withoutEffect: `dfs.datanode.registered.hostname dfs.datanode.registered.port dfs.datanode.sync.behind.writes
+    withoutEffect: `dfs.datanode.registered.hostname dfs.datanode.registered.port
       dfs.namenode.datanode.registration.unsafe.allow-address-override`,
   },
 };

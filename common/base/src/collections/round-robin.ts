@@ -25,6 +25,12 @@ export class RoundRobinQueue<T> {
     this.count++;
   }
 
+  /** The value that {@link shift} would return. */
+  peek(): T | undefined {
+    const key = this.rotation.peek();
+    return key === undefined ? undefined : this.queues.get(key)!.peek();
+  }
+
   /** Removes and returns the oldest value of the next key; undefined when there is none. */
   shift(): T | undefined {
     const key = this.rotation.shift();

@@ -8,13 +8,13 @@ interface ChecksumFunctions {
   computeChunks(data: Uint8Array, bytesPerChecksum: number, checksums: Uint8Array): void;
 }
 
-/** The functions of common/base/native/files.c, which describes them. */
+/** The functions of common/base/native/files.c. `SystemCalls` in the datanode describes them. */
 interface FileFunctions {
   readCached(file: number, into: Uint8Array, position: number): number;
   runSteps(
     steps: readonly (readonly unknown[])[],
     done: (completed: number, errno: number, ...opened: number[]) => void,
-  ): number;
+  ): void;
 }
 
 /** The functions of common/base/native/sockets.c. Each returns a negative error number when its system call fails. */

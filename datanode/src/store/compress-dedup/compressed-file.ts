@@ -5,7 +5,7 @@
 import { crc32c } from '@rfs/base/checksum';
 import { compress, uncompressSync } from 'lz4-napi';
 import { readBytes, writeBytes } from '../content/integrity.js';
-import type { BlockFile, ContentFile, ReadDone } from '../disk/files.js';
+import type { BlockFile, CacheAdvice, ContentFile, ReadDone } from '../disk/files.js';
 import { PAGE_BYTES, wholePages } from '../disk/space.js';
 
 const MAGIC = Buffer.from('rfscmp01', 'latin1');
@@ -162,7 +162,7 @@ export class CompressedFile implements ContentFile {
   readCached(whole: Uint8Array, position: number): number {
     const into = this.within(whole, position);
     if (into.length === 0) return 0;
-    const span = this.spanOf(into, position);
+    const span = this.spanOf(into.length, position);
     if (this.file.readCached(span.index, indexAt(span.first)) < span.index.length) return 0;
     const storedBytes = this.storedBytes(span);
     if (storedBytes === null) return 0;
@@ -172,6 +172,15 @@ export class CompressedFile implements ContentFile {
     return this.decode(span, stored, into, position) ? into.length : 0;
   }
 
+  /** Applies the advice to the frames of the range. */
+  async advise(advice: CacheAdvice, position: number, lengthBytes: number, client?: string): Promise<void> {
+    const wantedBytes = Math.min(lengthBytes, this.header.lengthBytes - position);
+    if (wantedBytes <= 0) return;
+    // A read of the range reports the error.
+    const stored = await this.locate(wantedBytes, position, client).catch(() => null);
+    if (stored !== null) await this.file.advise(advice, offsetIn(stored.span, 0), stored.storedBytes, client);
+  }
+
   close(): Promise<void> {
     this.isClosed = true;
     return this.file.close();
@@ -179,14 +188,24 @@ export class CompressedFile implements ContentFile {
 
   private async readFromDisk(into: Uint8Array, position: number, client: string | undefined): Promise<number> {
     if (into.length === 0) return 0;
-    const { first, index } = this.spanOf(into, position);
+    const { span, storedBytes } = await this.locate(into.length, position, client);
+    const stored = await readBytes(this.file, storedBytes, offsetIn(span, 0), client);
+    if (this.decode(span, stored, into, position)) return into.length;
+    throw new DamageError(this.path, `a frame between ${position} and ${position + into.length}`);
+  }
+
+  /** Reads the index entries of a range that is not empty. */
+  private async locate(
+    lengthBytes: number,
+    position: number,
+    client?: string,
+  ): Promise<{ span: Span; storedBytes: number }> {
+    const { first, index } = this.spanOf(lengthBytes, position);
     const span = { first, index: await readBytes(this.file, index.length, indexAt(first), client) };
     if (this.isClosed) throw new Error(`${this.path} was closed during a read`);
     const storedBytes = span.index.length < index.length ? null : this.storedBytes(span);
     if (storedBytes === null) throw new DamageError(this.path, 'the index');
-    const stored = await readBytes(this.file, storedBytes, offsetIn(span, 0), client);
-    if (this.decode(span, stored, into, position)) return into.length;
-    throw new DamageError(this.path, `a frame between ${position} and ${position + into.length}`);
+    return { span, storedBytes };
   }
 
   /** The prefix of `into` that lies within the content. */
@@ -195,10 +214,10 @@ export class CompressedFile implements ContentFile {
   }
 
   /** Returns the span for a read. The caller must still read the span's index entries. */
-  private spanOf(into: Uint8Array, position: number): Span {
+  private spanOf(lengthBytes: number, position: number): Span {
     const { frameBytes } = this.header;
     const first = Math.floor(position / frameBytes);
-    const end = Math.ceil((position + into.length) / frameBytes);
+    const end = Math.ceil((position + lengthBytes) / frameBytes);
     return { first, index: Buffer.allocUnsafe((end - first + 1) * OFFSET_BYTES) };
   }
 

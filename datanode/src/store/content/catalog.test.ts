@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { subdirPath } from '../disk/layout.js';
-import { nodeFiles } from '../disk/node-files.js';
+import { nodeFiles } from '../disk/node-files.fixture.js';
 import { type CatalogRecord, DigestCatalog } from './catalog.js';
 
 function record(id: number, stamp = 1001): CatalogRecord {

@@ -1,4 +1,3 @@
-import { PREALLOCATION_BYTES } from '../disk/descriptors.js';
 import type { BlockFile, ContentFile, FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import {
@@ -9,6 +8,7 @@ import {
   META_HEADER_BYTES,
   metaLength,
 } from '../disk/meta-header.js';
+import { PREALLOCATION_BYTES } from '../disk/system-calls.js';
 import { refusal } from '../refusal.js';
 import { continueCrc } from './chunk-checksums.js';
 import { longestMatch, readBytes, syncOpenFile, writeBytes } from './integrity.js';

@@ -53,7 +53,7 @@ export async function invalidate(
     try {
       await (toTrash || view.volume.keepsDeleted
         ? moveToTrash(store, replica)
-        : store.removeFiles(storedPaths(replica)));
+        : store.removeFiles(storedPaths(replica), store.backgroundFiles));
     } catch (error) {
       store.diskError(view.volume, error as Error);
     }

@@ -84,7 +84,7 @@ export class TrashEmptier {
           directory,
           wantedBytes,
         });
-      await trash.expunge(oldest, wantedBytes);
+      await trash.expunge(oldest, wantedBytes, this.store.backgroundFiles);
       // A file system may report freed space with a delay.
       if (!isExpired && trash.batches[0] === oldest) return;
     }
@@ -104,9 +104,9 @@ export class TrashEmptier {
     this.log.info('the trial has ended, so the trash is emptied', { directory, replicas: trash.replicas });
     for (const batch of [...trash.batches]) {
       if (this.stopped) return;
-      await trash.expunge(batch, Number.POSITIVE_INFINITY);
+      await trash.expunge(batch, Number.POSITIVE_INFINITY, this.store.backgroundFiles);
     }
-    await this.store.files.removeTree(directories.apacheTrash);
+    await this.store.backgroundFiles.removeTree(directories.apacheTrash);
     await this.store.files.remove(directories.upgradeMarker);
     volume.keepsDeleted = false;
   }

@@ -128,21 +128,22 @@ export class ReplicaTrash {
   /**
    * Permanently deletes replicas of a trash batch until `wantedBytes` are free or none is left. A trash batch that
    * cannot be deleted is ignored until the next restart, so that it does not block the others.
+   * @param files the file system for the deletions
    */
-  expunge(batch: TrashBatch, wantedBytes: number): Promise<void> {
+  expunge(batch: TrashBatch, wantedBytes: number, files = this.files): Promise<void> {
     return this.serialized(async () => {
       const keptBytes = batch.bytes - wantedBytes;
       let isKept = false;
       try {
         for (const name of keptBytes > 0 ? await this.list(batch) : []) {
           const { data, meta } = pathsIn(batch, name);
-          count(batch, (await this.files.sizeBytes(data)) ?? 0, -1);
-          await this.files.remove(data);
-          await this.files.remove(meta);
+          count(batch, (await files.sizeBytes(data)) ?? 0, -1);
+          await files.remove(data);
+          await files.remove(meta);
           isKept = batch.bytes <= keptBytes;
           if (isKept) return;
         }
-        await this.files.removeTree(batch.directory);
+        await files.removeTree(batch.directory);
       } finally {
         if (!isKept && this.all.includes(batch)) this.all.splice(this.all.indexOf(batch), 1);
       }

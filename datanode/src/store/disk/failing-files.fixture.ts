@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import type { BlockFile, FileSystem } from './files.js';
-import { nodeFiles } from './node-files.js';
+import { nodeFiles } from './node-files.fixture.js';
 
 /** ENOSPC affects only the operations that may need space. The other errors affect all operations. */
 export type Fault = 'EMFILE' | 'EIO' | 'ENOSPC';
@@ -76,6 +76,7 @@ export class FailingFiles {
         else done(error, 0);
       },
       readCached: (into, position) => file.readCached(into, position),
+      advise: (...advice) => file.advise(...advice),
       write: (pieces, position, done, next) => {
         const error = this.nextError(true);
         if (error !== null) return done(error);

@@ -7,6 +7,9 @@ export type WriteDone = (error: Error | null) => void;
 /** The client name for background work, which the datanode does on its own or for another datanode. */
 export const BACKGROUND = '';
 
+/** Advice about a range of a file (posix_fadvise): to read it into the page cache, or to remove it from there. */
+export type CacheAdvice = 'prefetch' | 'evict';
+
 /** A write to a second file on the same disk. That file must stay open until the first one is closed. */
 export interface NextWrite {
   readonly descriptor: number;
@@ -16,8 +19,8 @@ export interface NextWrite {
 
 /**
  * An open block or meta file. Operations run on other threads. Operations on the same position keep their order only if
- * each waits for the previous one. `client` identifies on whose behalf an operation runs (default BACKGROUND). A disk
- * serves its clients round-robin.
+ * each waits for the previous one. `client` identifies on whose behalf an operation runs. The default is the client of
+ * the file system that opened the file. A disk serves its clients round-robin, and BACKGROUND yields to the others.
  */
 export interface BlockFile {
   /** For system calls that take two files, or a file and a socket. */
@@ -31,8 +34,11 @@ export interface BlockFile {
    * which is 0 when the system cannot tell.
    */
   readCached(into: Uint8Array, position: number): number;
+  /** Resolves when the advice has been followed, if the system can do that. Never rejects: a later read finds the error. */
+  advise(advice: CacheAdvice, position: number, lengthBytes: number, client?: string): Promise<void>;
   /**
-   * Writes the pieces one after another, starting at `position`. Done when they are in the page cache.
+   * Writes the pieces one after another, starting at `position`. Done when they are in the page cache. A write may be
+   * delayed until earlier ones have reached the disk, and may report their error.
    * @param next a second write that completes before `done`. This is cheaper than a separate call
    */
   write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite, client?: string): void;
@@ -45,7 +51,7 @@ export interface BlockFile {
 }
 
 /** The content of a replica, whether its data file is plain or compressed. */
-export interface ContentFile extends Pick<BlockFile, 'read' | 'readCached' | 'close'> {
+export interface ContentFile extends Pick<BlockFile, 'read' | 'readCached' | 'advise' | 'close'> {
   /** Null if the file is compressed, because its content cannot be read directly from the descriptor. */
   readonly descriptor: number | null;
 }
@@ -79,7 +85,7 @@ export interface FileSystem {
   /** Calls `action` at the end of the event-loop iteration, so that all data received in it can be written at once. */
   endOfIteration(action: () => void): void;
   open(path: string, mode: OpenMode): Promise<BlockFile>;
-  /** Implements `inOrder` of steps.ts with a single disk call, if the file system can do that. */
+  /** Implements `inOrder` of steps.ts with a single disk request, if the file system can do that. */
   inOrder?(steps: readonly Step[]): Promise<BlockFile[]>;
   /** The names in `directory`, in no particular order. A missing directory has none. */
   list(directory: string): Promise<string[]>;

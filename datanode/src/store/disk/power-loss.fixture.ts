@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
 import type { BlockFile, FileSystem } from './files.js';
-import { nodeFiles } from './node-files.js';
+import { nodeFiles } from './node-files.fixture.js';
 
 /** What a power loss leaves: the content of each file by its relative path. Hard links have the same inode. */
 export type Image = ReadonlyMap<string, { readonly inode: number; readonly bytes: Buffer }>;
@@ -77,6 +77,7 @@ export class PowerLoss {
       descriptor: file.descriptor,
       read: (into, position, done) => file.read(into, position, done),
       readCached: (into, position) => file.readCached(into, position),
+      advise: (...advice) => file.advise(...advice),
       write: (pieces, position, done, next) => file.write(pieces, position, then(done), next),
       sync: (done) => {
         this.sync(fs.fstatSync(file.descriptor).ino);

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Worker } from 'node:worker_threads';
-import { nodeFiles } from './node-files.js';
+import { filesWith, nodeFiles } from './node-files.fixture.js';
+import { portableCalls } from './portable-calls.js';
 import { closing, inOrder, openBoth } from './steps.js';
-import { systemFiles } from './system-files.js';
 
 /** Returns the paths of two files, and of one in a missing directory. */
 function prepare(t: TestContext): { directory: string; a: string; b: string; missing: string } {
@@ -28,10 +28,11 @@ function descriptorsOf(path: string): number {
   }).length;
 }
 
-for (const [name, files] of Object.entries({ 'separate calls': nodeFiles, 'one job': systemFiles })) {
+const fileSystems = { 'separate requests': nodeFiles, 'one request': filesWith(), portable: filesWith(portableCalls) };
+for (const [name, files] of Object.entries(fileSystems)) {
   test(`${name}: files are opened, closed and renamed in order`, async (t) => {
     const { directory, a, b } = prepare(t);
-    const opened = await openBoth(files, a, b, 'read');
+    const opened = await openBoth(files, a, b, 'update');
     assert.deepEqual(await Promise.all(opened.map((file) => file.openedBytes ?? file.sizeBytes())), [5, 10]);
     assert.deepEqual([descriptorsOf(a), descriptorsOf(b)], [1, 1]);
     const c = join(directory, 'c');
@@ -59,7 +60,7 @@ for (const [name, files] of Object.entries({ 'separate calls': nodeFiles, 'one j
     const failing = inOrder(files, [
       { kind: 'rename', from: a, to: join(directory, 'c') },
       { kind: 'rename', from: b, to: missing },
-      ...closing([await files.open(b, 'read')]),
+      ...closing([await files.open(b, 'update')]),
     ]);
     await assert.rejects(failing, { message: `ENOENT: no such file or directory, rename '${b}' -> '${missing}'` });
     assert.deepEqual(fs.readdirSync(directory).sort(), ['a', 'bä']);
@@ -72,12 +73,12 @@ test('the files of a terminated worker are closed, but not those that have reuse
   const worker = new Worker(
     `const { parentPort, workerData: { module, a, b } } = require('node:worker_threads');
      parentPort.on('message', () => {});
-     import(module).then(async ({ systemFiles }) => {
-       await systemFiles.open(a, 'read');
-       await (await systemFiles.open(b, 'read')).close();
+     import(module).then(async ({ nodeFiles }) => {
+       await nodeFiles.open(a, 'read');
+       await (await nodeFiles.open(b, 'update')).close();
        parentPort.postMessage('ready');
      });`,
-    { eval: true, workerData: { module: new URL('./system-files.js', import.meta.url).href, a, b } },
+    { eval: true, workerData: { module: new URL('./node-files.fixture.js', import.meta.url).href, a, b } },
   );
   await once(worker, 'message');
   const own = fs.openSync(b, 'r');

@@ -17,7 +17,7 @@ export class RollbackFailed extends Error {
  * earlier renames have been undone and all files of the steps have been closed. Throws {@link RollbackFailed} if a
  * rename stays in effect.
  *
- * PERF: each disk call wakes two threads, which costs more than opening, closing or renaming a file.
+ * PERF: each disk request wakes two threads, which costs more than opening, closing or renaming a file.
  */
 export async function inOrder(files: FileSystem, steps: readonly Step[]): Promise<BlockFile[]> {
   if (files.inOrder !== undefined) return files.inOrder(steps);

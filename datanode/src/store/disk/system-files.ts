@@ -1,53 +1,174 @@
-import { getSystemErrorMap } from 'node:util';
-import { assert, unreachable } from '@rfs/base/assert';
-import { CLOSE, type NativeStep, OPEN, RENAME, runSteps, SYNC_DIRECTORY } from './descriptors.js';
-import type { BlockFile, FileSystem, Step } from './files.js';
-import { NodeBlockFile, nodeFiles, OPEN_FLAGS } from './node-files.js';
-import { closing, rollBack } from './steps.js';
+import fs from 'node:fs';
+import fsp from 'node:fs/promises';
+import { resolve as absolute, dirname } from 'node:path';
+import { unreachable } from '@rfs/base/assert';
+import { pushAll } from '@rfs/base/collections';
+import { descriptorLimit, lockDirectory, unlessAbsent } from '@rfs/base/disk';
+import type { Disk } from './disk.js';
+import { DiskFile } from './disk-file.js';
+import { BACKGROUND, type BlockFile, type FileStats, type FileSystem, type OpenMode, type Step } from './files.js';
+import type { IoCallback } from './scheduler/io-scheduler.js';
+import type { IoClass } from './scheduler/policy.js';
+import { isOutOfFiles } from './shortage.js';
+import { rollBack } from './steps.js';
+import { CLOSE, OPEN, RENAME, SYNC_DIRECTORY, type SystemStep, stepError } from './system-calls.js';
 
-/** A file that `runSteps` has opened, and therefore must close. */
-class NativeFile extends NodeBlockFile {
-  readonly openedBytes: number;
+const OPEN_FLAGS: Record<OpenMode, number> = {
+  read: fs.constants.O_RDONLY,
+  update: fs.constants.O_RDWR,
+  create: fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_TRUNC,
+};
+/** The sticky bit (S_ISVTX). */
+const STICKY = 0o1000;
+/** The number of files in one request. It is small enough that a disk that must seek for each file does not seem stalled. */
+const STATS_AT_ONCE = 64;
+/** When the process has no file descriptors left, a request is repeated this many times, for 2 s in total. */
+const OUT_OF_FILES_TRIES = 20;
+const OUT_OF_FILES_PAUSE_MS = 100;
 
-  constructor(descriptor: number, openedBytes: number) {
-    super(descriptor);
-    this.openedBytes = openedBytes;
-  }
-
-  override async close(): Promise<void> {
-    await inOneJob(closing([this]));
-  }
+/** Calls `action` at the end of the event-loop iteration. */
+export function endOfIteration(action: () => void): void {
+  setImmediate(action);
 }
 
-function inOneJob(steps: readonly Step[]): Promise<BlockFile[]> {
-  return new Promise((resolve, reject) => {
-    runSteps!(steps.map(toNative), (completed, errno, ...results) => {
-      const opened: BlockFile[] = [];
-      for (let at = 0; at < results.length; at += 2) opened.push(new NativeFile(results[at]!, results[at + 1]!));
-      if (errno === 0) return resolve(opened);
-      const failed = steps[completed]!;
-      const paths = failed.kind === 'open' ? [failed.path] : failed.kind === 'rename' ? [failed.from, failed.to] : [];
-      rollBack(nodeFiles, steps, completed, opened).then(() => reject(errorOf(errno, failed.kind, paths)), reject);
-    });
-  });
-}
-
-function syncDirectory(directory: string): Promise<void> {
-  // On macOS, only the fsync of Node.js flushes the cache of the drive (F_FULLFSYNC).
-  if (process.platform !== 'linux') return nodeFiles.syncDirectory(directory);
-  return new Promise((resolve, reject) => {
-    runSteps!([[SYNC_DIRECTORY, directory]], (_, errno) =>
-      errno === 0 ? resolve() : reject(errorOf(errno, 'fsync', [directory])),
+/**
+ * The file system of this machine. Each operation goes through the scheduler of its disk.
+ * @param diskOf finds the disk that contains a path
+ * @param client the client of all operations that name none
+ */
+export function systemFiles(diskOf: (path: string) => Disk, client: string): FileSystem {
+  const classOf = (foreground: IoClass): IoClass => (client === BACKGROUND ? 'background' : foreground);
+  const submit = async <T>(path: string, start: (respond: IoCallback<T>) => void, foreground: IoClass): Promise<T> => {
+    const disk = diskOf(path);
+    const request = { ioClass: classOf(foreground), client, bytes: 0, failsOnStall: false, start };
+    return retryingShortage(disk, () => disk.run(request));
+  };
+  const run = <T>(path: string, operation: () => Promise<T>, foreground: IoClass = 'metadata'): Promise<T> =>
+    submit<T>(
+      path,
+      (respond) =>
+        void operation().then(
+          (value) => respond(null, value),
+          (error: Error) => respond(error, undefined as T),
+        ),
+      foreground,
     );
-  });
+  const stat = (path: string) => run(path, () => fsp.stat(path));
+
+  /** Files that are opened together must have the same mode. No operation may be running on a file that is closed. */
+  const inOrder = async (steps: readonly Step[]): Promise<BlockFile[]> => {
+    const [first] = steps;
+    if (first === undefined) return [];
+    const disk =
+      first.kind === 'close' ? (first.file as DiskFile).disk : diskOf(first.kind === 'open' ? first.path : first.from);
+    const use = first.kind === 'open' && first.mode === 'read' ? 'read' : 'write';
+    const ioClass = classOf(use === 'read' ? 'read' : 'metadata');
+    return retryingShortage(disk, async () => {
+      const { completed, error, opened } = await runSteps(disk, steps.map(systemStepOf), { ioClass, client, use });
+      if (error === null) return opened;
+      await rollBack(files, steps, completed, opened);
+      throw error;
+    });
+  };
+
+  const files: FileSystem = {
+    endOfIteration,
+    inOrder,
+    open: async (path, mode) => (await inOrder([{ kind: 'open', path, mode }]))[0]!,
+    list: (directory) => run(directory, () => unlessAbsent(fsp.readdir(directory), [])),
+    makeDirectory: (directory, mode) => run(directory, () => makeDirectory(diskOf(directory), directory, mode)),
+    rename: (from, to) => submit<void>(from, (respond) => fs.rename(from, to, respond), 'metadata'),
+    remove: (path) =>
+      unlessAbsent(
+        submit<void>(path, (respond) => fs.unlink(path, respond), 'metadata').then(() => true),
+        false,
+      ),
+    // A recursive fs.rm would occupy one thread for each entry.
+    async removeTree(path) {
+      const isDirectory = run(path, () => fsp.lstat(path)).then((stats) => stats.isDirectory());
+      if (!(await unlessAbsent(isDirectory, false))) return void (await files.remove(path));
+      for (const name of await files.list(path)) await files.removeTree(`${path}/${name}`);
+      await run(path, () => unlessAbsent(fsp.rmdir(path), undefined));
+    },
+    sizeBytes: async (path) => (await unlessAbsent<fs.Stats | null>(stat(path), null))?.size ?? null,
+    async stats(paths) {
+      const found: (FileStats | null)[] = [];
+      while (found.length < paths.length) {
+        const some = paths.slice(found.length, found.length + STATS_AT_ONCE);
+        pushAll(found, await submit<(FileStats | null)[]>(some[0]!, (respond) => statAll(some, respond), 'metadata'));
+      }
+      return found;
+    },
+    linkCount: async (path) => (await stat(path)).nlink,
+    fileId: (path) =>
+      unlessAbsent(
+        run(path, () => fsp.stat(path, { bigint: true })).then(({ dev, ino }): string | null => `${dev}:${ino}`),
+        null,
+      ),
+    link: (from, to) => run(from, () => fsp.link(from, to)),
+    copy: (from, to) => run(from, () => fsp.copyFile(from, to)),
+    setSticky: (path) => run(path, async () => fsp.chmod(path, ((await fsp.stat(path)).mode & 0o7777) | STICKY)),
+    isSticky: async (path) => ((await stat(path)).mode & STICKY) !== 0,
+    readAll: (path) => run(path, () => unlessAbsent<Buffer | null>(fsp.readFile(path), null)),
+    replace: (path, content) => run(path, () => replace(path, content)),
+    syncDirectory: async (directory) =>
+      submit(directory, diskOf(directory).startOf([[SYNC_DIRECTORY, directory]]), 'sync'),
+    async space(directory) {
+      const { blocks, bfree, bavail, bsize } = await run(directory, () => fsp.statfs(directory));
+      return { totalBytes: blocks * bsize, freeBytes: bfree * bsize, availableBytes: bavail * bsize };
+    },
+    isResponsive: (directory) => diskOf(directory).scheduler.stall === null,
+    async lock(path) {
+      const { scheduler } = diskOf(path);
+      const lock = await run(path, () => lockDirectory(path));
+      // If the disk has failed, its lock is released when the process exits.
+      return { release: async () => void (scheduler.failure ?? (await run(path, () => lock.release()))) };
+    },
+    async bootId() {
+      const text = fsp.readFile('/proc/sys/kernel/random/boot_id', 'utf8');
+      return (await unlessAbsent<string | undefined>(text, undefined))?.trim();
+    },
+    descriptorLimit,
+  };
+  return files;
 }
 
-function toNative(step: Step): NativeStep {
+interface StepsResult {
+  readonly completed: number;
+  /** The error of the step after the completed ones. */
+  readonly error: Error | null;
+  readonly opened: DiskFile[];
+}
+
+/** Runs the steps in one request. Rejects only if the disk is unresponsive. */
+async function runSteps(
+  disk: Disk,
+  steps: readonly SystemStep[],
+  { ioClass, client, use }: { ioClass: IoClass; client: string; use: 'read' | 'write' },
+): Promise<StepsResult> {
+  let hasTimedOut = false;
+  const start = (respond: IoCallback<StepsResult>): void =>
+    disk.context.calls.runSteps(steps, (completed, errno, ...results) => {
+      const opened: DiskFile[] = [];
+      for (let at = 0; at < results.length; at += 2) {
+        if (hasTimedOut) disk.closeLater(results[at]!);
+        else opened.push(new DiskFile(disk, results[at]!, { use, client, openedBytes: results[at + 1]! }));
+      }
+      respond(null, { completed, error: errno === 0 ? null : stepError(steps[completed]!, errno), opened });
+    });
+  try {
+    return await disk.run({ ioClass, client, bytes: 0, failsOnStall: use === 'read' && disk.context.isServing, start });
+  } catch (error) {
+    hasTimedOut = true;
+    throw error;
+  }
+}
+
+function systemStepOf(step: Step): SystemStep {
   switch (step.kind) {
     case 'open':
       return [OPEN, step.path, OPEN_FLAGS[step.mode]];
     case 'close':
-      assert(step.file instanceof NativeFile, 'the native module closes a file that it has not opened');
       return [CLOSE, step.file.descriptor];
     case 'rename':
       return [RENAME, step.from, step.to];
@@ -56,25 +177,57 @@ function toNative(step: Step): NativeStep {
   }
 }
 
-/** The error that Node.js reports for the same system call. */
-function errorOf(errno: number, syscall: string, paths: readonly string[]): NodeJS.ErrnoException {
-  const [code, description] = getSystemErrorMap().get(errno) ?? [`Unknown system error ${errno}`, 'unknown error'];
-  const call = `${syscall} ${paths.map((path) => `'${path}'`).join(' -> ')}`.trimEnd();
-  return Object.assign(new Error(`${code}: ${description}, ${call}`), {
-    errno,
-    code,
-    syscall,
-    ...(paths.length > 0 && { path: paths[0]! }),
-  });
+/** Repeats an operation for a limited time while the process has no file descriptors left. */
+async function retryingShortage<T>({ scheduler }: Disk, operation: () => Promise<T>): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await operation();
+    } catch (error) {
+      if (!isOutOfFiles(error) || tries === OUT_OF_FILES_TRIES) throw error;
+      await new Promise<void>((resolve) => scheduler.clock.setTimer(OUT_OF_FILES_PAUSE_MS, resolve));
+    }
+  }
 }
 
-/** The file system of this machine. With the native module, several steps cost only one job of the thread pool. */
-export const systemFiles: FileSystem =
-  runSteps === undefined
-    ? nodeFiles
-    : {
-        ...nodeFiles,
-        open: async (path, mode) => (await inOneJob([{ kind: 'open', path, mode }]))[0]!,
-        inOrder: inOneJob,
-        syncDirectory,
-      };
+async function makeDirectory(disk: Disk, directory: string, mode: number | undefined): Promise<void> {
+  const first = await fsp.mkdir(directory, { recursive: true });
+  // A synchronous call to a stalled disk would block the timer that fails the disk.
+  if (mode !== undefined && ((await fsp.stat(directory)).mode & 0o7777) !== mode) await fsp.chmod(directory, mode);
+  if (first === undefined) return;
+  // Sync the new ancestors too. Losing any of them would lose a synced replica.
+  const syncs: SystemStep[] = [];
+  for (let made = absolute(directory); made.startsWith(absolute(first)); made = dirname(made)) {
+    syncs.push([SYNC_DIRECTORY, dirname(made)]);
+  }
+  await new Promise<void>((resolve, reject) => disk.startOf(syncs)((error) => (error ? reject(error) : resolve())));
+}
+
+/** PERF: at startup there are millions of calls, and callbacks cost a third of what promises cost. */
+function statAll(paths: readonly string[], done: IoCallback<(FileStats | null)[]>): void {
+  const found: (FileStats | null)[] = [];
+  const take = (error: NodeJS.ErrnoException | null, stats: fs.Stats): void => {
+    found.push(error === null ? { sizeBytes: stats.size, links: stats.nlink, modifiedMs: stats.mtimeMs } : null);
+    if (error !== null && error.code !== 'ENOENT') done(error, found);
+    else if (found.length === paths.length) done(null, found);
+    else fs.stat(paths[found.length]!, take);
+  };
+  fs.stat(paths[0]!, take);
+}
+
+async function replace(path: string, content: Uint8Array | string): Promise<void> {
+  const staged = `${path}.tmp`;
+  try {
+    const handle = await fsp.open(staged, 'w', 0o644);
+    try {
+      await handle.writeFile(content);
+      await handle.datasync();
+    } finally {
+      await handle.close();
+    }
+    await fsp.rename(staged, path);
+  } catch (error) {
+    // On a full disk, a partly written file must not stay.
+    await fsp.rm(staged, { force: true });
+    throw error;
+  }
+}

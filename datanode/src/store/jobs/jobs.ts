@@ -21,7 +21,8 @@ export type RunJob = <Name extends JobName>(
   pace?: Pace,
 ) => Promise<Awaited<ReturnType<Jobs[Name]>>>;
 
-/** Runs jobs on the thread that calls it. */
-export function jobsOn(files: FileSystem): RunJob {
-  return (name, args, pace = {}) => JOBS[name](files, args as never, pace) as never;
+/** Runs jobs on the thread that calls it. All yield to clients, except the copy that an append or a truncation waits for. */
+export function jobsOn(files: FileSystem, backgroundFiles = files): RunJob {
+  return (name, args, pace = {}) =>
+    JOBS[name](name === 'copyContent' ? files : backgroundFiles, args as never, pace) as never;
 }

@@ -53,7 +53,7 @@ export function copyVerified(files: FileSystem, wanted: Verification & { to: str
       isOfSource = true;
     };
     return verify(files, wanted, pace, write).catch((error: Error) => {
-      // Copy the error, because a disk queue passes the same error object to many callers.
+      // Copy the error, because a disk's scheduler passes the same error object to many callers.
       throw Object.assign(new Error(error.message), error, { isOfSource: isOfSource && !pace.signal?.aborted });
     });
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { nodeFiles } from '../disk/node-files.js';
+import { nodeFiles } from '../disk/node-files.fixture.js';
 import { block, bytes, create, Fixture, stored } from '../store.fixture.js';
 
 const code = (name: string) => Object.assign(new Error(name), { code: name });

@@ -1,10 +1,8 @@
 import { Blake3 } from '@rfs/base/checksum';
 import { continueCrc } from '../content/chunk-checksums.js';
-
-import { PREALLOCATION_BYTES } from '../disk/descriptors.js';
 import type { BlockFile, FileSystem, WriteDone } from '../disk/files.js';
-
 import { type ChecksumFormat, checksumBytes } from '../disk/meta-header.js';
+import { PREALLOCATION_BYTES } from '../disk/system-calls.js';
 import type { WritableFiles } from './replica-user.js';
 import { WriteBuffer } from './write-buffer.js';
 import type { WriteProgress } from './write-progress.js';
@@ -17,7 +15,7 @@ const LARGE_PAGE_BYTES = 256 * 1024;
 
 /** Receives the progress events of a writer, in order. */
 export interface WriteListener {
-  /** The client to which the disk writes are attributed. The default is background work. */
+  /** The client to which the disk writes are attributed. The default is that of the files. */
   readonly client?: string | undefined;
   /** Called when all data below `lengthBytes` is on disk, or when a sync has completed. */
   written(lengthBytes: number): void;
@@ -184,34 +182,22 @@ export class ReplicaWriter {
   private readonly writeBatch = (): void => {
     const { data, checksums: pieces, checksumsAt: position } = this.buffer.take(this.dueBytes);
     this.syncing = this.syncsWanted;
-    const checksums = pieces.length === 0 ? undefined : { descriptor: this.meta.descriptor, pieces, position };
     const { client } = this.listener;
     const { onDiskBytes } = this.progress;
     const { bytesPerChecksum } = this.format;
-    if (data.length === 0) {
-      if (checksums === undefined) this.written(null);
-      else this.meta.write(pieces, position, this.written, undefined, client);
-    } else if (
-      checksums !== undefined &&
-      onDiskBytes < Math.ceil(this.syncedBytes / bytesPerChecksum) * bytesPerChecksum
-    ) {
-      const writeChecksums = this.unlessFailed(() =>
-        this.meta.write(
-          pieces,
-          position,
-          this.unlessFailed(() => this.syncIfWanted([this.meta])),
-          undefined,
-          client,
-        ),
-      );
-      this.data.write(
-        data,
-        onDiskBytes,
-        this.unlessFailed(() => this.data.sync(writeChecksums, client)),
-        undefined,
-        client,
-      );
-    } else this.data.write(data, onDiskBytes, this.written, checksums, client);
+    const writeChecksums = (done: WriteDone) => this.meta.write(pieces, position, done, undefined, client);
+    if (data.length === 0 && pieces.length === 0) this.written(null);
+    else if (data.length === 0) writeChecksums(this.written);
+    else if (pieces.length === 0) this.data.write(data, onDiskBytes, this.written, undefined, client);
+    else if (onDiskBytes < Math.ceil(this.syncedBytes / bytesPerChecksum) * bytesPerChecksum) {
+      // The first checksum replaces one that covers synced bytes.
+      const checksumsWritten = this.unlessFailed(() => this.syncIfWanted([this.meta]));
+      const dataSynced = this.unlessFailed(() => writeChecksums(checksumsWritten));
+      const dataWritten = this.unlessFailed(() => this.data.sync(dataSynced, client));
+      this.data.write(data, onDiskBytes, dataWritten, undefined, client);
+    } else {
+      this.data.write(data, onDiskBytes, this.written, { descriptor: this.meta.descriptor, pieces, position }, client);
+    }
   };
 
   private readonly written = this.unlessFailed(() => this.syncIfWanted([this.data, this.meta]));

@@ -1,6 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { GenerationStamp } from '@rfs/base/ids';
 import {
+  BACKGROUND,
   type Block,
   type ChecksumFormat,
   checksumsOf,
@@ -67,9 +68,9 @@ export class OldReplica {
   /** Resolves to false when the range is damaged on disk. */
   private fill(into: Uint8Array, position: number): Promise<boolean> {
     return new Promise((resolve, reject) => {
-      this.replica.data.read(into, position, (error) =>
-        error === null || isMediaError(error) ? resolve(error === null) : reject(error),
-      );
+      const done = (error: Error | null) =>
+        error === null || isMediaError(error) ? resolve(error === null) : reject(error);
+      this.replica.data.read(into, position, done, BACKGROUND);
     });
   }
 }

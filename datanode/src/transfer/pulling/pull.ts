@@ -1,6 +1,6 @@
 import { chunkCount } from '@rfs/base/checksum';
 import type { BaseHeaderProto, DatanodeIDProto, RfsMerkleNodesProto, RfsPullProto } from '@rfs/protocol/messages';
-import { type Block, type ChecksumFormat, checksumsOf, type StorageType } from '../../store/index.js';
+import { BACKGROUND, type Block, type ChecksumFormat, checksumsOf, type StorageType } from '../../store/index.js';
 import { blockFromProto, formatFromProto, storageTypeFromProto } from '../peers.js';
 import type { PipelineClient, ReplicaInPipeline } from '../receiving/replica-in-pipeline.js';
 import { wholeChunks } from '../sending/block-sender.js';
@@ -36,6 +36,7 @@ interface Piece {
  * of the local old replica. The result replaces the old replica only if it has the digest that a source has recorded.
  */
 export class Pull implements PipelineClient {
+  readonly client = BACKGROUND;
   readonly block: Block;
   readonly progress: PullProgress = { fetchedBytes: 0, reusedBytes: 0, abandonedSources: 0 };
   private readonly service: TransferService;
@@ -60,7 +61,7 @@ export class Pull implements PipelineClient {
 
   /** Resolves when the replica is finalized. After a rejection, the old replica is no worse than before. */
   async run(): Promise<void> {
-    const { main, readers, writes } = this.service;
+    const { main, readers, writes, settings } = this.service;
     const { block } = this;
     const old = await OldReplica.open(readers, block);
     try {
@@ -72,7 +73,11 @@ export class Pull implements PipelineClient {
       if (hasSameStamp) await this.checkOwnDigest(digest);
       const pieces = await this.compare(old, format);
       const kind = hasSameStamp ? 'createRepair' : 'createTemporary';
-      const copy = await writes.open({ kind, block, storageType: this.storageType, format }, this);
+      const copy = await writes.open(
+        { kind, block, storageType: this.storageType, format },
+        this,
+        settings.dropsBehindWrites,
+      );
       const { writer } = copy;
       for await (const bytes of this.readInOrder(pieces, old)) {
         this.stopped.signal.throwIfAborted();

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import { OpWriteBlockProto_BlockConstructionStage as Stage, Status } from '@rfs/protocol/messages';
-import { systemFiles } from '../../store/index.js';
 import { BlockWriter, clientContext, testBlock, testData } from '../client.fixture.js';
 import { TestNode } from '../node.fixture.js';
 import { ConnectionLost } from '../wire/connection-lost.js';
@@ -12,7 +11,7 @@ const client = clientContext();
 test('the first hsync is acknowledged after the directory was synced too', async (t) => {
   const node = await TestNode.start();
   t.after(() => node.end());
-  const syncDirectory = t.mock.method(systemFiles, 'syncDirectory');
+  const syncDirectory = t.mock.method(node.diskSets[1].files, 'syncDirectory');
   const writer = await BlockWriter.open(client, [node.info], testBlock(1));
   for (const offset of [0, 512]) {
     writer.packet(offset, testData(512), { sync: true });

@@ -19,6 +19,27 @@ const RESUME_FRACTION = 1 / 2;
 /** After a failure, the sender has this long to read its last acks. A recovery or a deletion may be waiting. */
 const LAST_ACKS_MS = 1000;
 
+/**
+ * - `opening`: the replica and the connection to the next datanode are being opened
+ * - `receiving`: packets are read
+ * - `draining`: the last packet or a corrupt one has arrived, and the remaining acks are awaited
+ * - `completed`, `failed`: the transfer has ended
+ */
+type ReceiverState = 'opening' | 'receiving' | 'draining' | 'completed' | 'failed';
+const TRANSITIONS: Readonly<Record<ReceiverState, readonly ReceiverState[]>> = {
+  opening: ['receiving', 'failed'],
+  receiving: ['draining', 'failed'],
+  draining: ['completed', 'failed'],
+  completed: [],
+  failed: [],
+};
+
+/**
+ * Whether the source connection is read. It is paused while too much data waits for the disk or the next datanode
+ * (`backlogged`), and while the client waits for its share of the bandwidth (`throttled`).
+ */
+type Flow = 'reading' | 'backlogged' | 'throttled';
+
 interface ReceiverOptions {
   /** How to complete the replica after the last packet. */
   readonly plan: Pick<Completion, 'ending' | 'deleteHint' | 'pinned'>;
@@ -58,15 +79,12 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   private inPipeline: ReplicaInPipeline | null = null;
   private coalescer: ReadCoalescer | null = null;
   private ackedBytes = 0;
+  private state: ReceiverState = 'opening';
+  private flow: Flow = 'reading';
+  /** Null if there is no next datanode, or it has disconnected. */
   private downstream: Downstream | null = null;
-  private downstreamWorks = false;
-  private inPacketLoop = false;
-  private paused = false;
-  private throttled = false;
   /** The bytes that arrived while the receiver was throttled. */
   private uncountedBytes = 0;
-  private lastSeen = false;
-  private finished = false;
   /** Set when the replica is being closed, after success or failure. */
   private closing: Promise<void> | null = null;
   private resolve!: () => void;
@@ -89,7 +107,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   /** Called with the opened replica. */
   opened(replica: ReplicaInPipeline): void {
     this.inPipeline = replica;
-    if (this.finished) this.closing = this.closing!.then(() => this.abort(null));
+    if (this.state === 'failed') this.closing = this.closing!.then(() => this.abort(null));
   }
 
   /** Receives all data. Resolves when the replica has its final state, and rejects when the transfer has failed. */
@@ -100,20 +118,20 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
 
   private start(downstream: Downstream | null): void {
     this.downstream = downstream;
-    this.downstreamWorks = downstream !== null;
-    if (this.finished) {
+    if (this.state === 'failed') {
       this.dropDownstream();
       return;
     }
+    this.enter('receiving');
     const { source, isOnlyReplica } = this.options;
-    const { writer } = this.taken;
+    const { writer } = this.replica;
     this.coalescer = new ReadCoalescer(source, source.context.network, writer, isOnlyReplica);
     this.ackedBytes = writer.lengthBytes;
     downstream?.listen(this, this.options.acks);
     source.pull(() => this.receivePackets());
     source.whenLost((error) => {
       // After all data has arrived, the sender of a copy or a client that died may close the connection.
-      if (!this.lastSeen || this.responder.isBroken) this.fail(error);
+      if (this.state === 'receiving' || this.responder.isBroken) this.fail(error);
     });
   }
 
@@ -124,7 +142,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   }
 
   written(lengthBytes: number): void {
-    this.responder.written(lengthBytes, this.taken.writer.syncsDone);
+    this.responder.written(lengthBytes, this.replica.writer.syncsDone);
     this.flushAcks();
     this.resumeIfRoom();
   }
@@ -143,10 +161,11 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
    * datanode is reported as failed, unless the client or this datanode caused the disconnection.
    */
   downstreamLost(error: ConnectionLost): void {
-    if (!this.downstreamWorks || this.finished) return;
-    this.downstreamWorks = false;
+    if (this.downstream === null || this.hasEnded) return;
+    const isOwnFault = error.hungUp && this.downstream.isAckOverdue;
+    this.dropDownstream();
     if (this.options.acks) {
-      if (error.hungUp && this.downstream!.isAckOverdue) {
+      if (isOwnFault) {
         this.fail(new Error('the next datanode received nothing for too long and closed the connection'));
         return;
       }
@@ -160,17 +179,17 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   }
 
   failed(error: Error): void {
-    this.taken.diskFailed(error);
+    this.replica.diskFailed(error);
     this.fail(error);
   }
 
   sendAck(ack: PipelineAckProto): void {
-    if (this.options.acks && !this.finished) writeMessage(this.acks, PipelineAckCodec, ack);
+    if (this.options.acks && !this.hasEnded) writeMessage(this.acks, PipelineAckCodec, ack);
   }
 
   acknowledged(endBytes: number): void {
     this.ackedBytes = Math.max(this.ackedBytes, endBytes);
-    this.taken.writer.progress.acknowledge(endBytes);
+    this.replica.writer.progress.acknowledge(endBytes);
   }
 
   finalizeLast(): void {
@@ -183,8 +202,8 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   }
 
   complete(): void {
-    if (this.finished) return;
-    this.finished = true;
+    if (this.hasEnded) return;
+    this.enter('completed');
     this.flushAcks();
     this.options.source.pull(null);
     this.downstream?.end();
@@ -196,6 +215,15 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
     this.fail(new Error(reason));
   }
 
+  private enter(state: ReceiverState): void {
+    assert(TRANSITIONS[this.state].includes(state), `a block receiver that is ${this.state} cannot become ${state}`);
+    this.state = state;
+  }
+
+  private get hasEnded(): boolean {
+    return this.state === 'completed' || this.state === 'failed';
+  }
+
   /** Sends the acks that were collected, with one write. */
   private flushAcks(): void {
     if (this.acks.offset === 0) return;
@@ -205,30 +233,31 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
     this.options.source.send(bytes);
   }
 
+  /** Handles all received data, also while reading is paused, so that no segment is left half read. */
   private receivePackets(): void {
+    const { downstream } = this;
     const { source } = this.options;
-    this.inPacketLoop = true;
-    this.downstream?.hold();
+    downstream?.hold();
     try {
-      // This also runs when paused: all received data is handled, so that no segment is left half read.
-      while (!this.finished && !this.lastSeen) {
+      while (this.state === 'receiving') {
         const packet = source.inbound.nextPacket();
         if (packet === null) break;
         this.receivePacket(packet);
       }
     } finally {
-      this.inPacketLoop = false;
-      this.downstream?.flush();
+      downstream?.flush();
     }
-    // Discard any data after the last packet or a damaged one.
-    if (this.lastSeen && source.inbound.buffered > 0) source.inbound.discard();
-    if (this.finished || this.lastSeen) this.coalescer!.stop();
-    else this.coalescer!.endOfRead();
+    if (this.state === 'receiving') this.coalescer!.endOfRead();
+    else {
+      // Discard any data after the last packet or a corrupt one.
+      if (source.inbound.buffered > 0) source.inbound.discard();
+      this.coalescer!.stop();
+    }
     if (source.waitingBytes > source.allowanceBytes) this.fail(new Error('the sender does not read its responses'));
   }
 
   private receivePacket(packet: Packet): void {
-    const { writer } = this.taken;
+    const { writer } = this.replica;
     const problem = this.whyMisplaced(packet);
     if (problem !== undefined) {
       packet.release();
@@ -238,41 +267,43 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
     const checksums = this.verifiedChecksums(packet);
     if (checksums === null) {
       this.options.onCorruption?.();
-      this.lastSeen = true;
+      this.enter('draining');
       this.responder.add(packet, Status.ERROR_CHECKSUM, 0);
       this.written(writer.progress.onDiskBytes);
       return;
     }
-    this.forward(packet);
+    this.downstream?.forward(packet);
     const isNew = packet.dataLength > 0 && this.write(packet, checksums);
-    this.coalescer!.took(packet.dataLength, writer.lengthBytes - this.ackedBytes);
-    if (packet.last) {
-      this.lastSeen = true;
+    this.coalescer!.received(packet.dataLength, writer.lengthBytes - this.ackedBytes);
+    if (packet.last && !this.hasEnded) {
+      this.enter('draining');
       this.options.source.expectNothing();
     }
     const closesSynced = packet.last && (this.options.syncOnClose || writer.hasSyncedBytes);
     const syncNumber = packet.sync || closesSynced ? writer.sync(packet.last) : 0;
     this.responder.add(packet, Status.SUCCESS, syncNumber);
     if (!isNew) this.written(writer.progress.onDiskBytes);
-    if (this.lastSeen) return;
+    if (this.state !== 'receiving') return;
     this.uncountedBytes += packet.dataLength;
-    if (!this.throttled) this.awaitSlice();
-    if (this.throttled || !this.hasRoom(1)) this.pause();
+    if (this.flow !== 'throttled') this.takeShare();
+    if (this.flow === 'reading' && !this.hasRoom(1)) this.pause('backlogged');
   }
 
-  private awaitSlice(): void {
-    this.throttled = !this.options.share.take(this.uncountedBytes, this.onSliceGranted);
+  private takeShare(): void {
+    const bytes = this.uncountedBytes;
     this.uncountedBytes = 0;
+    if (!this.options.share.take(bytes, this.onShareGranted)) this.pause('throttled');
   }
 
-  private readonly onSliceGranted = (): void => {
-    this.throttled = false;
-    if (this.uncountedBytes > 0 && !this.finished) this.awaitSlice();
+  private readonly onShareGranted = (): void => {
+    assert(this.flow === 'throttled', 'a block receiver gets a share that it has not requested');
+    this.flow = 'backlogged';
+    if (this.uncountedBytes > 0 && !this.hasEnded) this.takeShare();
     this.resumeIfRoom();
   };
 
   private whyMisplaced({ offset, dataLength }: Packet): string | undefined {
-    const { lengthBytes } = this.taken.writer;
+    const { lengthBytes } = this.replica.writer;
     const { maxBytes = Number.POSITIVE_INFINITY } = this.options;
     if (offset > lengthBytes) return `Received an out-of-sequence packet at offset ${offset}, expected ${lengthBytes}`;
     if (offset + dataLength <= maxBytes) return undefined;
@@ -282,7 +313,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   /** The checksums of the packet for the disk; null when the data does not match the received checksums. */
   private verifiedChecksums(packet: Packet): Uint8Array | null {
     const { format, source } = this.options;
-    const disk = this.taken.writer.format;
+    const disk = this.replica.writer.format;
     const { data, checksums } = packet;
     if (data.length === 0) return checksums;
     const sent = format.type !== ChecksumType.NULL && checksums.length > 0;
@@ -297,7 +328,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
    * here.
    */
   private write(packet: Packet, checksums: Uint8Array): boolean {
-    const { writer } = this.taken;
+    const { writer } = this.replica;
     const { bytesPerChecksum } = writer.format;
     const have = writer.lengthBytes - packet.offset;
     if (have >= packet.dataLength) return false;
@@ -318,52 +349,42 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
     return true;
   }
 
-  private forward(packet: Packet): void {
-    if (this.downstreamWorks) this.downstream?.forward(packet);
-  }
-
-  private get taken(): ReplicaInPipeline {
-    assert(this.inPipeline !== null, 'a packet was taken before the replica was open');
+  private get replica(): ReplicaInPipeline {
+    assert(this.inPipeline !== null, 'a packet was received before the replica was open');
     return this.inPipeline;
   }
 
-  private pause(): void {
-    if (this.paused) return;
-    this.paused = true;
-    this.options.source.pause();
+  private pause(flow: Exclude<Flow, 'reading'>): void {
+    if (this.flow === 'reading') this.options.source.pause();
+    this.flow = flow;
   }
 
   /**
    * True while the data that waits for the disk or for the next datanode is at most the fraction `fraction` of the limit.
    */
   private hasRoom(fraction: number): boolean {
-    const { downstream, downstreamWorks, responder, options } = this;
+    const { downstream, responder, options } = this;
     if (responder.waitingBytes > options.source.allowanceBytes * fraction) return false;
-    return downstream === null || !downstreamWorks || downstream.hasRoom(fraction);
+    return downstream === null || downstream.hasRoom(fraction);
   }
 
   private resumeIfRoom(): void {
-    if (this.paused && !this.throttled && this.hasRoom(RESUME_FRACTION)) this.resume();
-  }
-
-  private resume(): void {
-    if (!this.paused || this.finished) return;
-    this.paused = false;
+    if (this.flow !== 'backlogged' || this.hasEnded || !this.hasRoom(RESUME_FRACTION)) return;
+    this.flow = 'reading';
     this.options.source.resume();
-    if (this.lastSeen) this.options.source.expectNothing();
-    if (!this.inPacketLoop) this.receivePackets();
+    if (this.state === 'draining') this.options.source.expectNothing();
   }
 
   private async finalize(): Promise<void> {
     const { plan, expectedDigest } = this.options;
-    await this.taken.writer.close();
-    await this.taken.settle(plan, expectedDigest);
+    await this.replica.writer.close();
+    await this.replica.settle(plan, expectedDigest);
   }
 
   /** Ends the transfer after an error. The replica stays for recovery, but an unfinished copy is removed. */
   private fail(error: Error): void {
-    if (this.finished) return;
-    this.finished = true;
+    if (this.hasEnded) return;
+    this.enter('failed');
     this.coalescer?.stop();
     const { source, wait } = this.options;
     source.pull(null);
@@ -384,7 +405,8 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   }
 
   private dropDownstream(): void {
-    this.downstreamWorks = false;
-    void this.downstream?.destroy();
+    const { downstream } = this;
+    this.downstream = null;
+    void downstream?.destroy();
   }
 }

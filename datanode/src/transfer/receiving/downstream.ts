@@ -138,7 +138,7 @@ export class Downstream {
       this.times.waitedMs += this.connection.context.clock.monotonicMs() - this.waitingSinceMs;
       this.waitingSinceMs = -1;
     }
-    this.connection.took();
+    this.connection.recordSend();
     this.listener?.onDownstreamDrained();
   };
 

@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import { RingBuffer } from '@rfs/base/collections';
 import { type PipelineAckProto, Status } from '@rfs/protocol/messages';
 import { ackFlag, flagsOf, makeAck, statusOfFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
@@ -20,6 +21,15 @@ export interface PacketResponderListener {
   abandon(reason: string): void;
 }
 
+/**
+ * The states follow each other in this order, but `broken` can follow any:
+ * - `acknowledging`: packets are acknowledged as they become ready
+ * - `finalizing`: only the last packet is left, and it waits until the replica is finalized
+ * - `finalized`: the last packet is acknowledged
+ * - `broken`: a downstream datanode has failed. No more packets are acknowledged, and the client rebuilds the pipeline
+ */
+type ResponderState = 'acknowledging' | 'finalizing' | 'finalized' | 'broken';
+
 interface Entry {
   readonly seqno: number;
   /** The position in the block where the packet's data ends; 0 for packets without data. */
@@ -38,19 +48,17 @@ interface Entry {
  * datanodes.
  */
 export class PacketResponder {
-  private readonly user: PacketResponderListener;
+  private readonly listener: PacketResponderListener;
   private readonly hasDownstream: boolean;
   private readonly entries = new RingBuffer<Entry>();
   private readonly downstreamAcks = new RingBuffer<PipelineAckProto>();
   /** How many entries, from the oldest, are on disk. */
   private onDisk = 0;
   private heldBytes = 0;
-  private broken = false;
-  private settling = false;
-  private settled = false;
+  private state: ResponderState = 'acknowledging';
 
-  constructor(user: PacketResponderListener, hasDownstream: boolean) {
-    this.user = user;
+  constructor(listener: PacketResponderListener, hasDownstream: boolean) {
+    this.listener = listener;
     this.hasDownstream = hasDownstream;
   }
 
@@ -61,6 +69,7 @@ export class PacketResponder {
 
   /** Adds a packet. The responder releases the packet once it is on disk. */
   add(packet: Packet, status: Status, syncNumber: number): void {
+    assert(this.state === 'acknowledging' || this.isBroken, 'a packet follows the last one');
     const endBytes = packet.dataLength === 0 ? 0 : packet.offset + packet.dataLength;
     this.entries.push({ seqno: packet.seqno, endBytes, last: packet.last, status, syncNumber, packet });
     this.heldBytes += packet.lengthBytes;
@@ -78,19 +87,19 @@ export class PacketResponder {
       this.onDisk++;
     }
     this.advance();
-    if (this.onDisk > MAX_UNACKNOWLEDGED) this.user.abandon('the sender does not wait for its acks');
+    if (this.onDisk > MAX_UNACKNOWLEDGED) this.listener.abandon('the sender does not wait for its acks');
   }
 
   /** Processes acks from the next datanode. */
   onDownstreamAck(acks: readonly PipelineAckProto[]): void {
     for (const ack of acks) {
-      if (this.broken) return;
+      if (this.isBroken) return;
       if (ack.seqno === UNKNOWN_SEQNO) this.breakWith(flagsOf(ack));
       else this.downstreamAcks.push(ack);
     }
     this.advance();
     if (this.downstreamAcks.length > this.entries.length)
-      this.user.abandon('the next datanode sent more acks than it got packets');
+      this.listener.abandon('the next datanode sent more acks than it got packets');
   }
 
   /**
@@ -100,19 +109,18 @@ export class PacketResponder {
   downstreamLost(): void {
     const newest = this.entries.at(this.entries.length - 1);
     const complete = newest?.last === true && this.downstreamAcks.length >= this.entries.length;
-    if (!this.broken && !this.settling && !complete) this.breakWith([ackFlag(Status.ERROR)]);
+    if (this.state === 'acknowledging' && !complete) this.breakWith([ackFlag(Status.ERROR)]);
   }
 
-  /**
-   * True after a downstream datanode has failed. No more packets are acknowledged, and the client rebuilds the
-   * pipeline.
-   */
   get isBroken(): boolean {
-    return this.broken;
+    return this.state === 'broken';
   }
 
+  /** Completes {@link PacketResponderListener.finalizeLast}. */
   lastIsFinalized(): void {
-    this.settled = true;
+    if (this.isBroken) return;
+    assert(this.state === 'finalizing', 'a replica was finalized before its last packet was ready');
+    this.state = 'finalized';
     this.advance();
   }
 
@@ -129,47 +137,45 @@ export class PacketResponder {
    * upstream datanode adds its own status.
    */
   private breakWith(below: readonly number[]): void {
-    this.broken = true;
-    this.user.sendAck(makeAck(UNKNOWN_SEQNO, [ackFlag(Status.SUCCESS), ...below]));
+    this.state = 'broken';
+    this.listener.sendAck(makeAck(UNKNOWN_SEQNO, [ackFlag(Status.SUCCESS), ...below]));
   }
 
   private advance(): void {
-    while (this.onDisk > 0 && !this.broken) {
+    while (this.onDisk > 0 && (this.state === 'acknowledging' || this.state === 'finalized')) {
       const entry = this.entries.peek()!;
       let flags = [ackFlag(entry.status)];
       if (this.hasDownstream && entry.status === Status.SUCCESS) {
         const ack = this.downstreamAcks.peek();
         if (ack === undefined) return;
         if (ack.seqno !== entry.seqno) {
-          this.user.abandon(`seqno: expected=${entry.seqno}, received=${ack.seqno}`);
+          this.listener.abandon(`seqno: expected=${entry.seqno}, received=${ack.seqno}`);
           return;
         }
         flags = flags.concat(flagsOf(ack));
         if (statusOfFlag(flags[1]!) === Status.ERROR_CHECKSUM) {
           // The next datanode found errors in the data that came from here, so this datanode has the problem, not the
           // next one.
-          this.user.abandon('the next datanode reported that the data sent by this one is corrupt');
+          this.listener.abandon('the next datanode reported that the data sent by this one is corrupt');
           return;
         }
       }
-      if (entry.last && entry.status === Status.SUCCESS && !this.settled) {
-        if (!this.settling) {
-          this.settling = true;
-          this.user.finalizeLast();
-        }
+      if (entry.last && entry.status === Status.SUCCESS && this.state === 'acknowledging') {
+        this.state = 'finalizing';
+        this.listener.finalizeLast();
         return;
       }
       this.entries.shift();
       this.downstreamAcks.shift();
       this.onDisk--;
-      if (flags.every((flag) => statusOfFlag(flag) === Status.SUCCESS)) this.user.acknowledged(entry.endBytes);
-      this.user.sendAck(makeAck(entry.seqno, flags));
+      if (flags.every((flag) => statusOfFlag(flag) === Status.SUCCESS)) this.listener.acknowledged(entry.endBytes);
+      this.listener.sendAck(makeAck(entry.seqno, flags));
       if (entry.status === Status.ERROR_CHECKSUM) {
-        this.user.abandon('a received packet was corrupt');
+        this.listener.abandon('a received packet was corrupt');
         return;
       }
       if (entry.last) {
-        this.user.complete();
+        this.listener.complete();
         return;
       }
     }

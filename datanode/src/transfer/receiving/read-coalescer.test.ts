@@ -26,7 +26,7 @@ function observed(isOnlyReplica: boolean) {
   );
   /** Returns what the coalescer waits for after these packets. */
   const arrive = (count: number, aheadPackets: number, bytes = PACKET) => {
-    for (let i = 0; i < count; i++) coalescer.took(bytes, aheadPackets * PACKET);
+    for (let i = 0; i < count; i++) coalescer.received(bytes, aheadPackets * PACKET);
     coalescer.endOfRead();
     return [now.wakeBytes / PACKET, now.wholePages, now.timeoutMs];
   };

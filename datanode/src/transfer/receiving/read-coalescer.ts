@@ -53,7 +53,7 @@ export class ReadCoalescer {
   }
 
   /** @param aheadBytes the number of received but unacknowledged bytes, including this packet */
-  took(dataBytes: number, aheadBytes: number): void {
+  received(dataBytes: number, aheadBytes: number): void {
     const isSameSize = dataBytes === this.packetBytes && dataBytes >= MIN_PACKET_BYTES;
     this.streamBytes = isSameSize ? this.streamBytes + dataBytes : 0;
     if (!isSameSize) this.timeoutMs = FIRST_TIMEOUT_MS;

@@ -1,7 +1,6 @@
 import type { Channel } from '@rfs/base/threads';
 import {
-  borrowedFile,
-  type QueuedFiles,
+  type DiskSet,
   type ReplicaOwner,
   ReplicaWriter,
   type WriteListener,
@@ -18,32 +17,34 @@ export interface PipelineClient extends ReplicaOwner, WriteListener {
 /** The replicas that one worker writes. */
 export class ReplicaWrites {
   private readonly main: Channel<WriteCalls>;
-  private readonly files: QueuedFiles;
+  private readonly diskSet: DiskSet;
   private readonly clients = new Map<number, PipelineClient>();
   private lastWrite = 0;
 
-  constructor(main: Channel<WriteCalls>, files: QueuedFiles) {
+  constructor(main: Channel<WriteCalls>, diskSet: DiskSet) {
     this.main = main;
-    this.files = files;
+    this.diskSet = diskSet;
   }
 
-  /** Requests the main thread to open a replica. Throws the store's refusal or the disk's error. */
-  async open(request: WriteRequest, client: PipelineClient): Promise<ReplicaInPipeline> {
-    const { main, files, clients } = this;
+  /**
+   * Requests the main thread to open a replica. Throws the store's refusal or the disk's error.
+   * @param dropsBehind true to evict the data from the page cache once it is on disk
+   */
+  async open(request: WriteRequest, client: PipelineClient, dropsBehind: boolean): Promise<ReplicaInPipeline> {
+    const { main, diskSet, clients } = this;
     const write = ++this.lastWrite;
     clients.set(write, client);
     const grant = await main.call('openWrite', write, request, client.user).catch((error) => {
       clients.delete(write);
       throw error;
     });
-    const fileOf = (descriptor: number) => files.adopt(grant.directory, borrowedFile(descriptor));
     const target = {
       ...grant,
-      data: fileOf(grant.data),
-      meta: fileOf(grant.meta),
+      data: diskSet.borrow(grant.directory, grant.data, dropsBehind),
+      meta: diskSet.borrow(grant.directory, grant.meta),
       progress: new WriteProgress(grant.progress),
     };
-    const replica = new ReplicaInPipeline(new ReplicaWriter(files, target, client), {
+    const replica = new ReplicaInPipeline(new ReplicaWriter(diskSet.files, target, client), {
       end: (completion) => main.call('endWrite', write, completion).finally(() => clients.delete(write)),
       failed: (error) => main.notify('writeFailed', write, error),
     });

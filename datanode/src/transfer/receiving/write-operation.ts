@@ -74,8 +74,9 @@ export async function writeBlock(
   try {
     const pipeline = { newStamp: stampOf(request), minBytes: request.minBytesRcvd, maxBytes: request.maxBytesRcvd };
     const storageType = storageTypeFromProto(request.storageType);
+    const dropsBehind = request.cachingStrategy?.dropBehind ?? service.settings.dropsBehindWrites;
     await service.writes
-      .open({ kind: openingOf(request, block), block, storageType, format, pipeline }, receiver)
+      .open({ kind: openingOf(request, block), block, storageType, format, pipeline }, receiver, dropsBehind)
       .catch((error: Error) => {
         // Apache's datanode only closes the connection, so its client cannot name the cause.
         if (acks)

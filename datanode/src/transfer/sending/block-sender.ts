@@ -1,8 +1,11 @@
 import { minOf } from '@rfs/base/collections';
+import type { CachingStrategyProto } from '@rfs/protocol/messages';
 import { type ChecksumFormat, ChecksumType, type ReadableReplica } from '../../store/index.js';
+import type { TransferService } from '../service.js';
 import type { Share } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import { PacketBuffer } from './packet-buffer.js';
+import { Readahead } from './readahead.js';
 
 /** The data size of the first packet. It is small, so that short reads complete quickly. */
 const FIRST_PACKET_BYTES = 64 * 1024;
@@ -42,6 +45,19 @@ export function sentFormat(format: ChecksumFormat, withChecksums: boolean): Chec
   return withChecksums ? format : { type: ChecksumType.NULL, bytesPerChecksum: format.bytesPerChecksum };
 }
 
+export interface SendOptions {
+  readonly replica: ReadableReplica;
+  readonly range: SendRange;
+  readonly connection: Connection;
+  /** Is released at the end of `send`. */
+  readonly share: Share;
+  /** False when the receiver wants no checksums. The data is verified here anyway. */
+  readonly withChecksums?: boolean;
+  readonly strategy?: CachingStrategyProto | undefined;
+  /** Resolves when this many bytes may be sent. */
+  readonly throttle?: (bytes: number) => Promise<void>;
+}
+
 /**
  * Sends a range of a replica as packets (BlockSender). All data is verified against its checksums first. As long as the
  * data is in memory, one packet after another is read, verified and sent. When it must come from the disk, the next
@@ -52,7 +68,8 @@ export class BlockSender {
   private readonly connection: Connection;
   private readonly range: SendRange;
   private readonly withChecksums: boolean;
-  private readonly throttle: ((bytes: number) => Promise<void>) | null;
+  private readonly throttle: SendOptions['throttle'];
+  private readonly readahead: Readahead;
   /**
    * The scratch buffer for verifying data that is then sent with sendfile; null if sendfile must not be used. All
    * transfers share its memory, so that it stays in the CPU cache.
@@ -74,26 +91,15 @@ export class BlockSender {
   private failure: Error | null = null;
   private wake: (() => void) | null = null;
 
-  /**
-   * @param withChecksums false when the receiver wants no checksums. The data is verified here anyway
-   * @param share is released at the end of `send`
-   * @param transfers the number of transfers that are running
-   */
-  constructor(
-    replica: ReadableReplica,
-    connection: Connection,
-    range: SendRange,
-    withChecksums: boolean,
-    share: Share,
-    throttle: ((bytes: number) => Promise<void>) | null,
-    transfers = 0,
-  ) {
+  constructor(service: TransferService, options: SendOptions) {
+    const { replica, range, connection, share, withChecksums = true, strategy, throttle } = options;
     this.replica = replica;
     this.connection = connection;
     this.range = range;
     this.withChecksums = withChecksums;
     this.throttle = throttle;
-    const many = transfers > MANY_TRANSFERS;
+    this.readahead = new Readahead(service, replica, range, { client: share.client, strategy, connection });
+    const many = service.counters.active > MANY_TRANSFERS;
     this.slotCount = many ? SLOTS_AMONG_MANY : SLOTS;
     const largest = many ? LARGEST_AMONG_MANY_BYTES : LARGEST_PACKET_BYTES;
     // Using few distinct sizes lets other transfers reuse the buffers.
@@ -104,7 +110,8 @@ export class BlockSender {
     this.share = share;
     this.position = range.startBytes;
     // docs/explanation/decisions/datanodes/data-path.md has the reason for each condition.
-    const mayUseFile = range.isSteady && withChecksums && replica.meta !== null && throttle === null;
+    const mayUseFile =
+      range.isSteady && withChecksums && replica.meta !== null && throttle === undefined && !this.readahead.dropsBehind;
     const { packets } = connection.context.pool;
     this.passing = mayUseFile
       ? new PacketBuffer(replica.format, this.slotBytes, (length) => packets.passing(length))
@@ -130,19 +137,21 @@ export class BlockSender {
         } else {
           const slot = ahead.shift() ?? this.begin(this.freeSlot() ?? (await this.nextFreeSlot()));
           if (slot.reading !== null) {
-            this.readAhead(ahead);
+            this.beginNext(ahead);
             await slot.reading;
           }
-          if (this.throttle !== null) await this.throttle(slot.dataLength);
+          if (this.throttle !== undefined) await this.throttle(slot.dataLength);
           this.write(slot, this.packetOf(slot, before));
         }
         before = NOTHING;
+        this.readahead.advance(startBytes + this.sentBytes);
       } while (this.position < endBytes || ahead.length > 0);
       if (this.isSending) await this.until(this.writes);
       for (const { memory } of this.slots) pool.packets.give(memory);
     } finally {
       this.share.leave();
       await Promise.allSettled(ahead.map(({ reading }) => reading));
+      await this.readahead.close();
     }
   }
 
@@ -177,18 +186,18 @@ export class BlockSender {
 
   /** Begins to read the next packet into the slot. */
   private begin(slot: PacketBuffer): PacketBuffer {
-    slot.read(
-      this.replica,
-      this.position,
-      Math.min(this.packetBytes, this.range.endBytes - this.position),
-      this.share.client,
-    );
+    slot.read(this.replica, this.position, this.nextBytes, this.readahead);
     this.moveBehind(slot);
     return slot;
   }
 
-  private readAhead(ahead: PacketBuffer[]): void {
-    while (this.position < this.range.endBytes) {
+  private get nextBytes(): number {
+    return Math.min(this.packetBytes, this.range.endBytes - this.position);
+  }
+
+  /** Begins to read the following packets, as long as they need no further window of the readahead. */
+  private beginNext(ahead: PacketBuffer[]): void {
+    while (this.nextBytes > 0 && this.readahead.covers(this.position + this.nextBytes)) {
       const next = this.freeSlot();
       if (next === null) return;
       ahead.push(this.begin(next));

@@ -7,6 +7,7 @@ import { toRead } from '../requested-access.js';
 import type { TransferService } from '../service.js';
 import { rangeOf, type SendRange, wholeChunks } from './block-sender.js';
 import { noteFailure, noteRead, openForClient } from './findings.js';
+import { Readahead } from './readahead.js';
 import { checksumsToRead, readVerified, readVerifiedNow } from './verified-read.js';
 
 /** The first piece is small, so that short reads complete quickly. */
@@ -114,8 +115,9 @@ export class LocalReads {
       throw new Error(`${blockText(block)} has only ${replica.endBytes} bytes on this datanode`);
     }
     const share = service.shares.join('read', client);
+    const readahead = new Readahead(service, replica, range, { client });
     try {
-      for await (const { position, data } of verified(replica, range, this.memory, client)) {
+      for await (const { position, data } of verified(replica, range, this.memory, readahead)) {
         await share.wait(data.length);
         const from = Math.max(0, offset - position);
         const piece = data.subarray(from, Math.min(data.length, offset + lengthBytes - position));
@@ -129,6 +131,7 @@ export class LocalReads {
       throw error;
     } finally {
       share.leave();
+      await readahead.close();
       await replica.close();
     }
   }
@@ -148,7 +151,7 @@ async function* verified(
   replica: ReadableReplica,
   range: SendRange,
   memory: PieceMemory,
-  client: string,
+  readahead: Readahead,
 ): AsyncGenerator<VerifiedPiece, void> {
   const checksums = Buffer.allocUnsafe(checksumsToRead(replica, replica.format, LARGE_PIECE_BYTES));
   let position = range.startBytes;
@@ -156,7 +159,7 @@ async function* verified(
     if (position >= range.endBytes) return undefined;
     const most = position === range.startBytes || memory.isOverloaded ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
     const length = Math.min(wholeChunks(most, replica.format), range.endBytes - position);
-    const piece = readPiece(replica, position, length, memory.take(length), checksums, client);
+    const piece = readPiece(replica, position, length, memory.take(length), checksums, readahead);
     // This promise is awaited later. Until then, a failure must not count as an unhandled rejection.
     piece.catch(() => undefined);
     position += length;
@@ -189,10 +192,11 @@ async function readPiece(
   length: number,
   memory: Buffer,
   checksums: Buffer,
-  client: string,
+  readahead: Readahead,
 ): Promise<VerifiedPiece> {
   const data = memory.subarray(0, length);
   const wanted = checksums.subarray(0, checksumsToRead(replica, replica.format, length));
-  if (!readVerifiedNow(replica, position, data, wanted)) await readVerified(replica, position, data, wanted, client);
+  if (!readVerifiedNow(replica, position, data, wanted)) await readVerified(replica, position, data, wanted, readahead);
+  readahead.advance(position + length);
   return { position, data, memory };
 }

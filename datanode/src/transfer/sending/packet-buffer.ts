@@ -1,5 +1,6 @@
 import { writePacketHead } from '@rfs/protocol/transfer';
 import { type ChecksumFormat, checksumsLength, type ReadableReplica } from '../../store/index.js';
+import type { Readahead } from './readahead.js';
 import { checksumsToRead, readVerified, readVerifiedNow } from './verified-read.js';
 
 /** The length of a packet's head. Our packets never request a sync, so it is always the same. */
@@ -50,10 +51,10 @@ export class PacketBuffer {
   }
 
   /** Like {@link readNow}, but waits for the disk if necessary. `reading` resolves when the read is done. */
-  read(replica: ReadableReplica, position: number, length: number, client: string): void {
+  read(replica: ReadableReplica, position: number, length: number, readahead: Readahead): void {
     this.usedUntil = Number.POSITIVE_INFINITY;
     const isThere = this.readNow(replica, position, length);
-    this.reading = isThere ? null : readVerified(replica, position, this.data, this.checksums, client);
+    this.reading = isThere ? null : readVerified(replica, position, this.data, this.checksums, readahead);
     // This promise is awaited later. Until then, a failure must not count as an unhandled rejection.
     this.reading?.catch(() => undefined);
   }

@@ -35,7 +35,8 @@ export async function readBlock(
     connection.idleLimitMs = service.settings.writeTimeoutMs;
     const response = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));
     const share = service.shares.join('read', clientOf(request.header));
-    const sender = new BlockSender(replica, connection, range, withChecksums, share, null, service.counters.active);
+    const strategy = request.cachingStrategy;
+    const sender = new BlockSender(service, { replica, range, connection, share, withChecksums, strategy });
     try {
       await counted(service, block, replica, range, sender.send(response));
     } catch (error) {
@@ -83,7 +84,8 @@ export async function copyBlock(
     const { replica, range } = opened;
     try {
       const share = service.shares.join('transfer', BACKGROUND);
-      const sender = new BlockSender(replica, connection, range, true, share, (bytes) => balancing.wait(bytes));
+      const throttle = (bytes: number) => balancing.wait(bytes);
+      const sender = new BlockSender(service, { replica, range, connection, share, throttle });
       const response = connection.encoded(BlockOpResponseProto, success(replica, range, true));
       await counted(service, block, replica, range, sender.send(response));
     } finally {

@@ -59,8 +59,9 @@ export async function copyReplica(service: TransferService, command: CopyCommand
         rfsDigest: digest ?? undefined,
       });
       try {
-        const share = service.shares.join('transfer', BACKGROUND);
-        await new BlockSender(replica, connection, range, true, share, null, service.counters.active).send();
+        // A copy for a pipeline's recovery does not yield, because its client waits.
+        const share = service.shares.join('transfer', clientName || BACKGROUND);
+        await new BlockSender(service, { replica, range, connection, share }).send();
       } catch (error) {
         await noteFailure(service, block, replica, error);
         throw error;

@@ -7,6 +7,7 @@ import {
   META_HEADER_BYTES,
   type ReadableReplica,
 } from '../../store/index.js';
+import type { Readahead } from './readahead.js';
 
 /** How many bytes of checksums to read for `dataLength` bytes of data. */
 export function checksumsToRead(replica: ReadableReplica, format: ChecksumFormat, dataLength: number): number {
@@ -28,17 +29,20 @@ export function readVerifiedNow(replica: ReadableReplica, position: number, data
 }
 
 /**
- * Reads `data` and `checksums` from `position`, which must be a chunk boundary, and verifies the data. Rejects with
- * CorruptReplica or the disk's error.
+ * Reads `data` and `checksums` from `position`, which must be a chunk boundary, and verifies the data. Call it after
+ * {@link readVerifiedNow} has failed. Rejects with CorruptReplica or the disk's error.
  */
 export async function readVerified(
   replica: ReadableReplica,
   position: number,
   data: Buffer,
   checksums: Buffer,
-  client?: string,
+  readahead: Readahead,
 ): Promise<void> {
+  const isFetched = await readahead.fetch(position, position + data.length);
+  if (isFetched && readVerifiedNow(replica, position, data, checksums)) return;
   const { format, meta } = replica;
+  const { client } = readahead;
   const reads = [filled(replica.data, data, position, client)];
   if (meta !== null) reads.push(filled(meta, checksums, checksumsAt(format, position), client));
   await Promise.all(reads);
@@ -64,7 +68,7 @@ function checksumsAt(format: ChecksumFormat, position: number): number {
 }
 
 /** Resolves when `into` is full. If the file ends earlier, it is damaged. */
-function filled(file: ReadableReplica['data'], into: Uint8Array, position: number, client?: string): Promise<void> {
+function filled(file: ReadableReplica['data'], into: Uint8Array, position: number, client: string): Promise<void> {
   return new Promise((resolve, reject) => {
     file.read(
       into,

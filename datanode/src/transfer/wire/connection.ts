@@ -37,7 +37,7 @@ export class Connection implements SocketHandler {
   idleLimitMs: number;
   readonly context: TransferContext;
   private readonly writer = new ByteWriter(512);
-  private readonly heard: IdleTracker;
+  private readonly received: IdleTracker;
   private readonly sent: IdleTracker;
   private socket: TransferSocket | null = null;
   private protection: StreamProtection | null = null;
@@ -61,7 +61,7 @@ export class Connection implements SocketHandler {
     this.context = context;
     this.inbound = new ReceiveBuffer(context.pool);
     const nowMs = context.clock.monotonicMs();
-    this.heard = new IdleTracker(nowMs);
+    this.received = new IdleTracker(nowMs);
     this.sent = new IdleTracker(nowMs);
     this.idleLimitMs = idleLimitMs;
     context.connections.add(this);
@@ -124,8 +124,8 @@ export class Connection implements SocketHandler {
    * the user has no room for more data, or when no more data is expected.
    */
   isIdle(nowMs: number): boolean {
-    const [heardMs, sentMs] = [this.heard.quietMs(nowMs), this.sent.quietMs(nowMs)];
-    const quietMs = this.answered ? heardMs : Math.min(heardMs, sentMs);
+    const [receivedMs, sentMs] = [this.received.quietMs(nowMs), this.sent.quietMs(nowMs)];
+    const quietMs = this.answered ? receivedMs : Math.min(receivedMs, sentMs);
     if (this.idleLimitMs === 0 || quietMs <= this.idleLimitMs) return false;
     return (this.handler !== null && this.awaited) || this.finished || this.waitingBytes > 0;
   }
@@ -267,7 +267,7 @@ export class Connection implements SocketHandler {
   }
 
   /** Records that the other side has accepted some of the sent data. */
-  took(): void {
+  recordSend(): void {
     this.sent.happened = true;
   }
 
@@ -282,7 +282,7 @@ export class Connection implements SocketHandler {
    */
   expectResponses(): void {
     this.answered = true;
-    this.heard.happened = true;
+    this.received.happened = true;
   }
 
   hold(): void {
@@ -333,11 +333,11 @@ export class Connection implements SocketHandler {
 
   private expect(): void {
     this.awaited = true;
-    this.heard.happened = true;
+    this.received.happened = true;
   }
 
   private arrived(): void {
-    this.heard.happened = true;
+    this.received.happened = true;
     this.deliver();
     if (this.handler !== null || this.inbound.buffered < MAX_UNHANDLED_BYTES) return;
     this.isPausedWithoutHandler = true;

@@ -184,6 +184,7 @@ export class DatanodeManager {
     datanode.traffic.record(report.readBytes, report.writtenBytes, nowMs);
     datanode.failedVolumes = report.failedVolumes;
     datanode.failures = report.failures;
+    datanode.slowDisks = report.slowDisks ?? [];
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
     const stoppedBefore = datanode.isShuttingDown;

@@ -5,6 +5,7 @@ import type {
   AdminState,
   BlockRef,
   DatanodeRegistration,
+  SlowDisk,
   StorageHealth,
   StorageType,
   VolumeFailures,
@@ -96,6 +97,7 @@ export class Datanode {
   xceiverCount = 0;
   readonly traffic = new Traffic();
   readonly slowPeers = new SlowPeerTracker();
+  slowDisks: readonly SlowDisk[] = [];
   failedVolumes = 0;
   failures: VolumeFailures | undefined;
   /** The balancer bandwidth, in bytes per second, to send in the next heartbeat response; 0 for none. */

@@ -2,6 +2,7 @@ import { encoded } from '@rfs/base/bytes';
 import type {
   DatanodeIDProto,
   DatanodeStorageProto,
+  SlowDiskReportProto,
   SlowPeerReportProto,
   StorageReportProto,
   VolumeFailureSummaryProto,
@@ -21,6 +22,10 @@ import type {
   StorageReport,
   VolumeFailures,
 } from '../../blocks/index.js';
+
+const MAX_SLOW_DISKS = 64;
+/** PATH_MAX of Linux. */
+const MAX_DIRECTORY_LENGTH = 4096;
 
 const adminStates: Record<AdminState, AdminStateProto> = AdminStateProto;
 
@@ -140,6 +145,17 @@ export function slowPeers(messages: readonly SlowPeerReportProto[]): NonNullable
       times: { averageMs: aggregateLatency, medianMs: median, madMs: mad, limitMs: upperLimitLatency },
     }))
     .filter(({ times }) => Object.values(times).every((ms) => Number.isFinite(ms)));
+}
+
+/** The slow disks that a datanode has reported. Invalid and excess entries are omitted. */
+export function slowDisks(messages: readonly SlowDiskReportProto[]): NonNullable<HeartbeatReport['slowDisks']> {
+  return messages
+    .slice(0, MAX_SLOW_DISKS)
+    .map(({ basePath = '', meanMetadataOpLatency = 0, meanReadIoLatency = 0, meanWriteIoLatency = 0 }) => ({
+      directory: basePath,
+      latencyMs: Math.max(meanMetadataOpLatency, meanReadIoLatency, meanWriteIoLatency),
+    }))
+    .filter(({ directory, latencyMs }) => directory.length <= MAX_DIRECTORY_LENGTH && Number.isFinite(latencyMs));
 }
 
 /** The numbers of a volume. Datanodes from before HDFS-4904 only send the id of the storage. */

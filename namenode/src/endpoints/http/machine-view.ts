@@ -194,6 +194,7 @@ function datanodeFacts(node: Datanode, nowMs: number, staleIntervalMs: number): 
     })),
     failedVolumes: node.failedVolumes,
     failures: node.failures,
+    slowDisks: node.slowDisks,
     slowReports: node.slowPeers.reports(nowMs),
     leaving:
       leaving === undefined

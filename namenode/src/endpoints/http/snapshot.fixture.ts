@@ -34,6 +34,7 @@ export const DATANODE: DatanodeFacts = {
   maintenanceLeftMs: undefined,
   storages: [],
   failedVolumes: 0,
+  slowDisks: [],
   slowReports: [],
   staleStorages: 0,
   storagePercents: [9.083612e-6],

@@ -2,6 +2,7 @@ import type { ProcessActivity } from '@rfs/base/metrics';
 import type {
   AdminState,
   ClusterStats,
+  SlowDisk,
   SlowReport,
   StorageHealth,
   StorageType,
@@ -231,6 +232,7 @@ export interface DatanodeFacts {
   readonly failedVolumes: number;
   /** Undefined when no volume has failed. */
   readonly failures?: VolumeFailures | undefined;
+  readonly slowDisks: readonly SlowDisk[];
   /** The reports of peers that consider this datanode slow. */
   readonly slowReports: readonly SlowReport[];
   readonly staleStorages: number;

@@ -45,12 +45,12 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   group(
     'missing',
     'rfs.namenode.placement.policy selects the placement policy. New replicas always avoid slow datanodes; reads ' +
-      'do not. Slow disks are not detected.',
+      'do not.',
     `dfs.block.replicator.classname dfs.block.placement.ec.classname dfs.namenode.*block-placement-policy*
     dfs.namenode.redundancy.considerLoadBy*
     dfs.namenode.read.consider* dfs.namenode.avoid.read.slow.datanode dfs.namenode.upgrade.domain.factor
-    dfs.datanode.min.outlier.detection.disks dfs.datanode.slowdisk.* dfs.datanode.slow.io.* dfs.datanode.max.nodes.to.report
-    dfs.datanode.max.disks.to.report dfs.datanode.max.slowdisks.to.exclude
+    dfs.datanode.slow.io.* dfs.datanode.max.nodes.to.report
+    dfs.datanode.max.disks.to.report
     dfs.datanode.fileio.* dfs.namenode.*slowpeer* dfs.pipeline.* dfs.use.dfs.network.topology net.topology.impl
     dfs.net.topology.impl net.topology.configured.node.mapping net.topology.dependency.script.file.name
     dfs.namenode.reject-unresolved-dn-topology-mapping`,
@@ -151,7 +151,6 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'rfs always behaves as HDFS does with the default value.',
     `dfs.namenode.file.close.num-committed-allowed
     dfs.permissions.ContentSummary.subAccess
-    dfs.datanode.drop.cache.* dfs.datanode.sync.behind.*
     dfs.datanode.round-robin-volume-choosing-policy.* dfs.datanode.du.reserved.calculator dfs.block.scanner.skip.recent.accessed
     dfs.datanode.nameservices.*
     dfs.ha.nn.not-become-active-in-safemode dfs.datanode.fixed.volume.size
@@ -238,7 +237,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     dfs.namenode.redundancy.queue.* dfs.block.misreplication.* dfs.content-summary.* dfs.namenode.safemode.recheck.interval
     dfs.namenode.stale.datanode.minimum.interval dfs.namenode.max-num-blocks-to-log dfs.namenode.enable.log.*
     dfs.namenode.access-control-enforcer-* dfs.namenode.list.openfiles.* dfs.namenode.get-blocks.*
-    dfs.datanode.reconcile.* dfs.datanode.directoryscan.* dfs.datanode.readahead.bytes dfs.datanode.transfer*
+    dfs.datanode.reconcile.* dfs.datanode.directoryscan.* dfs.datanode.sync.behind.writes.in.background dfs.datanode.transfer*
     dfs.datanode.bp-ready.timeout dfs.datanode.cached-dfsused.* dfs.datanode.replica.cache.* dfs.datanode.restart.*
     dfs.datanode.oob.* dfs.datanode.network.* dfs.datanode.disk.check.* dfs.datanode.processcommands.*
     dfs.block.scanner.volume.join.* dfs.data.transfer.*.tcpnodelay

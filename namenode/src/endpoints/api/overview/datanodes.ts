@@ -101,9 +101,12 @@ function timeToLeave(all: number, { blocks, forMs }: NonNullable<DatanodeFacts['
 }
 
 /** Why a datanode counts as slow; null when it does not. */
-function slowness({ alive, lastContactMs, transfers, slowReports }: DatanodeFacts, middle: number): string | null {
+function slowness(node: DatanodeFacts, middle: number): string | null {
+  const { alive, lastContactMs, transfers, slowReports, slowDisks } = node;
   if (!alive) return null;
   if (lastContactMs > LATE_MS) return `It has sent no heartbeat for ${Math.round(lastContactMs / 1000)} s.`;
+  const [disk] = slowDisks;
+  if (disk !== undefined) return `Its disk ${disk.directory} needs ${Math.ceil(disk.latencyMs)} ms per operation.`;
   const [report] = slowReports.toSorted((a, b) => b.averageMs - a.averageMs);
   if (report !== undefined) {
     const [average, usual] = [report.averageMs, report.medianMs].map((ms) => Math.ceil(ms));

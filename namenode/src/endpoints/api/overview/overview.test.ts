@@ -294,6 +294,15 @@ test('a datanode that others call slow is reported', () => {
   assert.equal(shown?.slow, 'Its peers wait 75 ms per packet; 1 ms is typical.');
 });
 
+test('a slow disk is reported with its directory, unless its datanode is dead', () => {
+  const slow = { ...DATANODE, xferPort: 2, slowDisks: [{ directory: '/data/3', latencyMs: 119.2 }] };
+  const { sentences } = stateOf({ datanodes: [DATANODE, slow, { ...slow, alive: false }] });
+  const { text } = sentences.find(({ kind }) => kind === 'disk-slow')!;
+  assert.equal(text, 'One disk is much slower than the others: /data/3 on localhost:2.');
+  const [shown] = datanodesOf({ ...SNAPSHOT, datanodes: [slow] }).datanodes;
+  assert.equal(shown?.slow, 'Its disk /data/3 needs 120 ms per operation.');
+});
+
 test('an unusually busy datanode is called slow, and a leaving one shows the time that is left', () => {
   const busy = { ...DATANODE, xferPort: 2, transfers: 80 };
   const leaving = { blocks: 25, openBlocks: 1, outOfServiceOnlyBlocks: 3, forMs: 30_000 };

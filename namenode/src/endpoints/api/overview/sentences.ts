@@ -75,6 +75,7 @@ export function findingsOf(condition: Condition): Finding[] {
     trial,
     ({ snapshot }: Condition) => policyProblems(snapshot).map((problem) => finding(...problem)),
     slowDatanodes,
+    slowDisks,
     space,
     healing,
     leaving,
@@ -428,6 +429,15 @@ function slowDatanodes({ snapshot }: Condition): Finding[] {
   const names = named(slow.map(datanodeLabel));
   const text = `${names} ${slow.length === 1 ? 'takes' : 'take'} data far more slowly than other datanodes.`;
   return [finding('datanode-slow', 'warning', text, openPage('See the latencies', 'datanodes'))];
+}
+
+function slowDisks({ snapshot }: Condition): Finding[] {
+  const slow = snapshot.datanodes.flatMap((node) =>
+    node.alive ? node.slowDisks.map(({ directory }) => `${directory} on ${datanodeLabel(node)}`) : [],
+  );
+  if (slow.length === 0) return [];
+  const text = `${countedFirst(slow.length, 'disk is', 'disks are')} much slower than the others: ${named(slow)}.`;
+  return [finding('disk-slow', 'warning', text, openPage('See the datanodes', 'datanodes'))];
 }
 
 function volumes({ snapshot }: Condition): Finding[] {

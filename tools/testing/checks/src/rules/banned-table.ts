@@ -185,7 +185,9 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'concat'],
     reason: 'reads certificates, and whole messages',
   },
-  { path: 'datanode/src/store/disk/node-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
+  { path: 'datanode/src/store/disk/system-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
+  { path: 'datanode/src/store/disk/disk-file.ts', kinds: ['fs'], reason: 'an open file of a volume' },
+  { path: 'datanode/src/store/disk/portable-calls.ts', kinds: ['fs'], reason: 'stands in for the native addon' },
   { path: 'datanode/src/transfer/wire/node-sockets.ts', kinds: ['timer'], reason: 'the TCP of the data port' },
   {
     path: 'datanode/src/transfer/wire/domain-socket.ts',

@@ -126,6 +126,7 @@ export class ProcessFiles {
           done(null, part.length);
         }),
       readCached: () => 0,
+      advise: () => Promise.resolve(),
       write: (pieces, position, done, next) =>
         void this.run(() => write(inode, pieces, position)).then(async () => {
           if (next !== undefined) {

@@ -1,0 +1,115 @@
+import { addon } from '@rfs/base/system';
+import { DATANODE, Disk, type DiskContext } from './disk.js';
+import { DiskFile } from './disk-file.js';
+import { BACKGROUND, type BlockFile, type FileSystem } from './files.js';
+import { portableCalls } from './portable-calls.js';
+import { newSharedDisk, type SharedDisk } from './scheduler/disk-state.js';
+import { IoScheduler, type IoSchedulerOptions } from './scheduler/io-scheduler.js';
+import type { IoClass } from './scheduler/policy.js';
+import type { SystemCalls } from './system-calls.js';
+import { endOfIteration, systemFiles } from './system-files.js';
+
+export interface DiskSetOptions extends IoSchedulerOptions {
+  /** The size of the process's thread pool. */
+  readonly threads: number;
+  /** The number of worker threads. */
+  readonly workers: number;
+  /** dfs.datanode.sync.behind.writes */
+  readonly syncsBehindWrites: boolean;
+  /** The default is the native addon, or else the portable implementation. */
+  readonly calls?: SystemCalls;
+}
+
+/** One in this many threads is not used for disks, because other tasks such as name lookups need threads too. */
+const THREADS_PER_SPARE = 16;
+
+/** The disks of a datanode, as one thread uses them. Each has its own scheduler, so a hung disk blocks nothing else. */
+export class DiskSet {
+  /** The files for work that clients wait for, and for work that yields to them. */
+  readonly files: FileSystem;
+  readonly backgroundFiles: FileSystem;
+  /** Called when a disk is added to {@link shared}. */
+  onDiskAdded: (() => void) | null = null;
+  private readonly options: DiskSetOptions;
+  private readonly context: DiskContext;
+  /** A removed disk is kept, because it may still have requests. */
+  private readonly disks: Disk[] = [];
+
+  constructor(options: DiskSetOptions) {
+    const { calls = addon ?? portableCalls, syncsBehindWrites } = options;
+    this.options = options;
+    this.context = { calls, syncsBehindWrites, isServing: false, endOfIteration };
+    const diskOf = (path: string) => this.diskOf(path);
+    this.files = { ...systemFiles(diskOf, DATANODE), addDisk: (directory) => this.add(directory) };
+    this.backgroundFiles = systemFiles(diskOf, BACKGROUND);
+  }
+
+  /** The shared state of all disks, in the order in which they were added. */
+  get shared(): SharedDisk[] {
+    return this.disks.map(({ scheduler }) => scheduler.disk);
+  }
+
+  /** True while a thread waits for a disk that may never respond. Such a process cannot exit normally. */
+  get isStuck(): boolean {
+    return this.disks.some(({ scheduler }) => scheduler.isStuck);
+  }
+
+  /** True while a request of any thread is running. */
+  get isBusy(): boolean {
+    return this.disks.some(({ scheduler }) => scheduler.state.total('running') > 0);
+  }
+
+  /** Adds the disk of a data directory, or replaces it if it has failed. Only the main thread adds disks. */
+  add(directory: string): void {
+    const { disks } = this;
+    const { threads, workers } = this.options;
+    if (disks.some(({ scheduler }) => scheduler.disk.directory === directory && scheduler.failure === null)) return;
+    this.follow([...this.shared, newSharedDisk(directory, workers)]);
+    const each = Math.floor((threads - Math.ceil(threads / THREADS_PER_SPARE)) / disks.length);
+    for (const { scheduler } of disks) scheduler.state.set('threads', each);
+    this.onDiskAdded?.();
+  }
+
+  /** Adds the disks that are new in the main thread's {@link shared}. */
+  follow(shared: readonly SharedDisk[]): void {
+    for (const disk of shared.slice(this.disks.length))
+      this.disks.push(new Disk(new IoScheduler(disk, this.options), this.context));
+  }
+
+  /**
+   * Wraps a descriptor that another thread has opened for writing, and keeps open until the result is closed.
+   * @param path any path on the file's disk
+   * @param dropsBehind true to evict written data from the page cache
+   */
+  borrow(path: string, descriptor: number, dropsBehind = false): BlockFile {
+    return new DiskFile(this.diskOf(path), descriptor, { use: 'borrowed', client: DATANODE, dropsBehind });
+  }
+
+  /** The recent service time of a class on the disk of `path`, in ms per seek or MiB. Undefined without enough requests. */
+  averageServiceMs(path: string, ioClass: IoClass): number | undefined {
+    return this.diskOf(path).scheduler.state.averageServiceMs(ioClass, this.options.clock.monotonicMs());
+  }
+
+  /** Must be called when startup is complete. From then on, transfers fail if their disk stalls. */
+  serve(): void {
+    this.context.isServing = true;
+  }
+
+  /** Stops the timers, so that the process can exit. */
+  stop(): void {
+    for (const { scheduler } of this.disks) scheduler.stop();
+  }
+
+  /** The disk that contains `path`. This includes the data directory itself. */
+  private diskOf(path: string): Disk {
+    let found: Disk | undefined;
+    for (const disk of this.disks) {
+      const { directory } = disk.scheduler.disk;
+      if (!path.startsWith(directory) || (path.length > directory.length && path[directory.length] !== '/')) continue;
+      // One disk may be mounted below the directory of another, or have replaced another.
+      if (found === undefined || found.scheduler.disk.directory.length <= directory.length) found = disk;
+    }
+    if (found === undefined) throw new Error(`${path} is not in any of the data directories`);
+    return found;
+  }
+}

@@ -1,0 +1,321 @@
+import { assert } from '@rfs/base/assert';
+import { RoundRobinQueue } from '@rfs/base/collections';
+import type { Clock, Timer } from '@rfs/base/env';
+import { DiskState, type SharedDisk } from './disk-state.js';
+import {
+  BACKGROUND_DEADLINE_MS,
+  backgroundPauseMs,
+  costOf,
+  IO_CLASSES,
+  type IoClass,
+  nextBackgroundStartMs,
+  serviceTimeMs,
+  slotsOf,
+  TRANSFER_CLASSES,
+} from './policy.js';
+
+/** `error` is null when the request succeeded. */
+export type IoCallback<T> = (error: Error | null, value: T) => void;
+
+/** Work that occupies one thread of the thread pool. */
+export interface IoRequest<T> {
+  readonly ioClass: IoClass;
+  /** Within a class, clients are served round-robin. */
+  readonly client: string;
+  /** The number of bytes that it transfers. */
+  readonly bytes: number;
+  /** True if the caller gets an error when the disk stalls, so that its client uses another datanode. */
+  readonly failsOnStall: boolean;
+  /** Starts the system calls. `respond` must be called once, and not before this function has returned. */
+  start(respond: IoCallback<T>): void;
+  /** Receives the result. After a timeout, the system calls may still be running. */
+  readonly done: IoCallback<T>;
+  /** Called once, when the request can have no further effect or its disk has failed. Without a timeout, it precedes `done`. */
+  readonly onComplete?: (() => void) | undefined;
+}
+
+/** How long to wait for a disk. */
+export interface DiskTimeouts {
+  /** If the disk does not respond for this long (ms), it has stalled. See {@link IoRequest.failsOnStall}. */
+  readonly stallMs: number;
+  /** If a request takes this long (ms), the disk has failed (dfs.datanode.disk.check.timeout). */
+  readonly failureMs: number;
+}
+
+export interface IoSchedulerOptions {
+  /** 0 for the main thread, 1 and above for workers. */
+  readonly thread: number;
+  readonly clock: Clock;
+  readonly timeouts: DiskTimeouts;
+  /** Called when this thread is the first to find that the disk has stalled. */
+  readonly onStall?: (directory: string) => void;
+  /** Receives the latency of each request in ms, including its time in the queue. */
+  readonly onLatency?: (ioClass: IoClass, latencyMs: number) => void;
+}
+
+/** A submitted request. Its states are queued → running → timed out → complete, of which any but the last may be left out. */
+interface Entry {
+  readonly request: IoRequest<unknown>;
+  state: 'queued' | 'running' | 'timed out' | 'complete';
+  readonly submitMs: number;
+  startMs: number;
+  startTick: number;
+  /** The cost of all requests that were running when it started, including its own. */
+  startCost: number;
+}
+
+/** The limit of the queued requests of a class, which exceeds what all transfers need. A client's first is always accepted. */
+const MAX_QUEUED = 16_384;
+/** Timeouts are counted in ticks of a timer, so that a pause of the whole process does not count. */
+const TICK_MS = 500;
+/** A disk counts as used by clients for this long after their last request. */
+const FOREGROUND_LINGER_MS = 50;
+/** The classes whose requests show that clients use the disk. */
+const FOREGROUND: readonly IoClass[] = ['read', 'sync', 'writeback'];
+
+/** A disk is unresponsive, either temporarily (EBUSY) or for so long that it is considered failed (ETIME). */
+class DiskUnresponsive extends Error {
+  readonly code: string;
+
+  constructor(message: string, code: 'EBUSY' | 'ETIME') {
+    super(message);
+    this.code = code;
+  }
+}
+
+/**
+ * Decides when the requests for one disk start, by the rules of policy.ts, and detects a disk that hangs. A request to a
+ * hung disk blocks a thread of the process's thread pool, so each disk may occupy only its share of them.
+ *
+ * The main thread and each worker have their own scheduler for the disk. They share the slots and the disk's health.
+ * A scheduler may exceed the slots of a class with its first request, so that no thread needs to wake another.
+ */
+export class IoScheduler {
+  readonly disk: SharedDisk;
+  readonly state: DiskState;
+  readonly clock: Clock;
+  private readonly options: IoSchedulerOptions;
+  private readonly queues = Object.fromEntries(IO_CLASSES.map((each) => [each, new RoundRobinQueue()])) as Readonly<
+    Record<IoClass, RoundRobinQueue<Entry>>
+  >;
+  /** Oldest first. */
+  private readonly running = new Set<Entry>();
+  private tick = 0;
+  /** The tick in which the disk last responded, or received its first request after being idle. */
+  private lastResponseTick = 0;
+  /** The disk's number of responses at the last tick. */
+  private lastResponses = 0;
+  private tickTimer: Timer | null = null;
+  private pauseTimer: Timer | null = null;
+
+  constructor(disk: SharedDisk, options: IoSchedulerOptions) {
+    this.disk = disk;
+    this.state = new DiskState(disk, options.thread);
+    this.clock = options.clock;
+    this.options = options;
+  }
+
+  /** Set once, when a request has taken too long. The disk is not used again. */
+  get failure(): Error | null {
+    if (this.state.get('hasFailed') === 0) return null;
+    return this.timeoutError(`to a call for ${Math.round(this.options.timeouts.failureMs / 1000)} s`, 'ETIME');
+  }
+
+  /** The error for transfers while the disk is stalled or failed; null while it responds. */
+  get stall(): Error | null {
+    const { failure } = this;
+    if (failure !== null || this.state.get('isStalled') === 0) return failure;
+    return this.timeoutError(`for ${Math.round(this.options.timeouts.stallMs / 1000)} s`, 'EBUSY');
+  }
+
+  /** True when a request of any thread has been running for so long that it may never complete. */
+  get isStuck(): boolean {
+    return this.state.total('stuck') > 0;
+  }
+
+  /** Starts or queues a request. Its callbacks get an error with the code EBUSY or ETIME if the disk is unresponsive. */
+  submit<T>(request: IoRequest<T>): void {
+    const nowMs = this.clock.monotonicMs();
+    const entry: Entry = {
+      request: request as IoRequest<unknown>,
+      state: 'queued',
+      submitMs: nowMs,
+      startMs: 0,
+      startTick: 0,
+      startCost: 0,
+    };
+    const queue = this.queues[request.ioClass];
+    const error = request.failsOnStall ? this.stall : this.failure;
+    if (error !== null) this.cancel(entry, error);
+    else if (queue.length === 0 && this.mayStart(entry, nowMs)) this.start(entry, nowMs);
+    else if (queue.length < MAX_QUEUED / this.state.threadCount || queue.lengthOf(request.client) === 0)
+      queue.push(request.client, entry);
+    else {
+      const message = `too many calls are waiting for the disk with ${this.disk.directory}`;
+      this.cancel(entry, new DiskUnresponsive(message, 'EBUSY'));
+    }
+  }
+
+  /** Stops the detection of timeouts, so that the process can exit. */
+  stop(): void {
+    this.tickTimer?.cancel();
+  }
+
+  /** If the result is false, a completion in this thread or a timer will lead to another attempt. */
+  private mayStart({ request: { ioClass }, submitMs }: Entry, nowMs: number): boolean {
+    const { state } = this;
+    const threads = state.get('threads');
+    let slots = slotsOf(ioClass, threads);
+    const untilDeadlineMs = submitMs + BACKGROUND_DEADLINE_MS - nowMs;
+    if (ioClass === 'background' && untilDeadlineMs > 0 && this.isUsedByClients(nowMs)) {
+      const pauseMs = backgroundPauseMs(state.get('nextBackgroundStartMs'), nowMs);
+      if (pauseMs > 0) {
+        // The pause ends early if the clients leave.
+        this.pauseTimer ??= this.clock.setTimer(Math.min(pauseMs, FOREGROUND_LINGER_MS), this.endPause);
+        return false;
+      }
+      slots = 1;
+    }
+    if (state.own(ioClass) > 0) return state.total(ioClass) < slots;
+    return this.running.size === 0 || state.total('running') < threads + IO_CLASSES.length + state.threadCount;
+  }
+
+  private isUsedByClients(nowMs: number): boolean {
+    const { state } = this;
+    return (
+      nowMs - state.get('lastForegroundMs') < FOREGROUND_LINGER_MS || FOREGROUND.some((each) => state.total(each) > 0)
+    );
+  }
+
+  private readonly endPause = (): void => {
+    this.pauseTimer = null;
+    this.startQueued(this.clock.monotonicMs());
+  };
+
+  private startQueued(nowMs: number): void {
+    for (const ioClass of IO_CLASSES) {
+      const queue = this.queues[ioClass];
+      while (queue.length > 0 && this.mayStart(queue.peek()!, nowMs)) this.start(queue.shift()!, nowMs);
+    }
+  }
+
+  private start(entry: Entry, nowMs: number): void {
+    assert(entry.state === 'queued', 'a disk request is started twice');
+    if (this.running.size === 0) this.lastResponseTick = this.tick;
+    this.running.add(entry);
+    this.count(entry.request, 1, nowMs);
+    entry.state = 'running';
+    entry.startMs = nowMs;
+    entry.startTick = this.tick;
+    entry.startCost = this.state.total('cost');
+    this.tickTimer ??= this.clock.setTimer(TICK_MS, this.onTick);
+    entry.request.start((error, value) => this.complete(entry, error, value));
+  }
+
+  private complete(entry: Entry, error: Error | null, value: unknown): void {
+    const { request, state: before } = entry;
+    const nowMs = this.clock.monotonicMs();
+    assert(this.running.delete(entry), 'a disk request completes twice');
+    this.measure(entry, nowMs);
+    this.count(request, -1, nowMs);
+    this.recordResponse(nowMs);
+    entry.state = 'complete';
+    this.startQueued(nowMs);
+    if (before !== 'complete') request.onComplete?.();
+    if (before === 'running') request.done(error, value);
+  }
+
+  /** Adds a request to the running ones, or removes it. */
+  private count({ ioClass, bytes }: IoRequest<unknown>, sign: 1 | -1, nowMs: number): void {
+    const { state } = this;
+    state.addOwn(ioClass, sign);
+    state.addOwn('running', sign);
+    state.addOwn('cost', sign * costOf(bytes));
+    if (FOREGROUND.includes(ioClass)) state.set('lastForegroundMs', nowMs);
+    if (ioClass === 'sync') state.set('lastSyncMs', nowMs);
+  }
+
+  private measure({ request: { ioClass, bytes }, submitMs, startMs, startCost }: Entry, nowMs: number): void {
+    const { state } = this;
+    const cost = costOf(bytes);
+    const serviceMs = serviceTimeMs(nowMs - startMs, cost, (startCost + state.total('cost')) / 2);
+    state.addSample(ioClass, serviceMs, cost, nowMs);
+    this.options.onLatency?.(ioClass, nowMs - submitMs);
+    if (ioClass !== 'background' || !this.isUsedByClients(nowMs)) return;
+    state.set(
+      'nextBackgroundStartMs',
+      nextBackgroundStartMs(state.get('nextBackgroundStartMs'), startMs, serviceMs, nowMs),
+    );
+  }
+
+  /** Ends a stall, unless a class of transfers makes no progress. Some calls, such as statfs, succeed on a hung disk. */
+  private recordResponse(nowMs: number): void {
+    const { state } = this;
+    const isBlocked = (ioClass: IoClass): boolean =>
+      state.total(ioClass) >= slotsOf(ioClass, state.get('threads')) && nowMs - state.lastSampleMs(ioClass) > TICK_MS;
+    this.countStuck();
+    if (this.isStuck && TRANSFER_CLASSES.some(isBlocked)) return;
+    state.set('responses', state.get('responses') + 1);
+    state.set('isStalled', 0);
+  }
+
+  private countStuck(): void {
+    let stuck = 0;
+    for (const { startTick } of this.running) {
+      if (this.tick - startTick <= 1) break;
+      stuck++;
+    }
+    this.state.addOwn('stuck', stuck - this.state.own('stuck'));
+  }
+
+  private readonly onTick = (): void => {
+    const { state } = this;
+    const { timeouts, onStall } = this.options;
+    const [oldest] = this.running;
+    this.tickTimer = null;
+    if (oldest === undefined) return;
+    if (state.get('responses') !== this.lastResponses) this.lastResponseTick = this.tick;
+    this.lastResponses = state.get('responses');
+    this.tick++;
+    this.countStuck();
+    if ((this.tick - oldest.startTick) * TICK_MS >= timeouts.failureMs) state.set('hasFailed', 1);
+    if ((this.tick - this.lastResponseTick) * TICK_MS >= timeouts.stallMs && state.get('isStalled') === 0) {
+      state.set('isStalled', 1);
+      onStall?.(this.disk.directory);
+    }
+    const { stall, failure } = this;
+    // After a failure no request waits, and no new one starts.
+    if (failure === null) this.tickTimer = this.clock.setTimer(TICK_MS, this.onTick);
+    if (stall !== null) this.reject(stall, failure !== null);
+  };
+
+  /** Fails the requests that do not wait for a stalled disk, or all requests if the disk has failed. */
+  private reject(error: Error, hasFailed: boolean): void {
+    for (const entry of this.running) {
+      if (hasFailed) this.cancel(entry, error);
+      else if (entry.state === 'running' && entry.request.failsOnStall) {
+        entry.state = 'timed out';
+        entry.request.done(error, undefined);
+      }
+    }
+    for (const queue of Object.values(this.queues)) {
+      for (const entry of Array.from({ length: queue.length }, () => queue.shift()!)) {
+        if (hasFailed || entry.request.failsOnStall) this.cancel(entry, error);
+        else queue.push(entry.request.client, entry);
+      }
+    }
+  }
+
+  /** Ends a request that will never start, or whose disk has failed. The error is delivered asynchronously. */
+  private cancel(entry: Entry, error: Error): void {
+    const { request, state: before } = entry;
+    if (before === 'complete') return;
+    entry.state = 'complete';
+    request.onComplete?.();
+    if (before !== 'timed out') queueMicrotask(() => request.done(error, undefined));
+  }
+
+  private timeoutError(what: string, code: 'EBUSY' | 'ETIME'): Error {
+    return new DiskUnresponsive(`the disk with ${this.disk.directory} has not responded ${what}`, code);
+  }
+}

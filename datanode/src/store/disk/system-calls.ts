@@ -1,0 +1,66 @@
+/** The system calls on files that the native addon provides. portable-calls.ts implements them without it. */
+import { getSystemErrorMap } from 'node:util';
+
+/** The kinds of steps, as in common/base/native/files.c. */
+export const [OPEN, CLOSE, RENAME, SYNC_DIRECTORY, WRITE, START_WRITEBACK, AWAIT_WRITEBACK, PREFETCH, EVICT] = [
+  0, 1, 2, 3, 4, 5, 6, 7, 8,
+] as const;
+
+/** The data file of a replica is preallocated in increments of this size. A truncation releases the unused space. */
+export const PREALLOCATION_BYTES = 8 * 1024 * 1024;
+
+/**
+ * One step of a job. Positions and lengths are in bytes, and a range must not be empty.
+ * - OPEN: only CLOSE may close the descriptor. It is also closed when the thread exits.
+ * - WRITE: preallocates space at each multiple of `preallocationBytes`, unless that is 0.
+ * - START_WRITEBACK, AWAIT_WRITEBACK: sync_file_range. Neither makes data durable. An error that they report is not
+ *   reported again by fdatasync.
+ * - PREFETCH, EVICT: posix_fadvise with WILLNEED or DONTNEED. A prefetch waits for the end of its range.
+ */
+export type SystemStep =
+  | readonly [typeof OPEN, path: string, flags: number]
+  | readonly [typeof CLOSE, descriptor: number]
+  | readonly [typeof RENAME, from: string, to: string]
+  | readonly [typeof SYNC_DIRECTORY, path: string]
+  | readonly [typeof WRITE, descriptor: number, position: number, preallocationBytes: number, readonly Uint8Array[]]
+  | readonly [RangeKind, descriptor: number, position: number, lengthBytes: number];
+
+type RangeKind = typeof START_WRITEBACK | typeof AWAIT_WRITEBACK | typeof PREFETCH | typeof EVICT;
+
+export interface SystemCalls {
+  /** Fills `into` if the range is in the page cache, without blocking. Returns the number of bytes, or less than 1. */
+  readCached(descriptor: number, into: Uint8Array, position: number): number;
+  /**
+   * Runs the steps in order until one fails, on at most one thread of the thread pool. Nobody may change them until then.
+   * @param done gets the number of completed steps; the negative error number of the next one, or 0; and the descriptor
+   * and size of each file that was opened
+   */
+  runSteps(steps: readonly SystemStep[], done: (completed: number, errno: number, ...opened: number[]) => void): void;
+}
+
+/** The system call of each kind of step. */
+const CALL_NAMES = [
+  'open',
+  'close',
+  'rename',
+  'fsync',
+  'write',
+  'sync_file_range',
+  'sync_file_range',
+  'fadvise',
+  'fadvise',
+];
+
+/** The error that Node.js reports when the system call of `step` fails with the negative error number `errno`. */
+export function stepError(step: SystemStep, errno: number): NodeJS.ErrnoException {
+  const [code, description] = getSystemErrorMap().get(errno) ?? [`Unknown system error ${errno}`, 'unknown error'];
+  const syscall = CALL_NAMES[step[0]]!;
+  const paths = step.filter((argument) => typeof argument === 'string');
+  const call = `${syscall} ${paths.map((path) => `'${path}'`).join(' -> ')}`.trimEnd();
+  return Object.assign(new Error(`${code}: ${description}, ${call}`), {
+    errno,
+    code,
+    syscall,
+    ...(paths.length > 0 && { path: paths[0]! }),
+  });
+}

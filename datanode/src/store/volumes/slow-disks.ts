@@ -1,0 +1,75 @@
+import { type IoClass, TRANSFER_CLASSES } from '../disk/scheduler/policy.js';
+import type { Volume } from './volume.js';
+import type { VolumeChoosingPolicy } from './volume-choice.js';
+
+/** A slow disk needs more than this multiple of the median time of the others (OutlierDetector.MEDIAN_MULTIPLIER). */
+const MEDIAN_MULTIPLIER = 3;
+
+export interface SlowDiskSettings {
+  /** A disk whose service time is below this (ms per seek or MiB) is never slow. */
+  readonly minServiceMs: number;
+  /** Disks are compared only when at least this many have recent requests of the same class. */
+  readonly minDisks: number;
+  /** The number of slow disks that get no new replicas. */
+  readonly maxExcluded: number;
+}
+
+export interface SlowDisk {
+  readonly volume: Volume;
+  /** The class of requests in which the disk is slowest, and its service time in ms per seek or MiB. */
+  readonly ioClass: IoClass;
+  readonly serviceMs: number;
+}
+
+/**
+ * Finds the disks that are much slower than the other disks of their storage type, and keeps new replicas off them
+ * (DataNodeDiskMetrics). It compares service times and not latencies, so a long queue alone does not make a disk slow.
+ * The measurements of an avoided disk expire, and then it is tried again.
+ */
+export class SlowDisks {
+  private readonly serviceMsOf: (volume: Volume, ioClass: IoClass) => number | undefined;
+  private readonly settings: SlowDiskSettings;
+
+  /** @param serviceMsOf the recent service time in ms per seek or MiB; undefined if it is unknown */
+  constructor(serviceMsOf: SlowDisks['serviceMsOf'], settings: SlowDiskSettings) {
+    this.serviceMsOf = serviceMsOf;
+    this.settings = settings;
+  }
+
+  /** The slow ones among `volumes`, slowest first. */
+  among(volumes: readonly Volume[]): SlowDisk[] {
+    const working = volumes.filter(({ failure }) => failure === null);
+    const outliers = TRANSFER_CLASSES.flatMap((ioClass) => this.outliers(working, ioClass));
+    return outliers
+      .sort((a, b) => b.serviceMs - a.serviceMs)
+      .filter(({ volume }, at) => outliers.findIndex((other) => other.volume === volume) === at);
+  }
+
+  /** Restricts a policy to the volumes that are not slow, as long as one of them has room. */
+  avoidedBy(policy: VolumeChoosingPolicy): VolumeChoosingPolicy {
+    return {
+      choose: (candidates, neededBytes) => {
+        const excluded = this.among(candidates).slice(0, this.settings.maxExcluded);
+        const others = candidates.filter((volume) => !excluded.some((slow) => slow.volume === volume));
+        const haveRoom = others.some(({ availableBytes }) => availableBytes > neededBytes);
+        return policy.choose(haveRoom ? others : candidates, neededBytes);
+      },
+    };
+  }
+
+  private outliers(volumes: readonly Volume[], ioClass: IoClass): SlowDisk[] {
+    const { minServiceMs, minDisks } = this.settings;
+    const measured = volumes.flatMap((volume) => {
+      const serviceMs = this.serviceMsOf(volume, ioClass);
+      return serviceMs === undefined ? [] : [{ volume, ioClass, serviceMs }];
+    });
+    return measured.filter(({ volume, serviceMs }) => {
+      if (serviceMs < minServiceMs) return false;
+      const others = measured
+        .filter((other) => other.volume !== volume && other.volume.storageType === volume.storageType)
+        .map((other) => other.serviceMs)
+        .sort((a, b) => a - b);
+      return others.length + 1 >= minDisks && serviceMs > MEDIAN_MULTIPLIER * others[others.length >> 1]!;
+    });
+  }
+}

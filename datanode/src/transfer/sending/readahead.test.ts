@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { VirtualClock } from '@rfs/base/system';
+import { BACKGROUND, ChecksumType, type ReadableReplica } from '../../store/index.js';
+import type { TransferService, TransferSettings } from '../service.js';
+import { Readahead, type Reader } from './readahead.js';
+
+const MIB = 1024 * 1024;
+const PACKET_BYTES = MIB / 16;
+
+interface Scene {
+  readonly reader?: Partial<Reader>;
+  readonly settings?: Partial<TransferSettings>;
+  /** The position (MiB) at which the reader stops. */
+  readonly stop?: number;
+  readonly isCached?: boolean;
+  readonly transfers?: number;
+}
+
+/** Reads a range (MiB) of a block of 128 MiB. Returns the advice for the data in MiB, and for the checksums in KiB. */
+async function read(from: number, to: number, scene: Scene = {}): Promise<{ data: string[]; meta: string[] }> {
+  const advised = { data: [] as string[], meta: [] as string[] };
+  const fileOf = (all: string[], unit: number) => ({
+    advise: async (advice: string, position: number, length: number) =>
+      void all.push(
+        `${advice === 'evict' ? 'evict ' : ''}${position / unit}-${Math.floor((position + length) / unit)}`,
+      ),
+  });
+  const format = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 };
+  const replica = { data: fileOf(advised.data, MIB), meta: fileOf(advised.meta, 1024), format, endBytes: 128 * MIB };
+  const settings = { readaheadBytes: 8 * MIB, dropsBehindReads: false, ...scene.settings };
+  const readahead = new Readahead(
+    { clock: new VirtualClock(), settings, counters: { active: scene.transfers ?? 1 } } as unknown as TransferService,
+    replica as unknown as ReadableReplica,
+    { startBytes: from * MIB, endBytes: to * MIB },
+    { client: 'user', ...scene.reader },
+  );
+  for (let at = from * MIB; at < (scene.stop ?? to) * MIB; at += PACKET_BYTES) {
+    if (!scene.isCached) await readahead.fetch(at, at + PACKET_BYTES);
+    readahead.advance(at + PACKET_BYTES);
+  }
+  await readahead.close();
+  return advised;
+}
+
+test('a positional read and its checksums are each requested at once, and nothing follows them', async () => {
+  assert.deepEqual(await read(70, 71), { data: ['70-71'], meta: ['512-1024'] });
+  assert.deepEqual((await read(10, 27)).data, ['10-18', '18-27']);
+});
+
+test('nothing is requested for a short range or for cached data', async () => {
+  assert.deepEqual(await read(1, 1 + 1 / 16), { data: [], meta: [] });
+  assert.deepEqual(await read(0, 128, { isCached: true }), { data: [], meta: [] });
+});
+
+test('the windows of a stream double, and only a sequential reader has one requested in advance', async () => {
+  assert.deepEqual((await read(0, 128, { stop: 2.5 })).data, ['0-1', '1-3']);
+  assert.deepEqual((await read(0, 128, { stop: 16 })).data, ['0-1', '1-3', '3-7', '7-15', '15-23', '23-31']);
+  assert.deepEqual((await read(0, 128)).meta, ['0-512', '512-1024']);
+});
+
+test('a copy reads large windows from the start', async () => {
+  assert.deepEqual((await read(0, 128, { reader: { client: BACKGROUND }, stop: 1 })).data, ['0-8', '8-16']);
+});
+
+test('nothing is requested for a reader that has disconnected', async () => {
+  assert.deepEqual((await read(0, 128, { reader: { connection: { isLost: true } }, stop: 1 })).data, []);
+});
+
+test('the readahead follows the setting, the client, and the number of transfers', async () => {
+  const windows = async (scene: Scene) => (await read(0, 128, { stop: 4, ...scene })).data;
+  assert.deepEqual(await windows({ settings: { readaheadBytes: 0 } }), []);
+  assert.deepEqual(await windows({ settings: { readaheadBytes: 2 * MIB } }), ['0-1', '1-3', '3-5']);
+  assert.deepEqual(await windows({ reader: { strategy: { readahead: 0 } } }), []);
+  assert.deepEqual(await windows({ reader: { strategy: { readahead: -1 } } }), []);
+  assert.deepEqual(await windows({ reader: { strategy: { readahead: 2 ** 50 } } }), ['0-64']);
+  assert.deepEqual(await windows({ transfers: 1024 }), ['0-1', '1-2', '2-3', '3-4']);
+});
+
+test('drop-behind evicts what was read, and what was read ahead in vain', async () => {
+  const settings = { dropsBehindReads: true };
+  const evicted = async (from: number, to: number, scene: Scene) =>
+    (await read(from, to, scene)).data.filter((advice) => advice.startsWith('evict'));
+  assert.deepEqual(await evicted(0, 128, { settings, stop: 9 }), ['evict 0-8', 'evict 0-15']);
+  assert.deepEqual(await evicted(0, 1 / 4, { settings }), []);
+  assert.deepEqual(await evicted(0, 1 / 4, { reader: { strategy: { dropBehind: true } } }), ['evict 0-0']);
+  assert.deepEqual(await evicted(0, 4, { settings, reader: { strategy: { dropBehind: false } } }), []);
+});
