@@ -31,7 +31,7 @@ export {
 } from './disk/meta-header.js';
 export type { SharedDisk } from './disk/scheduler/disk-state.js';
 export type { DiskTimeouts } from './disk/scheduler/io-scheduler.js';
-export type { IoClass } from './disk/scheduler/policy.js';
+export { BYTES_PER_SEEK, type IoClass } from './disk/scheduler/policy.js';
 export { closing, inOrder } from './disk/steps.js';
 export { type JobName, jobsOn, type RunJob } from './jobs/jobs.js';
 export { type Pace, spend } from './jobs/pace.js';

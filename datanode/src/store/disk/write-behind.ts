@@ -3,10 +3,10 @@ import type { Disk } from './disk.js';
 import { BACKGROUND } from './files.js';
 import { AWAIT_WRITEBACK, EVICT, START_WRITEBACK, type SystemStep } from './system-calls.js';
 
-/** Writeback covers whole windows of this size, as in HDFS (BlockReceiver.CACHE_DROP_LAG_BYTES). */
-export const WINDOW_BYTES = 8 * 1024 * 1024;
+/** Writeback covers whole windows of this size. Each of the several disk accesses of a sync may wait for one window. */
+export const WINDOW_BYTES = 4 * 1024 * 1024;
 /** On a disk that no client syncs or reads, a writer does not wait for the writeback of its last bytes up to this amount. */
-export const LONE_LAG_BYTES = 8 * WINDOW_BYTES;
+export const LONE_LAG_BYTES = 16 * WINDOW_BYTES;
 /** A disk counts as synced by clients for this long after a sync. */
 const SYNC_MEMORY_MS = 30_000;
 /** The longest delay of one write. With very many writers, waiting for the writeback would exceed their clients' timeout. */

@@ -23,7 +23,7 @@ async function read(from: number, to: number, scene: Scene = {}): Promise<{ data
   const fileOf = (all: string[], unit: number) => ({
     advise: async (advice: string, position: number, length: number) =>
       void all.push(
-        `${advice === 'evict' ? 'evict ' : ''}${position / unit}-${Math.floor((position + length) / unit)}`,
+        `${advice === 'evict' ? 'evict ' : ''}${position / unit}-${Math.floor((4 * (position + length)) / unit) / 4}`,
       ),
   });
   const format = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 };
@@ -53,10 +53,13 @@ test('nothing is requested for a short range or for cached data', async () => {
   assert.deepEqual(await read(0, 128, { isCached: true }), { data: [], meta: [] });
 });
 
-test('the windows of a stream double, and only a sequential reader has one requested in advance', async () => {
-  assert.deepEqual((await read(0, 128, { stop: 2.5 })).data, ['0-1', '1-3']);
-  assert.deepEqual((await read(0, 128, { stop: 16 })).data, ['0-1', '1-3', '3-7', '7-15', '15-23', '23-31']);
-  assert.deepEqual((await read(0, 128)).meta, ['0-512', '512-1024']);
+test('the windows of a stream grow, and only a sequential reader has one requested in advance', async () => {
+  const first = ['0-1', '1-2.5', '2.5-5', '5-8.5', '8.5-13', '13-18.5'];
+  assert.deepEqual((await read(0, 128, { stop: 2 })).data, first.slice(0, 2));
+  assert.deepEqual((await read(0, 128, { stop: 16 })).data, first);
+  assert.deepEqual((await read(0, 128, { stop: 17 })).data, [...first, '18.5-25']);
+  const { data, meta } = await read(0, 128);
+  assert.deepEqual([data.length, data.at(-2), meta], [20, '112.5-120.5', ['0-512', '512-1024']]);
 });
 
 test('a copy reads large windows from the start', async () => {
@@ -70,7 +73,7 @@ test('nothing is requested for a reader that has disconnected', async () => {
 test('the readahead follows the setting, the client, and the number of transfers', async () => {
   const windows = async (scene: Scene) => (await read(0, 128, { stop: 4, ...scene })).data;
   assert.deepEqual(await windows({ settings: { readaheadBytes: 0 } }), []);
-  assert.deepEqual(await windows({ settings: { readaheadBytes: 2 * MIB } }), ['0-1', '1-3', '3-5']);
+  assert.deepEqual(await windows({ settings: { readaheadBytes: 2 * MIB } }), ['0-1', '1-2.5', '2.5-4.5']);
   assert.deepEqual(await windows({ reader: { strategy: { readahead: 0 } } }), []);
   assert.deepEqual(await windows({ reader: { strategy: { readahead: -1 } } }), []);
   assert.deepEqual(await windows({ reader: { strategy: { readahead: 2 ** 50 } } }), ['0-64']);
@@ -81,8 +84,8 @@ test('drop-behind evicts what was read, and what was read ahead in vain', async 
   const settings = { dropsBehindReads: true };
   const evicted = async (from: number, to: number, scene: Scene) =>
     (await read(from, to, scene)).data.filter((advice) => advice.startsWith('evict'));
-  assert.deepEqual(await evicted(0, 128, { settings, stop: 9 }), ['evict 0-8', 'evict 0-15']);
+  assert.deepEqual(await evicted(0, 128, { settings, stop: 9 }), ['evict 0-8', 'evict 0-13']);
   assert.deepEqual(await evicted(0, 1 / 4, { settings }), []);
-  assert.deepEqual(await evicted(0, 1 / 4, { reader: { strategy: { dropBehind: true } } }), ['evict 0-0']);
+  assert.deepEqual(await evicted(0, 1 / 4, { reader: { strategy: { dropBehind: true } } }), ['evict 0-0.25']);
   assert.deepEqual(await evicted(0, 4, { settings, reader: { strategy: { dropBehind: false } } }), []);
 });

@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
-import { BACKGROUND, metaLength, type ReadableReplica } from '../../store/index.js';
+import { BACKGROUND, BYTES_PER_SEEK, metaLength, type ReadableReplica } from '../../store/index.js';
 import type { TransferService } from '../service.js';
 
 const [KIB, MIB] = [1024, 1024 * 1024];
@@ -8,8 +8,6 @@ const [KIB, MIB] = [1024, 1024 * 1024];
 const SHORT_RANGE_BYTES = 64 * KIB;
 /** The datanode's setting for drop-behind applies to longer ranges (BlockSender.LONG_READ_THRESHOLD_BYTES). */
 const LONG_RANGE_BYTES = 256 * KIB;
-/** The first window of a reader that may stop at any time. A hard disk transfers it in the time of a seek. */
-const FIRST_WINDOW_BYTES = MIB;
 /** The window for a range that will be read completely. */
 const RANGE_WINDOW_BYTES = 8 * MIB;
 /** Limits the readahead that a client can request. */
@@ -19,7 +17,7 @@ const TOTAL_WINDOW_BYTES = 1024 * MIB;
 /** Checksums are read in aligned pieces of up to this size, so that later reads of the block find them in the cache. */
 const MAX_CHECKSUM_WINDOW_BYTES = 512 * KIB;
 /** After this many bytes a reader counts as sequential. Its next window is then requested before it is needed. */
-const SEQUENTIAL_BYTES = 15 * MIB;
+const SEQUENTIAL_BYTES = 16 * MIB;
 /** Until then, the next window waits for this share of the time that the last one took, up to a limit. */
 const [GRACE_SHARE, MAX_GRACE_MS] = [1 / 8, 50];
 const EVICTION_INTERVAL_BYTES = 8 * MIB;
@@ -44,7 +42,7 @@ export interface Reader {
  * the data and the checksums in large windows, so that the disk seeks once for each window and not for each packet.
  *
  * A range that ends inside the block is a positional read, which the client reads completely. For a stream, Hadoop's
- * client requests the rest of the block, and closes the connection when it seeks. So its windows begin small and double.
+ * client requests the rest of the block, and closes the connection when it seeks. So its windows begin small and grow.
  */
 export class Readahead {
   readonly client: string;
@@ -57,7 +55,8 @@ export class Readahead {
   private readonly sequentialFrom: number;
   /** 0 if nothing is read ahead. */
   private readonly maxWindowBytes: number;
-  private windowBytes: number;
+  /** False if the first window already has the maximum size. */
+  private readonly grows: boolean;
   /** The windows that the reader has not passed, in order. */
   private readonly windows: (Range & { readonly cached: Promise<unknown> })[] = [];
   /** The ends of what has been requested from the data file and the meta file. 0 before the first cache miss. */
@@ -85,8 +84,7 @@ export class Readahead {
     this.dropsBehind = strategy?.dropBehind ?? (settings.dropsBehindReads && lengthBytes > LONG_RANGE_BYTES);
     this.sequentialFrom = range.startBytes + (isReadCompletely ? 0 : SEQUENTIAL_BYTES);
     this.maxWindowBytes = lengthBytes <= SHORT_RANGE_BYTES ? 0 : Math.max(0, Math.min(wantedBytes, limitBytes));
-    const beginsSmall = !isReadCompletely && strategy?.readahead === undefined;
-    this.windowBytes = beginsSmall ? Math.min(FIRST_WINDOW_BYTES, this.maxWindowBytes) : this.maxWindowBytes;
+    this.grows = !isReadCompletely && strategy?.readahead === undefined;
     this.position = this.evictedBytes = range.startBytes;
   }
 
@@ -116,9 +114,9 @@ export class Readahead {
     const { windows, requestedBytes } = this;
     this.position = position;
     while (windows.length > 0 && windows[0]!.endBytes <= position) windows.shift();
-    const hasMore = requestedBytes > 0 && requestedBytes < this.range.endBytes && position < this.range.endBytes;
-    if (hasMore && windows.length < 2 && position > this.sequentialFrom)
-      this.request(Math.max(position, requestedBytes), 0);
+    const isInLastWindow = requestedBytes > 0 && position > (windows.at(-1)?.startBytes ?? 0);
+    const nextBytes = Math.max(position, requestedBytes);
+    if (isInLastWindow && position > this.sequentialFrom && nextBytes < this.range.endBytes) this.request(nextBytes, 0);
     if (this.dropsBehind && position - this.evictedBytes >= EVICTION_INTERVAL_BYTES) void this.evict(position);
   }
 
@@ -131,7 +129,8 @@ export class Readahead {
 
   /** Requests the next window, which extends at least to `minEndBytes`. */
   private request(startBytes: number, minEndBytes: number): void {
-    const { clock, range, windowBytes } = this;
+    const { clock, range } = this;
+    const windowBytes = Math.min(this.maxWindowBytes, this.grows ? grownWindow(startBytes - range.startBytes) : Infinity);
     // A short remainder is not worth a seek of its own.
     const isLast = range.endBytes - startBytes <= windowBytes * 1.25;
     const endBytes = isLast ? range.endBytes : Math.max(minEndBytes, startBytes + windowBytes);
@@ -144,7 +143,6 @@ export class Readahead {
     });
     this.windows.push({ startBytes, endBytes, cached });
     this.requestedBytes = endBytes;
-    this.windowBytes = Math.min(2 * windowBytes, this.maxWindowBytes);
   }
 
   private prefetchChecksums(startBytes: number, endBytes: number): Promise<void> | undefined {
@@ -167,4 +165,13 @@ export class Readahead {
     this.evictedBytes = endBytes;
     return this.replica.data.advise('evict', startBytes, endBytes - startBytes, this.client);
   }
+}
+
+/**
+ * The next window of a stream that has read `readBytes`. If the stream reads as much again, this size minimizes the time for
+ * its seeks plus the time for the unused half of its last window. It is a multiple of 512 KiB.
+ */
+function grownWindow(readBytes: number): number {
+  const bytes = Math.max(BYTES_PER_SEEK, Math.sqrt(2 * readBytes * BYTES_PER_SEEK));
+  return Math.ceil(bytes / (512 * KIB)) * 512 * KIB;
 }

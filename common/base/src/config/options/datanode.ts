@@ -387,7 +387,7 @@ export const datanodeOptions = {
     key: 'dfs.datanode.readahead.bytes',
     type: size(0),
     default: '8m',
-    help: 'The size to which the readahead of a sequential reader grows, up to 64 MiB; 0 disables it. A client may override this.',
+    help: 'The limit for the readahead of a sequential reader; 0 disables it. A client may override this.',
   }),
   slowDiskMinimumMs: option({
     key: 'dfs.datanode.slowdisk.low.threshold.ms',

@@ -29,7 +29,7 @@ const MAX_SLOTS: Readonly<Record<IoClass, number>> = {
 const MAX_TOTAL_SLOTS = Object.values(MAX_SLOTS).reduce((sum, slots) => sum + slots);
 
 /** A hard disk transfers about this much in the time of a seek. */
-const BYTES_PER_SEEK = 1024 * 1024;
+export const BYTES_PER_SEEK = 1024 * 1024;
 /** The share of a disk's time that background work gets while clients use the disk. */
 const BACKGROUND_SHARE = 1 / 4;
 /** A background request starts after this time in the queue, whatever its share. */
