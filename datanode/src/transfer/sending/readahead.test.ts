@@ -66,8 +66,8 @@ test('a copy reads large windows from the start', async () => {
   assert.deepEqual((await read(0, 128, { reader: { client: BACKGROUND }, stop: 1 })).data, ['0-8', '8-16']);
 });
 
-test('nothing is requested for a reader that has disconnected', async () => {
-  assert.deepEqual((await read(0, 128, { reader: { connection: { isLost: true } }, stop: 1 })).data, []);
+test('a cache miss ends the read of a client that has disconnected', async () => {
+  await assert.rejects(read(0, 128, { reader: { connection: { isLost: true } } }), { name: 'ConnectionLost' });
 });
 
 test('the readahead follows the setting, the client, and the number of transfers', async () => {

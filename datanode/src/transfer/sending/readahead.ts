@@ -2,6 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
 import { BACKGROUND, BYTES_PER_SEEK, metaLength, type ReadableReplica } from '../../store/index.js';
 import type { TransferService } from '../service.js';
+import { ConnectionLost } from '../wire/connection-lost.js';
 
 const [KIB, MIB] = [1024, 1024 * 1024];
 /** A range up to this length is read directly, because one read covers it. */
@@ -33,7 +34,7 @@ export interface Reader {
   readonly client: string;
   /** The client's own settings, which override those of the datanode. */
   readonly strategy?: CachingStrategyProto | undefined;
-  /** The reader's connection. No more is read ahead once it is lost. */
+  /** The reader's connection. No further window is read once it is lost. */
   readonly connection?: { readonly isLost: boolean };
 }
 
@@ -94,7 +95,7 @@ export class Readahead {
   }
 
   /**
-   * Handles a cache miss for the bytes from `position` to `endBytes`. Never rejects.
+   * Handles a cache miss for the bytes from `position` to `endBytes`. Rejects with ConnectionLost.
    * @returns true when the window with these bytes has been read; false if they must be read directly
    */
   async fetch(position: number, endBytes: number): Promise<boolean> {
@@ -102,7 +103,7 @@ export class Readahead {
     if (!this.covers(endBytes)) {
       // The socket buffers hide how much the client has read. One that is about to seek gets time to disconnect.
       if (this.graceMs >= 1) await new Promise<void>((resolve) => this.clock.setTimer(this.graceMs, resolve));
-      if (this.connection?.isLost) return false;
+      if (this.connection?.isLost) throw new ConnectionLost('the reader has disconnected');
       this.request(Math.max(position, this.requestedBytes), endBytes);
     }
     await Promise.all(this.windows.filter(({ startBytes }) => startBytes < endBytes).map(({ cached }) => cached));
@@ -130,7 +131,10 @@ export class Readahead {
   /** Requests the next window, which extends at least to `minEndBytes`. */
   private request(startBytes: number, minEndBytes: number): void {
     const { clock, range } = this;
-    const windowBytes = Math.min(this.maxWindowBytes, this.grows ? grownWindow(startBytes - range.startBytes) : Infinity);
+    const windowBytes = Math.min(
+      this.maxWindowBytes,
+      this.grows ? grownWindow(startBytes - range.startBytes) : Infinity,
+    );
     // A short remainder is not worth a seek of its own.
     const isLast = range.endBytes - startBytes <= windowBytes * 1.25;
     const endBytes = isLast ? range.endBytes : Math.max(minEndBytes, startBytes + windowBytes);
