@@ -1,6 +1,6 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
-import { Socket, type SocketConstructorOpts } from 'node:net';
-import { watchPeer } from '@rfs/base/network';
+import { Socket } from 'node:net';
+import { descriptorOf, takeOverSocket, watchPeer } from '@rfs/base/network';
 
 /**
  * The minimum body length for bypassing the HTTP parser. Shorter bodies do not justify losing the keep-alive
@@ -9,14 +9,6 @@ import { watchPeer } from '@rfs/base/network';
 const MIN_BYTES = 4 * 1024 * 1024;
 /** The amount that is received at once. It stays in the processor's cache until it is written. */
 export const PIECE_BYTES = 256 * 1024;
-
-/**
- * A libuv handle. Node passes it between its own sockets through the `handle` option, but does not declare it in its
- * types.
- */
-interface WithHandle {
-  _handle: object | null;
-}
 
 /**
  * Receives a long body without Node's HTTP parser. The parser copies each 64 KiB into new memory. Copying and
@@ -43,7 +35,7 @@ export class LongBody {
   static of(request: IncomingMessage, answer: ServerResponse): LongBody | undefined {
     const { socket } = request;
     const lengthBytes = Number(request.headers['content-length']);
-    const isPlain = socket.constructor === Socket && (socket as unknown as WithHandle)._handle !== null;
+    const isPlain = socket.constructor === Socket && descriptorOf(socket) >= 0;
     const isIdle = !request.complete && !socket.destroyed && socket.writableLength === 0;
     if (!isPlain || !isIdle || request.headers['transfer-encoding'] !== undefined) return undefined;
     return lengthBytes >= MIN_BYTES ? new LongBody(request, answer, lengthBytes) : undefined;
@@ -82,16 +74,10 @@ export class LongBody {
   private takeOver(socket: Socket): Socket {
     // This makes the parser release the handle.
     socket.on('readable', () => undefined);
-    const owner = socket as unknown as WithHandle;
-    const { _handle: handle } = owner;
-    owner._handle = null;
-    const taken = new Socket({
-      handle,
+    const taken = takeOverSocket(socket, {
       allowHalfOpen: true,
-      readable: true,
-      writable: true,
       onread: { buffer: this.memory, callback: (count: number) => this.arrived(count) },
-    } as SocketConstructorOpts);
+    });
     watchPeer(taken);
     taken.on('end', () => {
       if (this.leftBytes > 0) taken.destroy();

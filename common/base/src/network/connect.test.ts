@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { systemTcp, VirtualClock } from '../system/index.js';
 import { connectTcp, connectTls } from './connect.js';
 import { isDead } from './dead-peers.js';
+import { descriptorOf } from './handles.js';
 import { listenOn } from './listen.js';
 import { names, resolveUncached } from './resolver.js';
 
@@ -60,7 +61,7 @@ test('the kernel reports that the peer of a new connection responds', async (t) 
   const socket = connectTcp({ host: '127.0.0.1', port });
   t.after(() => socket.destroy());
   await once(socket, 'connect');
-  const state = systemTcp()?.stateOf((socket as unknown as { _handle: { fd: number } })._handle.fd);
+  const state = systemTcp()?.stateOf(descriptorOf(socket));
   assert.equal(state?.unanswered, process.platform === 'linux' ? 0 : undefined);
 });
 

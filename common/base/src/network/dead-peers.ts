@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { systemTcp, type TcpState, unrefClock } from '../system/index.js';
+import { descriptorOf } from './handles.js';
 
 /** An idle connection sends a keep-alive probe after this long, so no firewall sees it idle for longer. */
 const KEEP_ALIVE_IDLE_MS = 5000;
@@ -50,7 +51,7 @@ function check(socket: Socket): void {
   const isNew = !tuned.has(socket);
   if (isNew) tuned.add(socket.setKeepAlive(true, KEEP_ALIVE_IDLE_MS));
   const tcp = systemTcp();
-  const descriptor = (socket as { readonly _handle?: { readonly fd?: number } })._handle?.fd ?? -1;
+  const descriptor = descriptorOf(socket);
   const state = tcp?.stateOf(descriptor);
   if (tcp === undefined || state === undefined) {
     watched.delete(socket);

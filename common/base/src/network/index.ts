@@ -1,5 +1,6 @@
 export { type ConnectOptions, connectTcp, connectTls, unconnectedSocket } from './connect.js';
 export { watchPeer } from './dead-peers.js';
+export { checkSocketHandles, descriptorOf, takeOverSocket } from './handles.js';
 export { httpRequest, httpsAgent } from './http.js';
 export { type ListenOptions, listenOn, type OpenPort } from './listen.js';
 export { ReachabilityLog } from './reachability.js';

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type ServerOpts } from 'node:net';
 import type { Address } from '../address/index.js';
+import { acceptDescriptors } from './handles.js';
 import { resolveUncached } from './resolver.js';
 
 export interface ListenOptions extends Address {
@@ -11,14 +12,6 @@ export interface ListenOptions extends Address {
    * descriptor is closed when this returns. PERF: a `net.Socket` costs more than accepting the connection.
    */
   readonly onDescriptor?: (descriptor: number) => void;
-}
-
-/** The libuv handle of a server or a connection. Node.js does not declare it, but `node:cluster` uses it in the same way. */
-interface TcpHandle {
-  readonly fd: number;
-  onconnection(errno: number, accepted: TcpHandle): void;
-  setNoDelay(enable: boolean): void;
-  close(): void;
 }
 
 /** `host` is the first numeric address on which the port is open, or the wildcard that was requested. */
@@ -66,18 +59,6 @@ export async function listenOn(
   // A failed accept must not end the process. libuv reports none: without descriptors, it closes the waiting connections.
   for (const each of listening) each.on('error', () => undefined);
   return { host: host === '0.0.0.0' ? host : first.address, port: first.port, close };
-}
-
-function acceptDescriptors(server: Server, onDescriptor: (descriptor: number) => void): void {
-  const handle = (server as unknown as { readonly _handle: TcpHandle })._handle;
-  const reportError = handle.onconnection;
-  // Accepted sockets inherit the option.
-  handle.setNoDelay(true);
-  handle.onconnection = (errno, accepted) => {
-    if (errno !== 0) return reportError.call(handle, errno, accepted);
-    onDescriptor(accepted.fd);
-    accepted.close();
-  };
 }
 
 /** A server that accepts connections as `server` does, and passes them to it. */

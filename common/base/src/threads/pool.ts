@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
 import { type Metrics, sumOfTotals } from '../metrics/index.js';
-import { listenOn, type OpenPort } from '../network/index.js';
+import { descriptorOf, listenOn, type OpenPort } from '../network/index.js';
 import { usableCores } from '../system/index.js';
 import type { ErrorClasses } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
@@ -132,11 +132,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
    * `pauseOnConnect`, and is destroyed.
    */
   handOver(socket: Socket, kind: string, worker = this.choose()): void {
-    this.handOverDescriptor(
-      (socket as unknown as { readonly _handle: { readonly fd: number } })._handle.fd,
-      kind,
-      worker,
-    );
+    this.handOverDescriptor(descriptorOf(socket), kind, worker);
     socket.destroy();
   }
 

@@ -1,7 +1,15 @@
 import net from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { plainAddress } from '@rfs/base/address';
-import { type ConnectOptions, connectTcp, connectTls, listenOn, type OpenPort, watchPeer } from '@rfs/base/network';
+import {
+  type ConnectOptions,
+  connectTcp,
+  connectTls,
+  listenOn,
+  type OpenPort,
+  takeOverSocket,
+  watchPeer,
+} from '@rfs/base/network';
 import { explainTlsError, type MemberTls, TlsAcceptor } from './tls.js';
 
 /** One TCP connection. This interface is all that the rest of this directory knows about the network. */
@@ -64,8 +72,7 @@ export function listen(
   const acceptor = tls && new TlsAcceptor(tls);
   const server = net.createServer({ noDelay, pauseOnConnect: true }, (accepted) => {
     const wire = new TcpWire();
-    const { _handle: handle } = accepted as unknown as WithHandle;
-    const socket = acceptor ? accepted : new net.Socket({ handle, onread: wire.onread } as net.SocketConstructorOpts);
+    const socket = acceptor ? accepted : takeOverSocket(accepted, { onread: wire.onread });
     wire.use(watchPeer(socket));
     // The server's limits for new connections apply from here on, so they cover the handshake of TLS too.
     wire.attach(accept(wire));
@@ -96,15 +103,6 @@ export function dial({ tls, unref, ...target }: Dialling, events: WireEvents, op
 /** Runs `action` after all input of this event-loop iteration has been handled. */
 export function atEndOfIteration(action: () => void): void {
   setImmediate(action);
-}
-
-/**
- * A libuv handle. Node passes it between its own sockets through the `handle` option, but does not declare it in its
- * types. It is needed because `onread` is only available for outgoing sockets
- * (docs/explanation/decisions/datanodes/data-path.md).
- */
-interface WithHandle {
-  readonly _handle: object;
 }
 
 /** Usually more than the kernel returns in one read. */

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import net from 'node:net';
+import { descriptorOf } from '@rfs/base/network';
 import { SocketDescriptor } from '@rfs/base/system';
 import type { HandedConnection } from '@rfs/base/threads';
 import { NodeTransferSocket } from './node-sockets.js';
@@ -7,7 +8,7 @@ import type { SocketHandler, TransferSocket } from './sockets.js';
 
 /** An accepted connection as a worker gets it. */
 export function handed(socket: net.Socket): Pick<HandedConnection, 'open'> {
-  const fd = SocketDescriptor.duplicate((socket as unknown as { _handle: { fd: number } })._handle.fd)!.number;
+  const fd = SocketDescriptor.duplicate(descriptorOf(socket))!.number;
   socket.destroy();
   return { open: (options) => new net.Socket({ fd, allowHalfOpen: true, ...options }) };
 }

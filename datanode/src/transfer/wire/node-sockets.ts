@@ -1,15 +1,10 @@
 import type net from 'node:net';
 import { plainAddress } from '@rfs/base/address';
-import { connectTcp } from '@rfs/base/network';
+import { connectTcp, descriptorOf } from '@rfs/base/network';
 import { send, sendFile, wakeAfter } from '@rfs/base/system';
 import type { HandedConnection } from '@rfs/base/threads';
 import { ConnectionLost } from './connection-lost.js';
 import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
-
-/** The libuv handle of a socket, which Node does not declare in its types. */
-interface WithHandle {
-  readonly _handle: { readonly fd: number };
-}
 
 /** After this much data, a connection yields to the other connections. */
 const SLICE_BYTES = 1024 * 1024;
@@ -118,7 +113,7 @@ export class NodeTransferSocket implements TransferSocket {
   }
 
   wakeAfter(bytes: number): void {
-    if (this.socket?.destroyed === false) wakeAfter((this.socket as unknown as WithHandle)._handle.fd, bytes);
+    if (this.socket?.destroyed === false) wakeAfter(descriptorOf(this.socket), bytes);
   }
 
   pause(): void {
@@ -149,7 +144,7 @@ export class NodeTransferSocket implements TransferSocket {
   get idleDescriptor(): number | null {
     const { socket } = this;
     if (socket === null || socket.destroyed || socket.writableEnded || socket.writableLength > 0) return null;
-    return (socket as unknown as WithHandle)._handle.fd;
+    return descriptorOf(socket);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Clock } from '@rfs/base/env';
+import { checkSocketHandles } from '@rfs/base/network';
 import type { Terminal } from '../terminal/index.js';
 import { notifyStarted } from './started.js';
 
@@ -39,6 +40,8 @@ export async function runInForeground(
     if (running !== undefined && process.connected) process.send?.({ changed: true }, () => undefined);
   };
   try {
+    const obstacle = await checkSocketHandles();
+    if (obstacle) terminal.err(`The sockets of Node.js could not be checked on 127.0.0.1: ${obstacle.message}\n`);
     running = await start(end, changed);
   } catch (error) {
     terminal.err(`${reasonOf(error)}\n`);

@@ -12,6 +12,7 @@ export type Kind =
   | 'fs'
   | 'net'
   | 'connection'
+  | 'handle'
   | 'process'
   | 'exit'
   | 'concat'
@@ -75,6 +76,7 @@ export const BANNED_CALLS: readonly Banned[] = [
       /\b(?:net|tls|https?|http2)\.(?:connect|createConnection|request|get)\(|(?:\bawait|\breturn|[=?:(]|=>) ?fetch\((?!\))|\bserver\.listen\(/g,
     instead: USE_CONNECTION_LAYER,
   },
+  { kind: 'handle', pattern: /\b_handle\b/g, instead: 'use a function of common/base/src/network/handles.ts' },
   { kind: 'deletion', pattern: /\binvalidates\.push\b/g, instead: 'order it through blocks/redundancy/deletion.ts' },
 ];
 
@@ -138,6 +140,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'measures the delay of the event loop, and reads what the system tells about the process',
   },
   { path: 'common/base/src/network/', kinds: ['net', 'connection'], reason: 'the connection layer' },
+  {
+    path: 'common/base/src/network/handles.ts',
+    kinds: ['handle', 'timer'],
+    reason: 'the socket internals of Node.js, and their check at startup',
+  },
   { path: 'common/protocol/src/rpc/wire.ts', kinds: ['net', 'timer'], reason: 'the TCP under Hadoop RPC' },
   {
     path: 'common/protocol/src/rpc/handshake/secret.ts',
@@ -436,7 +443,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
 /**
  * Only these kinds are banned in tests: a test may use files and sockets, but must give the same result on every run.
  */
-export const BANNED_IN_TESTS: readonly Kind[] = ['chance', 'exit'];
+export const BANNED_IN_TESTS: readonly Kind[] = ['chance', 'exit', 'handle'];
 
 /** A test that waits for a fixed time instead of an event. */
 export const SLEEP_IN_TEST: RegExp = /\bsetTimeout\([^,()]*(?:\(\)\s*=>[^,]*)?,\s*\d{2,}|\bsetTimeout\(\s*\d{2,}/g;
