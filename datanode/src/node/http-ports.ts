@@ -14,6 +14,7 @@ import { openProcessMetrics } from '@rfs/base/metrics';
 import { spnegoOf } from '@rfs/protocol/http';
 import { datanodeBeans } from '../endpoints/index.js';
 import { type DatanodeAddress, SOFTWARE_VERSION } from '../reports/index.js';
+import { reportAddon } from './addon-status.js';
 import { type DatanodeBase, hostNameOf } from './base.js';
 import type { DataLayer } from './data-layer.js';
 import type { Disks } from './disks.js';
@@ -34,6 +35,7 @@ export async function openHttpSide(
   const { clock, flight } = env;
   const { namenodes, counters } = data;
   const process = await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.dataDirs));
+  reportAddon(metrics, env.log);
   const [hostName, startedMs] = [hostNameOf(config), clock.nowMs()];
   const negotiate = spnegoOf(config, hostName);
   const hosts = await Promise.all([...addressesOf(config).values()].map(({ host }) => resolveHost(host)));

@@ -1,5 +1,6 @@
 import { type HttpClient, reasonOf } from '@rfs/client/http';
 import { advice, type Finding, fine } from '../../contract/index.js';
+import { addonFindings } from './addon.js';
 import { liveDatanodesOf } from './cluster.js';
 
 const TIMEOUT_MS = 3000;
@@ -17,22 +18,29 @@ interface Threaded {
   readonly key: string;
 }
 
-/** Checks the worker threads of the first live datanodes. Without a datanode there is no finding. */
+/** Checks the worker threads and the native addon of the first live datanodes. Without a datanode there is no finding. */
 export async function checkWorkers(authority: string, http: HttpClient, nowMs: number): Promise<readonly Finding[]> {
   const datanodes = (await liveDatanodesOf(authority, http)).slice(0, MAX_DATANODES);
-  const answers = await Promise.all(
-    datanodes.map(({ host, name, port }) => {
-      const url = http.urlOf({ host: http.scheme === 'https' ? name : host, port }, '/metrics');
-      return askWorkers({ name: `The datanode ${url.host}`, key: 'rfs.datanode.workers' }, url, http, nowMs);
-    }),
-  );
-  const found = summaryOf(answers);
-  if (found.length > 0 || datanodes.length === 0) return found;
-  return [
-    fine(
-      `No worker thread has failed, and the number of workers suits the number of cores (datanodes checked: ${datanodes.length}).`,
+  const pages = await Promise.all(
+    datanodes.map(({ host, name, port }) =>
+      fetchMetrics(http.urlOf({ host: http.scheme === 'https' ? name : host, port }, '/metrics'), http),
     ),
-  ];
+  );
+  const found = summaryOf(
+    pages.map((page) =>
+      typeof page === 'string'
+        ? page
+        : workerFindings({ name: `The datanode ${page.host}`, key: 'rfs.datanode.workers' }, page.metrics, nowMs),
+    ),
+  );
+  if (found.length === 0 && datanodes.length > 0) {
+    found.push(
+      fine(
+        `No worker thread has failed, and the number of workers suits the number of cores (datanodes checked: ${datanodes.length}).`,
+      ),
+    );
+  }
+  return [...found, ...addonFindings(pages.filter((page) => typeof page !== 'string'))];
 }
 
 /** The problems of one daemon's workers, or why they are unknown. `url` is that of its metrics. */
@@ -42,14 +50,21 @@ export async function askWorkers(
   http: HttpClient,
   nowMs: number,
 ): Promise<Finding[] | string> {
+  const page = await fetchMetrics(url, http);
+  return typeof page === 'string' ? page : workerFindings(daemon, page.metrics, nowMs);
+}
+
+/** The metrics of a daemon, or why they are unknown. */
+async function fetchMetrics(url: URL, http: HttpClient): Promise<{ host: string; metrics: string } | string> {
+  const { host } = url;
   try {
     const response = await http.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    const text = await response.text();
-    if (response.ok) return workerFindings(daemon, text, nowMs);
+    const metrics = await response.text();
+    if (response.ok) return { host, metrics };
     // Apache's datanodes have neither this page nor workers.
-    return response.status === 404 ? [] : `${url.host} responded with status ${response.status}`;
+    return response.status === 404 ? { host, metrics: '' } : `${host} responded with status ${response.status}`;
   } catch (error) {
-    return `${url.host}: ${reasonOf(error as Error)}`;
+    return `${host}: ${reasonOf(error as Error)}`;
   }
 }
 
