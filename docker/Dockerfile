@@ -8,7 +8,7 @@ RUN [ -d dist ] || { npm ci --ignore-scripts --no-audit --no-fund && npm run pac
 RUN mkdir /rfs && tar -xzf dist/rfs-hdfs-*.tgz -C /rfs --strip-components 1
 
 FROM node:26-slim AS build
-# To compile lmdb with optimization, and two small C files that make datanodes faster.
+# To compile lmdb with optimization, and the native addon if the package has no prebuilt one.
 RUN apt-get update && apt-get install -y --no-install-recommends g++ make python3
 WORKDIR /rfs
 # The dependencies come first, so that a change of the program does not compile lmdb again.
@@ -16,7 +16,7 @@ COPY docker/optimize-lmdb.sh /
 COPY --from=package /rfs/package.json .
 RUN npm install --ignore-scripts --no-audit --no-fund && npm exec -c 'sh /optimize-lmdb.sh'
 COPY --from=package /rfs .
-RUN npm run postinstall
+RUN npm run --if-present postinstall && node -e 'require(`./common/base/native/rfs-linux-${process.arch}.node`)'
 
 FROM node:26-slim
 # For Kerberos.

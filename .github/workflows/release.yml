@@ -34,6 +34,7 @@ jobs:
           version=$(node -p 'require("./package.json").version')
           [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "::error::package.json has the version $version"; exit 1; }
       - run: npm ci
+      - run: bash tools/release/zig.sh >> "$GITHUB_PATH"
       - run: npm run release
       - run: helm lint --strict "dist/rfs-${GITHUB_REF_NAME#v}.tgz"
       - uses: actions/upload-artifact@v4

@@ -38,6 +38,9 @@ if [ "$tier" != ci ]; then
   need podman podman
   need runc runc
   need promtool prometheus
+  need qemu-aarch64-static qemu-user-static
+  [ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ] || missing+=(libstdc++6-arm64-cross)
+  [ -e /usr/aarch64-linux-gnu/lib/libatomic.so.1 ] || missing+=(libatomic1-arm64-cross)
   need rclone rclone
   need restic restic
   need /usr/sbin/slapd slapd

@@ -1,13 +1,23 @@
 #!/bin/sh
-# Part of npm run build: compiles the C files of this directory to the addon for this machine. Without a C compiler or
-# the headers of Node.js, rfs works the same, but needs more CPU time.
+# compile.sh: compiles the addon for this machine, unless it is up to date. A failure is only reported, because rfs also works
+#   without the addon (docs/reference/native-addon.md).
+# compile.sh OUTPUT COMPILER [OPTION...]: compiles it to the absolute path OUTPUT. A warning is a failure.
 set -u
 cd "$(dirname "$0")" || exit
+
+compile() {
+  output=$1; shift
+  headers=$(node -p 'path.resolve(process.execPath, "../../include/node")')
+  "$@" -O2 -Wall -Wextra -shared -fPIC -fvisibility=hidden -I"$headers" ./*.c -o "$output"
+}
+is_up_to_date() {
+  [ -e "$binary" ] && [ -z "$(find . -name '*.[ch]' -newer "$binary")" ] && node -e "require('./$binary')" 2> /dev/null
+}
+
+[ $# = 0 ] || { compile "$@" -Werror; exit; }
 [ "$(uname -s)" = Linux ] || exit 0
+command -v cc > /dev/null || { echo "there is no C compiler, so the native addon is not compiled"; exit 0; }
 binary=rfs-linux-$(node -p process.arch).node
-[ ! -e "$binary" ] || [ -n "$(find . -name '*.[ch]' -newer "$binary")" ] || exit 0
+! is_up_to_date || exit 0
 rm -f "$binary"
-command -v cc > /dev/null || { echo "there is no C compiler, so datanodes will be slower"; exit 0; }
-headers=$(node -p 'path.resolve(process.execPath, "../../include/node")')
-cc -O2 -Wall -Wextra -shared -fPIC -fvisibility=hidden -I"$headers" ./*.c -o "$binary" ||
-  echo "the addon could not be compiled, so datanodes will be slower"
+compile "$binary" cc || echo "the native addon could not be compiled, so datanodes will be slower"

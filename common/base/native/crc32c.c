@@ -11,7 +11,7 @@
 #include <cpuid.h>
 #include <nmmintrin.h>
 
-#define USES_CRC __attribute__((target("sse4.2")))
+#define USES_CRC __attribute__((target("sse4.2,crc32")))
 #define CRC_OF_WORD _mm_crc32_u64
 #define CRC_OF_BYTE _mm_crc32_u8
 typedef uint64_t crc_register;

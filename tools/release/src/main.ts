@@ -6,7 +6,16 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { archiveChart, archiveImageContext } from './containers.js';
-import { type Contents, clientContents, componentsOf, pack, programContents, SBOM } from './package/index.js';
+import {
+  type Contents,
+  clientContents,
+  componentsOf,
+  missingAddonTool,
+  pack,
+  prebuildAddons,
+  programContents,
+  SBOM,
+} from './package/index.js';
 import { OUTPUT, ReleaseError, ROOT, readManifest, readText, run, runProgram } from './project.js';
 import { checkAudit } from './third-party/index.js';
 import { releaseNotes, versionMismatches } from './versions.js';
@@ -17,7 +26,9 @@ await runProgram(async () => {
   // A release that fails must not leave the files of an earlier one.
   rmSync(OUTPUT, { recursive: true, force: true });
   const notes = checkClone(version);
-  const program = await programContents();
+  const missing = missingAddonTool();
+  if (missing !== undefined) throw new ReleaseError(`A release needs the prebuilt addons, but ${missing}`);
+  const program = await programContents(prebuildAddons());
   const client = clientContents();
   if (!withoutAudit) audit([program, client]);
 

@@ -51,7 +51,7 @@ const region = fc.record({
 
 for (const [where, { computeChunks, verifyChunks }] of [
   ['', usual],
-  [' (without compiled C code)', portable],
+  [' (without the native addon)', portable],
 ] as const) {
   test(`computed checksums match the definition and pass verification${where}`, () => {
     fc.assert(

@@ -14,7 +14,7 @@ export function chunkCount(length: number, bytesPerChecksum: number): number {
   return Math.ceil(length / bytesPerChecksum);
 }
 
-/** `verifyChunks` for machines where no C code was compiled. */
+/** `verifyChunks` without the native addon. */
 export function verifyChunks(
   data: Uint8Array,
   dataOffset: number,
@@ -33,7 +33,7 @@ export function verifyChunks(
   return -1;
 }
 
-/** `computeChunks` for machines where no C code was compiled. */
+/** `computeChunks` without the native addon. */
 export function computeChunks(
   data: Uint8Array,
   dataOffset: number,

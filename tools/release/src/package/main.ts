@@ -3,12 +3,22 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { OUTPUT, runProgram } from '../project.js';
+import { missingAddonTool, prebuildAddons } from './addons.js';
 import { clientContents } from './client.js';
 import { pack } from './pack.js';
 import { programContents } from './program.js';
 
 await runProgram(async () => {
   const { values, positionals } = parseArgs({ options: { client: { type: 'boolean' } }, allowPositionals: true });
-  const contents = values.client ? clientContents() : await programContents();
+  const contents = values.client ? clientContents() : await programContents(addonsIfPossible());
   process.stdout.write(`${pack(contents, resolve(positionals[0] ?? OUTPUT))}\n`);
 });
+
+function addonsIfPossible(): Record<string, Uint8Array> | undefined {
+  const missing = missingAddonTool();
+  if (missing === undefined) return prebuildAddons();
+  process.stderr.write(
+    `The package lacks the prebuilt addons for Linux, so datanodes will be slower unless its installation finds a C compiler.\n${missing}\n`,
+  );
+  return undefined;
+}

@@ -26,8 +26,8 @@ export interface Contents {
   readonly manifest: Manifest;
   /** For each path in the package, the file or directory of the clone that is copied there. */
   readonly copied: Readonly<Record<string, string>>;
-  /** For each path in the package, its text. */
-  readonly generated: Readonly<Record<string, string>>;
+  /** For each path in the package, its content. */
+  readonly generated: Readonly<Record<string, string | Uint8Array>>;
   /** The workspaces whose bundles are in the package. Each has esbuild's dist/metafile.json. */
   readonly bundles: readonly string[];
 }
@@ -35,7 +35,7 @@ export interface Contents {
 /** The path of the SBOM in a package. */
 export const SBOM = 'sbom.cdx.json';
 
-/** Files of a build or of tests. A `.node` file would run only on systems like the one that has compiled it. */
+/** Files of a build or of tests. A `.node` file of the clone would run only on systems like the one that has compiled it. */
 const NOT_FOR_USERS = /\.(map|node|tsbuildinfo|log)$|\.(test|fixture|suite)\.|(^|\/)metafile\.json$/;
 
 /** `packages` of the clone's package-lock.json. */
@@ -65,7 +65,7 @@ export function componentsOf({ manifest, bundles }: Contents): Component[] {
 export function pack(contents: Contents, directory: string): string {
   return withTemporaryDirectory((staged) => {
     stage(contents, staged);
-    checkFiles(staged);
+    checkFiles(staged, contents);
     mkdirSync(directory, { recursive: true });
     return join(directory, run('npm', ['pack', '--silent', '--pack-destination', directory], staged).trim());
   });
@@ -86,26 +86,27 @@ function stage(contents: Contents, staged: string): void {
   for (const [path, source] of Object.entries({ ...copied, LICENSE: 'LICENSE', NOTICE: 'NOTICE' })) {
     cpSync(join(ROOT, source), join(staged, path), { recursive: true });
   }
-  const texts = {
+  const written = {
     ...generated,
     'package.json': formatJson({ ...manifest, repository }),
     'THIRD-PARTY-NOTICES.txt': thirdPartyNotices(manifest.name, components, ROOT),
     [SBOM]: formatJson(billOfMaterials(manifest, components)),
   };
-  for (const [path, text] of Object.entries(texts)) {
+  for (const [path, content] of Object.entries(written)) {
     mkdirSync(dirname(join(staged, path)), { recursive: true });
-    writeFileSync(join(staged, path), text);
+    writeFileSync(join(staged, path), content);
   }
   // The tarball keeps the modes. After a strict umask, the user of the container image could not read the program.
   run('chmod', ['-R', 'a+rX', staged]);
 }
 
-function checkFiles(staged: string): void {
+function checkFiles(staged: string, { generated }: Contents): void {
   const packed = new Set(packedFiles(staged));
   for (const path of readdirSync(staged, { recursive: true, encoding: 'utf8' })) {
     if (statSync(join(staged, path)).isDirectory()) continue;
     if (!packed.has(path)) throw new ReleaseError(`npm would leave ${path} out of the package. Give it another name.`);
-    if (NOT_FOR_USERS.test(path)) throw new ReleaseError(`${path} does not belong in a package. Leave it out.`);
+    if (NOT_FOR_USERS.test(path) && !(path in generated))
+      throw new ReleaseError(`${path} does not belong in a package. Leave it out.`);
     if (readFileSync(join(staged, path)).includes(join(ROOT, 'node_modules'))) {
       throw new ReleaseError(`${path} has a path of this machine, ${ROOT}. Make the build write relative paths.`);
     }

@@ -4,6 +4,7 @@ import { helpOf } from '@rfs/cli/contract';
 import { COMMANDS, FEATURES } from '@rfs/main/program';
 import { ROOT, readManifest, readText, run } from '../project.js';
 import { locked } from '../third-party/index.js';
+import { ADDON_DIRECTORY } from './addons.js';
 import { manualPage, type Page, pageName } from './manual-page.js';
 import { type Contents, readLock } from './pack.js';
 
@@ -17,12 +18,6 @@ const README = 'tools/rfs/npm-readme.md';
 const FILES = [
   'CHANGELOG.md',
   'SECURITY.md',
-  'common/base/native/addon.c',
-  'common/base/native/addon.h',
-  'common/base/native/compile.sh',
-  'common/base/native/crc32c.c',
-  'common/base/native/files.c',
-  'common/base/native/sockets.c',
   'docs/README.md',
   'docs/architecture.md',
   'docs/explanation',
@@ -34,14 +29,23 @@ const FILES = [
   'tools/rfs/dist/bundle',
 ];
 
+/** With these, users can compile the addon for a system that has no prebuilt one. */
+const ADDON_SOURCES = readdirSync(join(ROOT, ADDON_DIRECTORY))
+  .filter((name) => /\.(c|h|sh)$/.test(name))
+  .map((name) => `${ADDON_DIRECTORY}/${name}`);
+
 /** The features that bundle a web page. */
 const PAGES = readdirSync(join(ROOT, 'features'))
   .map((name) => `features/${name}`)
   .filter((directory) => existsSync(join(ROOT, directory, 'dist/web')));
 
-/** The package of the program `rfs`. Its name, version and description are those of the clone's package.json. */
-export async function programContents(): Promise<Contents> {
+/**
+ * The package of the program `rfs`. Its name, version and description are those of the clone's package.json.
+ * @param addons the prebuilt addons by their paths. Without them, the installation compiles the addon if it can
+ */
+export async function programContents(addons?: Readonly<Record<string, Uint8Array>>): Promise<Contents> {
   const { name, version, description, keywords, license, type, engines, scripts } = readManifest('.');
+  const { compile } = scripts as { compile: string };
   const manual = Object.fromEntries(
     (await manualPages()).map((page) => [`man/${pageName(page.command)}.1`, manualPage(page, version)]),
   );
@@ -56,17 +60,17 @@ export async function programContents(): Promise<Contents> {
       engines,
       bin: { rfs: PROGRAM },
       man: Object.keys(manual),
-      scripts: { postinstall: (scripts as { compile: string }).compile },
+      scripts: addons === undefined ? { compile, postinstall: compile } : { compile },
       dependencies: externalPackages({ optional: false }),
       optionalDependencies: externalPackages({ optional: true }),
     },
     copied: {
       ...Object.fromEntries(
-        [...FILES, ...PAGES.map((directory) => `${directory}/dist/web`)].map((path) => [path, path]),
+        [...FILES, ...ADDON_SOURCES, ...PAGES.map((directory) => `${directory}/dist/web`)].map((path) => [path, path]),
       ),
       'README.md': README,
     },
-    generated: manual,
+    generated: { ...manual, ...addons },
     bundles: ['tools/rfs', ...PAGES],
   };
 }

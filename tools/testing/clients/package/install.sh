@@ -16,8 +16,7 @@ install_packages() {
   local said page program=node_modules/rfs-hdfs
   # Without --legacy-peer-deps, npm could ask the registry about rfs-hdfs, which the client names as a peer.
   said=$("${as_user[@]}" npm install --prefix . --legacy-peer-deps "$work"/dist/*.tgz 2>&1) || wrong "npm install: $said"
-  same "$("${as_user[@]}" npm run --silent --prefix $program postinstall)" "there is no C compiler, so datanodes will be slower" \
-    "$node: both packages are installed without a compiler"
+  ok "$node: both packages are installed without a compiler"
   same "$(grep -cE '^(fastify|lucide-preact) [0-9.]+ \(' $program/THIRD-PARTY-NOTICES.txt)" 2 "$node: the notices cover the daemons and the console"
   # shellcheck disable=SC2013 # these paths have no spaces
   for page in $(grep -ohE 'docs/[a-z/-]+\.md' $program/README.md node_modules/rfs-hdfs-client/README.md $program/tools/rfs/dist/bundle/rfs.cjs); do
@@ -38,10 +37,12 @@ use_client() {
 }
 
 use_program() {
-  local answer
+  local answer metrics
   same "$("$rfs" up --datanodes 3 -- sh -c 'echo installed | rfs fs -put - /words && rfs fs -cat /words' 2> "$work/up.log")" \
     installed "$node: rfs up starts a cluster"
   start_cluster 1
+  metrics=$(curl -s "http://$(describe "d['datanodes'][0]['http']")/metrics")
+  same "$(grep '^rfs_native_addon_loaded' <<< "$metrics")" "rfs_native_addon_loaded 1" "$node: the datanode has loaded the prebuilt addon"
   same "$("$rfs" meta query "select count(*) as files from files" --csv | tail -n 1)" 0 "$node: it answers questions about the namespace"
   [[ $(curl -s "$WEB/") == *"<title>"* ]] || wrong "no console at $WEB"
   answer=$(curl -s "$WEB/api/v1/query" -H 'X-XSRF-Header: 1' -H 'Content-Type: application/json' -d '{"sql": "select path from directories"}')

@@ -14,7 +14,8 @@ if [ -n "${PACKED:-}" ]; then
   mkdir "$work/dist"
   cp "$PACKED"/rfs-hdfs-*.tgz "$work/dist"
 else
-  node "$project/tools/release/dist/package/main.js" "$work/dist" > /dev/null
+  zig=$(bash "$project/tools/release/zig.sh")
+  PATH=$zig:$PATH node "$project/tools/release/dist/package/main.js" "$work/dist" > /dev/null
   node "$project/tools/release/dist/package/main.js" --client "$work/dist" > /dev/null
 fi
 

@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { unavailableSymbols } from './addons.js';
+
+test('a prebuilt addon may need only Node-API and glibc 2.28', () => {
+  const table = `
+   Num:    Value          Size Type    Bind   Vis      Ndx Name
+     1: 0000000000000000     0 NOTYPE  GLOBAL DEFAULT  UND napi_create_int64
+     2: 0000000000000000     0 FUNC    GLOBAL DEFAULT  UND close@GLIBC_2.2.5 (2)
+     3: 0000000000000000     0 FUNC    GLOBAL DEFAULT  UND statx@GLIBC_2.28 (3)
+     4: 0000000000000000     0 FUNC    GLOBAL DEFAULT  UND fstat@GLIBC_2.33 (4)
+     5: 0000000000000000     0 NOTYPE  GLOBAL DEFAULT  UND close_range
+     6: 0000000000000000     0 NOTYPE  WEAK   DEFAULT  UND __gmon_start__
+     7: 0000000000002b10    90 FUNC    GLOBAL DEFAULT   12 napi_register_module_v1`;
+  assert.deepEqual(unavailableSymbols(table), ['fstat@GLIBC_2.33', 'close_range']);
+  assert.throws(() => unavailableSymbols(''), /lists no needed symbols/);
+});

@@ -1,0 +1,5 @@
+#!/usr/bin/env bash
+# Installs the version of Zig that compiles the prebuilt addons, from PyPI into ~/.cache/rfs-clients. Prints its directory.
+set -euo pipefail
+python=$(bash "$(dirname "${BASH_SOURCE[0]}")/../testing/clients/venv.sh" zig ziglang==0.17.0)
+"$python" -c 'import ziglang; print(ziglang.__path__[0])'
