@@ -60,7 +60,7 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
 #define MAX_OPENS 16
 #define MAX_PIECES (1 << 24)
 
-enum kind { OPEN, CLOSE, RENAME, SYNC_DIRECTORY, WRITE, START_WRITEBACK, AWAIT_WRITEBACK, PREFETCH, EVICT };
+enum kind { OPEN, CLOSE, RENAME, SYNC_DIRECTORY, WRITE, WRITEBACK, PREFETCH, EVICT };
 
 struct step {
   enum kind kind;
@@ -109,7 +109,8 @@ static int write_all(struct step *step) {
 }
 
 /* A file system or a sandbox without sync_file_range leaves the writeback to the kernel. */
-static int write_back(const struct step *step, unsigned flags) {
+static int write_back(const struct step *step) {
+  unsigned flags = SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
   if (sync_file_range(step->file, step->position, step->length, flags) == 0) return 0;
   return errno == ENOSYS || errno == EPERM || errno == EOPNOTSUPP || errno == ESPIPE ? 0 : errno;
 }
@@ -195,8 +196,7 @@ static int run_step(struct step *step) {
   case RENAME: return rename(step->path, step->to) == 0 ? 0 : errno;
   case SYNC_DIRECTORY: return sync_directory(step->path);
   case WRITE: return write_all(step);
-  case START_WRITEBACK: return write_back(step, SYNC_FILE_RANGE_WRITE);
-  case AWAIT_WRITEBACK: return write_back(step, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+  case WRITEBACK: return write_back(step);
   case PREFETCH: return prefetch(step);
   case EVICT: return posix_fadvise(step->file, step->position, step->length, POSIX_FADV_DONTNEED);
   }

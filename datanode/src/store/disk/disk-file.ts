@@ -132,6 +132,8 @@ export class DiskFile implements BlockFile {
     const { scheduler, context } = this.disk;
     const ioClass = client === BACKGROUND && foreground !== 'write' ? 'background' : foreground;
     const { onComplete } = this;
+    if (ioClass === 'read' || ioClass === 'sync')
+      scheduler.state.set('lastClientWaitMs', scheduler.clock.monotonicMs());
     this.requests++;
     scheduler.submit({ ioClass, client, bytes, failsOnStall: context.isServing, start, done, onComplete });
   }

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { DiskSet } from './disk-set.js';
 import { BACKGROUND, type BlockFile } from './files.js';
-import { AWAIT_WRITEBACK, CLOSE, EVICT, OPEN, START_WRITEBACK, type SystemStep, WRITE } from './system-calls.js';
-import { LONE_LAG_BYTES, MAX_DELAY_MS, WINDOW_BYTES } from './write-behind.js';
+import { CLOSE, EVICT, OPEN, PREFETCH, type SystemStep, WRITE, WRITEBACK } from './system-calls.js';
+import { LONE_BACKLOG_BYTES, MAX_DELAY_MS, WINDOW_BYTES } from './write-behind.js';
 
 const [EIO, EMFILE] = [-5, -24];
 const WINDOW = new Uint8Array(WINDOW_BYTES);
@@ -12,8 +12,8 @@ const NAMES: Partial<Record<SystemStep[0], string>> = {
   [OPEN]: 'open',
   [CLOSE]: 'close',
   [WRITE]: 'write',
-  [START_WRITEBACK]: 'start',
-  [AWAIT_WRITEBACK]: 'await',
+  [WRITEBACK]: 'flush',
+  [PREFETCH]: 'prefetch',
   [EVICT]: 'evict',
 };
 
@@ -154,30 +154,28 @@ test('when no file descriptors are left, a request is repeated for a while', asy
   assert.equal(await never, 'EMFILE');
 });
 
-test('a lone writer starts the writeback of each window, and waits only for much older ones', async () => {
+test('a lone writer is delayed only when it is far ahead of the writeback', async () => {
   const disks = new Disks();
   const file = await disks.open('/a/f');
-  const lag = LONE_LAG_BYTES / WINDOW_BYTES;
-  for (let window = 0; window < lag; window++) {
-    await disks.write(file, window);
-    assert.deepEqual(disks.running, [`start ${window}-${window + 1}`]);
-    await disks.respond('start');
-  }
-  await disks.write(file, lag);
-  assert.deepEqual(disks.running, [`start ${lag}-${lag + 1}, await 0-1`]);
+  const limit = LONE_BACKLOG_BYTES / WINDOW_BYTES;
+  for (let window = 0; window <= limit; window++) await disks.write(file, window);
+  void write(file, limit + 1);
+  assert.deepEqual(disks.running, ['flush 0-1']);
+  await disks.respond('flush');
+  assert.deepEqual(disks.running, ['flush 1-2', `write ${limit + 1}`]);
 });
 
-test('on a disk that is synced, a writer fills one window while the last one is written back', async () => {
+test('on a disk that clients read, a writer fills one window while the last one is written back', async () => {
   const disks = new Disks();
   const file = await disks.open('/a/f');
-  void disks.set.files.syncDirectory('/a');
-  await disks.respond('sync');
+  void file.advise('prefetch', 0, 1);
+  await disks.respond('prefetch');
   await disks.write(file, 0);
   await disks.write(file, 1);
   void write(file, 2);
-  assert.deepEqual(disks.running, ['start 0-1, await 0-1']);
-  await disks.respond('start');
-  assert.deepEqual(disks.running, ['start 1-2, await 1-2', 'write 2']);
+  assert.deepEqual(disks.running, ['flush 0-1']);
+  await disks.respond('flush');
+  assert.deepEqual(disks.running, ['flush 1-2', 'write 2']);
 
   // The writer's client must not time out.
   await disks.respond('write');
@@ -192,14 +190,14 @@ test('drop-behind evicts each window after its writeback, also without sync-behi
   const disks = new Disks(false);
   await disks.write(disks.set.borrow('/a', 7), 0);
   await disks.write(disks.set.borrow('/a', 8, true), 5);
-  assert.deepEqual(disks.running, ['start 5-6, await 5-6, evict 5-6']);
+  assert.deepEqual(disks.running, ['flush 5-6, evict 5-6']);
 });
 
 test('the error of a writeback fails the following writes and the close', async () => {
   const disks = new Disks();
   const file = disks.set.borrow('/a', 7);
   await disks.write(file, 0, BACKGROUND);
-  await disks.respond('start 0-1, await', EIO);
+  await disks.respond('flush', EIO);
   const written = outcome(write(file, 1));
   await disks.respond('write');
   assert.deepEqual([await written, await outcome(file.close()), disks.running], ['EIO', 'EIO', []]);
@@ -211,7 +209,7 @@ test('a close waits for a running writeback, and cancels a queued one', async ()
   const files = [0, 1, 2].map((descriptor) => disks.set.borrow('/a', descriptor));
   for (const file of files) await disks.write(file, 0);
   for (const file of files) void file.close().then(() => closed.push(file.descriptor));
-  await disks.respond('start');
+  await disks.respond('flush');
   assert.deepEqual(closed, [2, 0]);
-  assert.deepEqual(disks.running, ['start 0-1', '']);
+  assert.deepEqual(disks.running, ['flush 0-1', '']);
 });

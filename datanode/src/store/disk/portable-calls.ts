@@ -4,7 +4,6 @@ import { constants } from 'node:os';
 import { promisify } from 'node:util';
 import { splitPieces } from './pieces.js';
 import {
-  AWAIT_WRITEBACK,
   CLOSE,
   OPEN,
   RENAME,
@@ -12,6 +11,7 @@ import {
   type SystemCalls,
   type SystemStep,
   WRITE,
+  WRITEBACK,
 } from './system-calls.js';
 
 const [open, close, fstat] = [promisify(fs.open), promisify(fs.close), promisify(fs.fstat)];
@@ -19,7 +19,7 @@ const [writev, fdatasync] = [promisify(fs.writev), promisify(fs.fdatasync)];
 
 /**
  * The system calls with Node.js alone. Each needs its own job of the thread pool. Nothing is preallocated, advice about
- * the page cache has no effect, and waiting for writeback syncs the whole file.
+ * the page cache has no effect, and a writeback syncs the whole file.
  */
 export const portableCalls: SystemCalls = {
   readCached: () => 0,
@@ -51,7 +51,7 @@ async function runStep(step: SystemStep, opened: number[]): Promise<void> {
     }
     case WRITE:
       return writeAll(step[1], step[4], step[2]);
-    case AWAIT_WRITEBACK:
+    case WRITEBACK:
       return fdatasync(step[1]);
     default:
       return;

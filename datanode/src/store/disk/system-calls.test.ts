@@ -6,15 +6,14 @@ import { type TestContext, test } from 'node:test';
 import { addon } from '@rfs/base/system';
 import { portableCalls } from './portable-calls.js';
 import {
-  AWAIT_WRITEBACK,
   EVICT,
   OPEN,
   PREFETCH,
-  START_WRITEBACK,
   type SystemCalls,
   type SystemStep,
   stepError,
   WRITE,
+  WRITEBACK,
 } from './system-calls.js';
 
 const CONTENT = Buffer.alloc(100_000, 'some text');
@@ -83,11 +82,11 @@ for (const [name, calls] of Object.entries({ portable: portableCalls, ...(addon 
 
   test(`${name}: writeback and advice keep the content, also for a range beyond the end`, async (t) => {
     const { descriptor, path } = openFile(t, CONTENT);
-    const kinds = [START_WRITEBACK, AWAIT_WRITEBACK, EVICT, PREFETCH] as const;
+    const kinds = [WRITEBACK, EVICT, PREFETCH] as const;
     const steps = kinds.map((kind): SystemStep => [kind, descriptor, 5, 3 << 20]);
-    assert.deepEqual(await run(calls, steps), [4, undefined]);
+    assert.deepEqual(await run(calls, steps), [3, undefined]);
     assert.deepEqual(fs.readFileSync(path), CONTENT);
-    assert.deepEqual(await run(calls, [[AWAIT_WRITEBACK, 1 << 20, 0, 1]]), [0, 'EBADF']);
+    assert.deepEqual(await run(calls, [[WRITEBACK, 1 << 20, 0, 1]]), [0, 'EBADF']);
   });
 }
 

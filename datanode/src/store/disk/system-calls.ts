@@ -2,8 +2,8 @@
 import { getSystemErrorMap } from 'node:util';
 
 /** The kinds of steps, as in common/base/native/files.c. */
-export const [OPEN, CLOSE, RENAME, SYNC_DIRECTORY, WRITE, START_WRITEBACK, AWAIT_WRITEBACK, PREFETCH, EVICT] = [
-  0, 1, 2, 3, 4, 5, 6, 7, 8,
+export const [OPEN, CLOSE, RENAME, SYNC_DIRECTORY, WRITE, WRITEBACK, PREFETCH, EVICT] = [
+  0, 1, 2, 3, 4, 5, 6, 7,
 ] as const;
 
 /** The data file of a replica is preallocated in increments of this size. A truncation releases the unused space. */
@@ -13,8 +13,8 @@ export const PREALLOCATION_BYTES = 8 * 1024 * 1024;
  * One step of a job. Positions and lengths are in bytes, and a range must not be empty.
  * - OPEN: only CLOSE may close the descriptor. It is also closed when the thread exits.
  * - WRITE: preallocates space at each multiple of `preallocationBytes`, unless that is 0.
- * - START_WRITEBACK, AWAIT_WRITEBACK: sync_file_range. Neither makes data durable. An error that they report is not
- *   reported again by fdatasync.
+ * - WRITEBACK: writes the dirty pages and waits for them (sync_file_range), which does not make them durable. An error that
+ *   it reports is not reported again by fdatasync.
  * - PREFETCH, EVICT: posix_fadvise with WILLNEED or DONTNEED. A prefetch waits for the end of its range.
  */
 export type SystemStep =
@@ -25,7 +25,7 @@ export type SystemStep =
   | readonly [typeof WRITE, descriptor: number, position: number, preallocationBytes: number, readonly Uint8Array[]]
   | readonly [RangeKind, descriptor: number, position: number, lengthBytes: number];
 
-type RangeKind = typeof START_WRITEBACK | typeof AWAIT_WRITEBACK | typeof PREFETCH | typeof EVICT;
+type RangeKind = typeof WRITEBACK | typeof PREFETCH | typeof EVICT;
 
 export interface SystemCalls {
   /** Fills `into` if the range is in the page cache, without blocking. Returns the number of bytes, or less than 1. */
@@ -39,17 +39,7 @@ export interface SystemCalls {
 }
 
 /** The system call of each kind of step. */
-const CALL_NAMES = [
-  'open',
-  'close',
-  'rename',
-  'fsync',
-  'write',
-  'sync_file_range',
-  'sync_file_range',
-  'fadvise',
-  'fadvise',
-];
+const CALL_NAMES = ['open', 'close', 'rename', 'fsync', 'write', 'sync_file_range', 'fadvise', 'fadvise'];
 
 /** The error that Node.js reports when the system call of `step` fails with the negative error number `errno`. */
 export function stepError(step: SystemStep, errno: number): NodeJS.ErrnoException {

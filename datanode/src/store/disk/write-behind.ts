@@ -1,21 +1,21 @@
 import type { Timer } from '@rfs/base/env';
 import type { Disk } from './disk.js';
 import { BACKGROUND } from './files.js';
-import { AWAIT_WRITEBACK, EVICT, START_WRITEBACK, type SystemStep } from './system-calls.js';
+import { EVICT, type SystemStep, WRITEBACK } from './system-calls.js';
 
 /** Writeback covers whole windows of this size. Each of the several disk accesses of a sync may wait for one window. */
 export const WINDOW_BYTES = 4 * 1024 * 1024;
-/** On a disk that no client syncs or reads, a writer does not wait for the writeback of its last bytes up to this amount. */
-export const LONE_LAG_BYTES = 16 * WINDOW_BYTES;
-/** A disk counts as synced by clients for this long after a sync. */
-const SYNC_MEMORY_MS = 30_000;
+/** A writer may be this far ahead of the writeback if no client waits for the disk. Memory then absorbs a burst. */
+export const LONE_BACKLOG_BYTES = 64 * WINDOW_BYTES;
+/** A disk counts as shared for this long after a client has waited for a read or a sync. */
+const SHARED_MS = 30_000;
 /** The longest delay of one write. With very many writers, waiting for the writeback would exceed their clients' timeout. */
 export const MAX_DELAY_MS = 5000;
 
 /**
  * Limits the dirty pages of a file that is written sequentially, and can evict them afterwards
  * (BlockReceiver.manageWriterOsCache). Without it, the kernel writes hundreds of megabytes at once, and a sync of another
- * file waits for them. One window is written back while the next one is filled.
+ * file waits for them. Writeback follows the writer one window at a time, and a writer that is too far ahead is delayed.
  */
 export class WriteBehind {
   /** The first error of a writeback. fdatasync does not report it again, so the file must. */
@@ -24,10 +24,9 @@ export class WriteBehind {
   private readonly descriptor: number;
   private readonly dropsBehind: boolean;
   private state: 'idle' | 'queued' | 'running' | 'closed' = 'idle';
-  /** The end of the written data, of the data whose writeback has been requested, and of the data that is on disk. */
+  /** The end of the written data, and of the data whose writeback has been requested. */
   private writtenBytes = 0;
   private requestedBytes = 0;
-  private cleanBytes = 0;
   private client = BACKGROUND;
   private delayed: { readonly resume: () => void; readonly timer: Timer } | null = null;
   private readonly afterRunning: (() => void)[] = [];
@@ -41,13 +40,13 @@ export class WriteBehind {
 
   /** Calls `write` at once, or when the writeback has caught up. Only one write may wait at a time. */
   admit(write: () => void): void {
-    if (this.state === 'idle' || this.writtenBytes - this.requestedBytes < WINDOW_BYTES) write();
+    if (!this.isTooFarAhead) write();
     else this.delayed = { resume: write, timer: this.disk.scheduler.clock.setTimer(MAX_DELAY_MS, this.resume) };
   }
 
   /** Records that `client` has written the range to the page cache. */
   written(position: number, lengthBytes: number, client: string): void {
-    if (this.writtenBytes === 0) this.requestedBytes = this.cleanBytes = position - (position % WINDOW_BYTES);
+    if (this.writtenBytes === 0) this.requestedBytes = position - (position % WINDOW_BYTES);
     this.writtenBytes = Math.max(this.writtenBytes, position + lengthBytes);
     this.client = client;
     this.request();
@@ -69,42 +68,33 @@ export class WriteBehind {
     );
   }
 
+  private get isTooFarAhead(): boolean {
+    const backlogBytes = this.writtenBytes - this.requestedBytes;
+    if (this.state === 'idle' || backlogBytes < WINDOW_BYTES) return false;
+    const { state, clock } = this.disk.scheduler;
+    const isShared = clock.monotonicMs() - state.get('lastClientWaitMs') < SHARED_MS;
+    return isShared || this.dropsBehind || this.client === BACKGROUND || backlogBytes >= LONE_BACKLOG_BYTES;
+  }
+
   private request(): void {
-    const { disk, client, requestedBytes: from } = this;
-    if (this.state !== 'idle' || this.failure !== null || this.writtenBytes - from < WINDOW_BYTES) return;
-    const to = this.writtenBytes - (this.writtenBytes % WINDOW_BYTES);
-    this.requestedBytes = to;
+    const { disk, descriptor, client, requestedBytes: position } = this;
+    if (this.state !== 'idle' || this.failure !== null || this.writtenBytes - position < WINDOW_BYTES) return;
+    const steps: SystemStep[] = [[WRITEBACK, descriptor, position, WINDOW_BYTES]];
+    if (this.dropsBehind) steps.push([EVICT, descriptor, position, WINDOW_BYTES]);
+    this.requestedBytes += WINDOW_BYTES;
     this.state = 'queued';
     disk.scheduler.submit<void>({
       ioClass: client === BACKGROUND ? 'background' : 'writeback',
       client,
-      bytes: to - from,
+      bytes: WINDOW_BYTES,
       failsOnStall: false,
       start: (respond) => {
-        // The descriptor of a closed file may belong to another file by now.
-        const steps = this.state === 'closed' ? [] : this.stepsFor(from, to);
         if (this.state === 'queued') this.state = 'running';
-        disk.startOf(steps)(respond);
+        // The descriptor of a closed file may belong to another file by now.
+        disk.startOf(this.state === 'closed' ? [] : steps)(respond);
       },
       done: this.done,
     });
-  }
-
-  private stepsFor(from: number, to: number): SystemStep[] {
-    const { descriptor, cleanBytes } = this;
-    const steps: SystemStep[] = [[START_WRITEBACK, descriptor, from, to - from]];
-    this.cleanBytes = Math.max(cleanBytes, to - this.lagBytes);
-    if (this.cleanBytes === cleanBytes) return steps;
-    steps.push([AWAIT_WRITEBACK, descriptor, cleanBytes, this.cleanBytes - cleanBytes]);
-    if (this.dropsBehind) steps.push([EVICT, descriptor, cleanBytes, this.cleanBytes - cleanBytes]);
-    return steps;
-  }
-
-  /** How much data may still be on its way to the disk when a request completes. */
-  private get lagBytes(): number {
-    const { state, clock } = this.disk.scheduler;
-    const isShared = state.total('read') > 0 || clock.monotonicMs() - state.get('lastSyncMs') < SYNC_MEMORY_MS;
-    return isShared || this.dropsBehind || this.client === BACKGROUND ? 0 : LONE_LAG_BYTES;
   }
 
   private readonly done = (error: Error | null): void => {
@@ -113,7 +103,7 @@ export class WriteBehind {
     this.state = 'idle';
     for (const action of this.afterRunning.splice(0)) action();
     this.request();
-    this.resume();
+    if (!this.isTooFarAhead) this.resume();
   };
 
   private readonly resume = (): void => {

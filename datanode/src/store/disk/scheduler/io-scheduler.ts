@@ -232,7 +232,6 @@ export class IoScheduler {
     state.addOwn('running', sign);
     state.addOwn('cost', sign * costOf(bytes));
     if (FOREGROUND.includes(ioClass)) state.set('lastForegroundMs', nowMs);
-    if (ioClass === 'sync') state.set('lastSyncMs', nowMs);
   }
 
   private measure({ request: { ioClass, bytes }, submitMs, startMs, startCost }: Entry, nowMs: number): void {
