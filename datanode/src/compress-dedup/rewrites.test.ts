@@ -7,6 +7,7 @@ import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { VirtualClock } from '@rfs/base/system';
 import { RfsRewriteOutcomeProto as Outcome, RfsCodecProto } from '@rfs/protocol/messages';
+import { DiskFile } from '../store/disk/disk-file.js';
 import {
   append,
   ChecksumType,
@@ -98,6 +99,18 @@ test('any range of a compressed replica can be read, and decompressing brings ba
   await replica.close();
   assert.ok(TEXT.equals(fs.readFileSync(dataPath(store, 1))));
   assertUsage(store);
+});
+
+test('advice about a range of a compressed replica applies to its frames', async (t) => {
+  const { store } = await nodeWith(t, [TEXT]);
+  await compress(store, 1);
+  const replica = await openForRead(store, block(1), 0);
+  const advise = t.mock.method(DiskFile.prototype, 'advise');
+  for (const position of [0, 32_768, TEXT.length]) await replica.data.advise('prefetch', position, position || 32_768);
+  await replica.close();
+  const [first, second, ...beyond] = advise.mock.calls.map((call) => call.arguments);
+  assert.deepEqual([first![1] + first![2], beyond], [second![1], []]);
+  assert.ok(first![2] < 32_768 / 2);
 });
 
 test('what does not shrink stays plain, and a restart does not forget that', async (t) => {

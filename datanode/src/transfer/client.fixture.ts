@@ -3,6 +3,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import {
   BlockOpResponseProto,
+  type CachingStrategyProto,
   ChecksumTypeProto,
   ClientReadStatusProto,
   type DatanodeInfoProto,
@@ -46,6 +47,7 @@ export interface WriteOptions {
   readonly clientName?: string;
   readonly token?: TokenProto;
   readonly digest?: Uint8Array;
+  readonly cachingStrategy?: CachingStrategyProto;
   /** The datanode whose replica is copied, if it names itself. */
   readonly source?: DatanodeInfoProto;
   /** True when the balancer must not move the replica. */
@@ -93,6 +95,7 @@ export class BlockWriter {
       targetPinnings: [],
       targetStorageIds: [],
       rfsDigest: options.digest,
+      cachingStrategy: options.cachingStrategy,
     });
     const answered = clientName !== '' && stage !== Stage.TRANSFER_RBW && stage !== Stage.TRANSFER_FINALIZED;
     if (answered) writer.reply = await connection.nextMessage(BlockOpResponseProto);
@@ -157,11 +160,13 @@ export async function readThrough(
   offset: number,
   length: number,
   verdict: Status = Status.CHECKSUM_OK,
+  cachingStrategy?: CachingStrategyProto,
 ): Promise<ReadResult> {
   connection.sendOp(Op.READ_BLOCK, OpReadBlockProto, {
     header: { baseHeader: { block: blockToProto(block) }, clientName: 'client' },
     offset,
     len: length,
+    cachingStrategy,
   });
   const reply = await connection.nextMessage(BlockOpResponseProto);
   if (reply.status !== Status.SUCCESS)
@@ -187,10 +192,11 @@ export async function read(
   block: Block,
   offset: number,
   length: number,
+  cachingStrategy?: CachingStrategyProto,
 ): Promise<ReadResult> {
   const connection = await Connection.connect(context, '127.0.0.1', port, 60_000);
   try {
-    return await readThrough(connection, block, offset, length);
+    return await readThrough(connection, block, offset, length, Status.CHECKSUM_OK, cachingStrategy);
   } finally {
     connection.end();
   }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
+import { DiskFile } from '../../store/disk/disk-file.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../../store/index.js';
 import { clientContext, dataPath, read, testBlock, testData, writeBlock } from '../client.fixture.js';
 import { TestNode } from '../node.fixture.js';
@@ -40,6 +41,33 @@ test('the rest of a packet is sent from memory, wherever the kernel has stopped'
   };
   t.mock.method(Connection.prototype, 'sendFile', limited);
   assert.ok((await read(client, node.port, testBlock(1), 0, data.length)).data.equals(data));
+});
+
+test("data that is not cached is prefetched in windows, as the client's caching strategy says", async (t) => {
+  const node = await nodeWithBlock(t);
+  t.mock.method(DiskFile.prototype, 'readCached', () => 0);
+  const advise = t.mock.method(DiskFile.prototype, 'advise');
+  const got = await read(client, node.port, testBlock(1), 1000, data.length - 1000, {
+    readahead: 5_000_000,
+    dropBehind: true,
+  });
+  assert.ok(got.data.equals(data.subarray(1000)));
+  const ofData = advise.mock.calls.filter((call) => (call.this as DiskFile).openedBytes === data.length);
+  const advice = ofData.map(({ arguments: [kind, position] }) => `${kind} ${position}`);
+  assert.deepEqual(advice.slice(0, 4), ['prefetch 512', 'prefetch 5000512', 'evict 512', 'prefetch 10000512']);
+});
+
+test("a writer's request for drop-behind applies to its data file", async (t) => {
+  const node = await TestNode.start('node');
+  t.after(() => node.end());
+  const borrow = t.mock.method(node.diskSets[1], 'borrow');
+  await writeBlock(client, [node], 1, data.subarray(0, 1000));
+  await writeBlock(client, [node], 2, data, { cachingStrategy: { dropBehind: true } });
+  assert.deepEqual(
+    borrow.mock.calls.map((call) => call.arguments[2] === true),
+    [false, false, true, false],
+  );
+  assert.ok(fs.readFileSync(dataPath(node, 2)).equals(data));
 });
 
 async function truncate({ store }: TestNode, lengthBytes: number): Promise<void> {
