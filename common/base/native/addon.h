@@ -6,6 +6,8 @@
 #define RFS_ADDON_H
 
 #define _GNU_SOURCE
+/* Selects the same symbols as Node.js, such as open64, which the fault injection of the tests intercepts. */
+#define _FILE_OFFSET_BITS 64
 #define NAPI_VERSION 8
 #include <node_api.h>
 #include <stdbool.h>
