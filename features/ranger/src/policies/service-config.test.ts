@@ -15,12 +15,16 @@ const policies = [
   policy('/sales', 'policyItems', { users: ['alice'] }),
   policy('/open', 'policyItems', { groups: ['public'] }),
 ];
+const HANDLER = 'org.apache.ranger.ugsyncutil.transform.RegEx';
 const LOWER = { 'ldap.username.caseconversion': 'lower', 'ldap.groupname.caseconversion': 'LOWER' };
 
 /** @param conversions settings without the prefix `ranger.plugins.conf.` */
 async function download(conversions: object, convertsNames = true) {
   const serviceConfig = Object.fromEntries(
-    Object.entries(conversions).map(([key, value]) => [`ranger.plugins.conf.${key}`, value]),
+    Object.entries({ 'mapping.username.handler': HANDLER, ...conversions }).map(([key, value]) => [
+      `ranger.plugins.conf.${key}`,
+      value,
+    ]),
   );
   serviceConfig['ranger.plugin.super.groups'] = 'ops, domain admins';
   const read = async () => new JsonObject({ policies, serviceConfig }, 'policies');
@@ -70,6 +74,18 @@ test('a conversion that Ranger ignores is reported', async () => {
     const { allows, warnings } = await download({ [key]: 'small' });
     assert.deepEqual([String(warnings).includes(key), allows('/sales', 'alice')], [true, true]);
   }
+});
+
+test('without a handler, names get only the case conversion', async () => {
+  const settings = { ...LOWER, 'mapping.username.handler': '' };
+  const plain = await download(settings);
+  assert.deepEqual(
+    [plain.allows('/secret', 'Bob'), plain.allows('/secret', 'Mallory'), plain.warnings],
+    [undefined, false, undefined],
+  );
+  const withRule = await download({ ...settings, 'mapping.username.regex': 's/mallory/bob/' });
+  assert.equal(withRule.allows('/secret', 'Mallory'), false);
+  assert.match(String(withRule.warnings), /no effect without .*username\.handler/);
 });
 
 test('only commas separate the names of super groups', async () => {

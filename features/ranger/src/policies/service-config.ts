@@ -44,11 +44,16 @@ function conversionOf(kind: string, config: JsonObject, findings: Findings): Nam
   const letterCase = LETTER_CASES.find((each) => each === (config.text(caseKey).toLowerCase() || 'none'));
   if (letterCase === undefined) report(caseKey, 'which is not none, lower or upper');
   const [handlerKey, separatorKey] = [`${PREFIX}.mapping.${kind}.handler`, `${PREFIX}.mapping.regex.separator`];
-  if (config.text(handlerKey, REGEX_HANDLER) !== REGEX_HANDLER) return unsupported(handlerKey);
+  const handler = config.text(handlerKey);
+  if (handler !== '' && handler !== REGEX_HANDLER) return unsupported(handlerKey);
   const separator = config.text(separatorKey, '/');
   // As in Ranger, a later rule with the same pattern takes the place of the earlier one.
   const byPattern = new Map<string, Substitution>();
   for (const key of ruleKeys(`${PREFIX}.mapping.${kind}.regex`, config, findings)) {
+    if (handler === '') {
+      report(key, `which has no effect without ${handlerKey}`);
+      continue;
+    }
     if (!SEPARATOR.test(separator)) return unsupported(separatorKey);
     const rules = [...config.text(key).matchAll(new RegExp('s/([^/]+)/([^/]*)/'.replaceAll('/', separator), 'g'))];
     if (rules.length === 0) report(key, 'which does not have the form s/PATTERN/REPLACEMENT/');
