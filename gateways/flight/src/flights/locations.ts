@@ -1,13 +1,15 @@
 import { formatAddress, isLoopback, isWildcard } from '@rfs/base/address';
 import { LruCache } from '@rfs/base/collections';
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import type { HttpClient } from '@rfs/client/http';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 
 /** How long the Flight address of a datanode is cached. */
 const VALID_MS = 60_000;
-/** A datanode that does not respond within this time is omitted from the locations. */
-const ANSWER_MS = 1000;
+/** A datanode that has not responded after this time is omitted from the locations until it responds. */
+const WAIT_MS = 1000;
+/** The timeout of a query. A datanode that has not responded is queried again after this time. */
+const TIMEOUT_MS = 5000;
 const MAX_DATANODES = 10_000;
 
 interface Known {
@@ -47,11 +49,17 @@ export class Locations {
       { host: this.http.options.credentials?.certificate ? ip : name, port: infoPort },
       '/flight',
     );
-    const uri = askFor(this.http, url).then((address) => {
+    const settled = new AbortController();
+    const queried = queryAddress(this.http, url).then((address) => {
+      settled.abort();
+      if (address === 'NO_RESPONSE') return undefined;
       const reachable = address && reachableAt(address, ip, name);
-      return reachable && `${scheme}://${formatAddress(reachable)}`;
+      const found = reachable && `${scheme}://${formatAddress(reachable)}`;
+      this.known.set(key, { uri: Promise.resolve(found), untilMs: nowMs + VALID_MS });
+      return found;
     });
-    this.known.set(key, { uri, untilMs: nowMs + VALID_MS });
+    const uri = pause(this.clock, WAIT_MS, settled.signal).then(() => (settled.signal.aborted ? queried : undefined));
+    this.known.set(key, { uri, untilMs: nowMs + TIMEOUT_MS });
     return uri;
   }
 }
@@ -70,13 +78,15 @@ function reachableAt(address: FlightAddress, ip: string, name: string): FlightAd
   return isLocal(host) && !isLocal(ip) ? undefined : address;
 }
 
-/** Resolves to undefined when there is no response: then the client gets the data from another server. */
-async function askFor(http: HttpClient, url: URL): Promise<FlightAddress | undefined> {
+/** Resolves to undefined if the datanode does not serve Flight. Without an address, clients use another server. */
+async function queryAddress(http: HttpClient, url: URL): Promise<FlightAddress | 'NO_RESPONSE' | undefined> {
   try {
-    const answer = await http.fetchWithoutLogin(url, { signal: AbortSignal.timeout(ANSWER_MS) });
-    const { host, port } = (await answer.json()) as Partial<FlightAddress>;
+    const response = await http.fetchWithoutLogin(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const text = await response.text();
+    if (response.status === 404) return undefined;
+    const { host, port } = JSON.parse(text) as Partial<FlightAddress>;
     return typeof host === 'string' && Number.isInteger(port) ? { host, port: port as number } : undefined;
   } catch {
-    return undefined;
+    return 'NO_RESPONSE';
   }
 }
