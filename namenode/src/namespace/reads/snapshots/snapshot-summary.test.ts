@@ -81,11 +81,8 @@ class Copy {
   }
 }
 
-/**
- * The totals of all entries that exist in one state but not in the next one, while their directory still exists. For files
- * that still exist, also their lost blocks: `spaces` has the space of the blocks that only snapshots have.
- */
-function sumOfGone(moments: readonly Copy[], spaces: ReadonlyMap<number, number>): Sums {
+/** The totals of all entries that exist in one state but not in the next one, while their directory still exists. */
+function sumOfGone(moments: readonly Copy[]): Sums {
   const sums = nothing();
   moments.slice(1).forEach((next, index) => {
     const copy = moments[index] as Copy;
@@ -96,11 +93,17 @@ function sumOfGone(moments: readonly Copy[], spaces: ReadonlyMap<number, number>
       }
     }
   });
-  for (const [id, now] of moments.at(-1)?.files ?? []) {
-    const blocks = new Set(moments.flatMap(({ files }) => [...(files.get(id) ?? [])]));
-    for (const block of blocks) if (!now.has(block)) sums.truncatedSpaceBytes += spaces.get(block) ?? 0;
-  }
   return sums;
+}
+
+/** The space of the blocks that the files of `present` have only in `snapshots`. `spaces` has that of each block. */
+function truncatedSpace(present: Copy, snapshots: readonly Copy[], spaces: ReadonlyMap<number, number>): number {
+  let bytes = 0;
+  for (const [id, now] of present.files) {
+    const blocks = new Set(snapshots.flatMap(({ files }) => [...(files.get(id) ?? [])]));
+    for (const block of blocks) if (!now.has(block)) bytes += spaces.get(block) ?? 0;
+  }
+  return bytes;
 }
 
 function keptBelow(tree: Tree, path: string): Sums {
@@ -131,16 +134,16 @@ test('entries that only snapshots still have are counted like in a walk through 
       const harness = withTwoSnapshots();
       for (const one of some) run(harness, one);
       const { tree } = harness.machine;
-      const parts: Sums[] = [];
-      for (const id of tree.snapshots.roots()) {
+      const roots = Array.from(tree.snapshots.roots(), (id) => {
         const path = pathOf(tree.byId(id) as Directory);
-        const names = tree.snapshots.of(id).map(({ name }) => `${path}/.snapshot/${name}`);
-        const moments = [...names, path].map((at) => new Copy(tree, path, at));
-        const wanted = sumOfGone(moments, spacesOfKeptBlocks(tree));
-        assert.deepEqual(keptBelow(tree, path), wanted, path);
-        parts.push(wanted);
-      }
-      assert.deepEqual(keptBelow(tree, '/'), sumOf(parts));
+        const copies = tree.snapshots.of(id).map(({ name }) => new Copy(tree, path, `${path}/.snapshot/${name}`));
+        return { path, copies, gone: sumOfGone([...copies, new Copy(tree, path, path)]) };
+      });
+      const all = roots.flatMap(({ copies }) => copies);
+      const truncatedBelow = (path: string) =>
+        truncatedSpace(new Copy(tree, path, path), all, spacesOfKeptBlocks(tree));
+      for (const { path, gone } of [...roots, { path: '/', gone: sumOf(roots.map(({ gone }) => gone)) }])
+        assert.deepEqual(keptBelow(tree, path), { ...gone, truncatedSpaceBytes: truncatedBelow(path) }, path);
     }),
     { numRuns: 150, includeErrorInReport: true },
   );
@@ -243,3 +246,18 @@ for (const order of [
     }
   });
 }
+
+test('the truncated blocks of a file count where the file is, even outside the directory of the snapshot', () => {
+  for (const isTruncatedFirst of [true, false]) {
+    const harness = Harness.made();
+    run(harness, { op: 'write', path: '/a/c', blocks: 2 });
+    run(harness, { op: 'mkdirs', path: '/b' });
+    run(harness, { op: 'allow', path: '/a' });
+    run(harness, { op: 'snapshot', path: '/a', name: 's' });
+    if (isTruncatedFirst) run(harness, { op: 'truncate', path: '/a/c', to: 100 });
+    run(harness, { op: 'rename', path: '/a/c', to: '/b/c', overwrite: false });
+    if (!isTruncatedFirst) run(harness, { op: 'truncate', path: '/b/c', to: 100 });
+    const spaces = ['/', '/a', '/b', '/b/c'].map((path) => keptBelow(harness.machine.tree, path).truncatedSpaceBytes);
+    assert.deepEqual(spaces, [200, 0, 200, 200]);
+  }
+});

@@ -3,7 +3,7 @@ import type { StoreReader } from '@rfs/base/store';
 import { storedBytes } from '@rfs/protocol/erasure-coding';
 import { totalLength, totalSpace } from '../../inodes/byte-counts.js';
 import { type Directory, type File, InodeKind } from '../../inodes/inode.js';
-import { spaceOf } from '../../inodes/usage.js';
+import { snapshotOnlySpace, spaceOf } from '../../inodes/usage.js';
 import { idInKey, Keys, Table, tableBounds } from '../../rows/keys.js';
 import { decodeInode, decodeInodeId } from '../../rows/records.js';
 import { inSteps } from '../../snapshots/new-entries.js';
@@ -41,16 +41,15 @@ interface FoundVersion {
 
 /** Where to look for content that only snapshots have. */
 export interface SnapshotScopes {
-  /** The file, if the totals are for a single file. */
-  readonly file: number | undefined;
-  /** By the ids of the directories that have snapshots. */
-  readonly byRoot: ReadonlyMap<number, Scope>;
-}
-
-/** The snapshots of one directory, and the inode below which their content is counted. */
-interface Scope {
+  /** The inode whose totals are computed. */
   readonly top: number;
-  readonly snapshots: readonly Snapshot[];
+  readonly isFile: boolean;
+  /**
+   * All snapshots, by the ids of their directories. A truncated file may have been moved here from any of them.
+   */
+  readonly byRoot: ReadonlyMap<number, readonly Snapshot[]>;
+  /** For each directory whose snapshots may have former entries: the inode below which those are counted. */
+  readonly topByRoot: ReadonlyMap<number, number>;
 }
 
 /**
@@ -71,6 +70,7 @@ export class SnapshotSummary {
   private readonly store: StoreReader;
   private readonly scopes: SnapshotScopes;
   private readonly work: Generator<void, void>;
+  private readonly present: TreeVersion;
   private readonly moments = new Map<string, TreeVersion>();
   /** The key of the last row that was read, without the number of its snapshot, and that number. */
   private keyBefore: Uint8Array = new Uint8Array(0);
@@ -82,6 +82,7 @@ export class SnapshotSummary {
   constructor(store: StoreReader, scopes: SnapshotScopes) {
     this.store = store;
     this.scopes = scopes;
+    this.present = new TreeVersion(store, scopes.top, undefined);
     this.work = this.run();
   }
 
@@ -91,13 +92,13 @@ export class SnapshotSummary {
   }
 
   private *run(): Generator<void, void> {
-    const { file } = this.scopes;
-    if (file !== undefined) {
+    const { top, isFile, topByRoot } = this.scopes;
+    if (isFile) {
       const { keys } = this;
-      yield* this.findGone(keys.from(Table.BLOCKS, file), keys.to(Table.BLOCKS, file), (block) => this.addBlock(block));
+      yield* this.findGone(keys.from(Table.BLOCKS, top), keys.to(Table.BLOCKS, top), (block) => this.addBlock(block));
       return;
     }
-    yield* this.findGone(...tableBounds(Table.ENTRIES), (entry) => this.addEntry(entry));
+    if (topByRoot.size > 0) yield* this.findGone(...tableBounds(Table.ENTRIES), (entry) => this.addEntry(entry));
     yield* this.findGone(...tableBounds(Table.BLOCKS), (block) => this.addBlock(block));
   }
 
@@ -135,10 +136,9 @@ export class SnapshotSummary {
     this.keyBefore = key;
     this.numberBefore = number;
     for (const { root, after, upTo } of seen.toReversed()) {
+      if (key[0] === Table.ENTRIES && !this.scopes.topByRoot.has(root)) continue;
       const from = Math.max(after, older);
-      const snapshot = this.scopes.byRoot
-        .get(root)
-        ?.snapshots.findLast((one) => one.number > from && one.number <= upTo);
+      const snapshot = this.scopes.byRoot.get(root)?.findLast((one) => one.number > from && one.number <= upTo);
       if (snapshot === undefined) continue;
       const id = this.idIn(key, row);
       // A deleted snapshot passes its versions to the one before it, also those of inodes that did not exist then.
@@ -179,8 +179,8 @@ export class SnapshotSummary {
    * Counts a block that was truncated, if its file still exists. PERF: this reads no rows of past states, because files
    * with such blocks may be many.
    */
-  private addBlock({ key, id, root }: FoundVersion): void {
-    if (!this.versionAfter(root, Number.POSITIVE_INFINITY).contains(idInKey(key))) return;
+  private addBlock({ key, id }: FoundVersion): void {
+    if (!this.present.contains(idInKey(key))) return;
     const block = findSnapshotBlock(this.store, this.keys, id);
     // A block without any data is not kept.
     if (block !== undefined) this.truncatedSpaceBytes += storedBytes(block.redundancy, block.lengthBytes);
@@ -188,8 +188,8 @@ export class SnapshotSummary {
 
   /** The state of the directory's next snapshot, or the current state. */
   private versionAfter(root: number, number: number): TreeVersion {
-    const { top, snapshots } = this.scopes.byRoot.get(root) as Scope;
-    const next = snapshots.find((snapshot) => snapshot.number > number);
+    const top = this.scopes.topByRoot.get(root) as number;
+    const next = this.scopes.byRoot.get(root)?.find((snapshot) => snapshot.number > number);
     const key = `${root} ${next?.number}`;
     let moment = this.moments.get(key);
     if (moment === undefined) {
@@ -208,23 +208,25 @@ export class SnapshotSummary {
   }
 }
 
-/**
- * The snapshots that may contain former content of a directory or a file: its own or those of a directory above it,
- * otherwise those of directories below it. Undefined when there are none.
- */
+/** Where snapshots may have former content of a directory or a file. Undefined when they have none. */
 export function snapshotScopes(tree: Tree, inode: Directory | File): SnapshotScopes | undefined {
   const { snapshots } = tree;
   if (tree.isSnapshot || snapshots.count === 0) return undefined;
-  const file = inode.kind === InodeKind.FILE ? inode.id : undefined;
-  for (let at: Directory | File | null = inode; at !== null; at = at.parent) {
-    const own = snapshots.of(at.id);
-    if (own.length > 0) return { file, byRoot: new Map([[at.id, { top: inode.id, snapshots: [...own] }]]) };
-  }
-  if (inode.kind === InodeKind.FILE) return undefined;
-  const byRoot = new Map<number, Scope>();
-  for (const id of snapshots.roots()) {
-    const own = snapshots.of(id);
-    if (own.length > 0 && tree.isBelow(id, inode)) byRoot.set(id, { top: id, snapshots: [...own] });
-  }
-  return byRoot.size === 0 ? undefined : { file, byRoot };
+  const isFile = inode.kind === InodeKind.FILE;
+  const topByRoot = enclosingOrEnclosed(tree, inode);
+  // The truncated blocks of a file that was moved here are in the totals for quotas.
+  if (topByRoot.size === 0 && snapshotOnlySpace(isFile ? (inode.parent as Directory) : inode) === 0) return undefined;
+  const byRoot = new Map(Array.from(snapshots.roots(), (id) => [id, [...snapshots.of(id)]]));
+  return { top: inode.id, isFile, byRoot, topByRoot };
+}
+
+/** The directory with snapshots at or above an inode, otherwise those below it; see `topByRoot`. */
+function enclosingOrEnclosed(tree: Tree, inode: Directory | File): Map<number, number> {
+  const { snapshots } = tree;
+  for (let at: Directory | File | null = inode; at !== null; at = at.parent)
+    if (snapshots.of(at.id).length > 0) return new Map([[at.id, inode.id]]);
+  const topByRoot = new Map<number, number>();
+  if (inode.kind === InodeKind.FILE) return topByRoot;
+  for (const id of snapshots.roots()) if (snapshots.of(id).length > 0 && tree.isBelow(id, inode)) topByRoot.set(id, id);
+  return topByRoot;
 }
