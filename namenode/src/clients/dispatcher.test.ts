@@ -37,3 +37,21 @@ test('a leader that accepts no changes still responds to the retry of an applied
   assert.deepEqual(remove(2000, 1).response, { result: true });
   assert.equal(remove(2001, 1).refusal?.message, 'the disk is full');
 });
+
+test('the denial of a call by inode id names no real path', () => {
+  const leader = new TestGroup().node(1);
+  const root = { user: 'root' };
+  leader.call('mkdirs', { src: '/hidden/secret', masked: { perm: 0o700 }, createParent: true }, root);
+  const src = `/.reserved/.inodes/${leader.call('getFileInfo', { src: '/hidden/secret' }, root).response?.fs?.fileId}`;
+  const bob = { user: 'bob' };
+  for (const perm of [0o711, 0o700]) {
+    leader.call('setPermission', { src: '/hidden', permission: { perm } }, root);
+    const calls = [
+      leader.call('getListing', { src, startAfter: new Uint8Array(0), needLocation: false }, bob),
+      leader.call('getContentSummary', { path: src }, bob),
+      leader.call('setPermission', { src, permission: { perm: 0o777 } }, bob),
+      leader.call('delete', { src, recursive: true }, bob),
+    ];
+    for (const { refusal } of calls) assert.equal(refusal?.message, `Permission denied: user=bob, inode="${src}"`);
+  }
+});

@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
-import { Failure, isFailure } from '@rfs/base/failure';
-import { hasSubcode, retriable } from '@rfs/protocol/exceptions';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { retriable } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
 import { type Caller, type StateMachine, safeModeRefusal } from '../namespace/index.js';
@@ -8,6 +8,7 @@ import { retryIdOf, withRows } from '../runtime/index.js';
 import type { AuditLog } from './audit/audit-log.js';
 import type { Calls, CallTraits, Handler, StartupCheck } from './call.js';
 import type { Callers } from './callers.js';
+import { hidingRealPaths, namingHost } from './failure-messages.js';
 import type { GatedCall } from './policy-gate.js';
 
 export interface DispatcherDeps {
@@ -70,7 +71,8 @@ export class Dispatcher {
     const declared = this.calls.get(method) as BoundCall;
     const call = instead === undefined ? declared : { ...declared, handler: instead };
     const { deps } = this;
-    const client = deps.blocks.safeMode.on ? namingHost(sink, deps.hostName) : sink;
+    const named = deps.blocks.safeMode.on ? namingHost(sink, deps.hostName) : sink;
+    const client = hidingRealPaths(named, request, context.user);
     const replies = context.isPart ? client : recorded(deps, method, call.audit, request as object, context, client);
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
@@ -141,20 +143,6 @@ export function recorded<Response>(
 ): ReplySink<Response> {
   topCalls.record(method, request, context);
   return audit === undefined ? sink : audit.watch(rule, request, context, sink);
-}
-
-/** Adds the host to refusals because of safe mode (FSNamesystem.newSafemodeException). The log cannot know it. */
-function namingHost<Response>(sink: ReplySink<Response>, hostName: string): ReplySink<Response> {
-  const { replyBytes } = sink;
-  return {
-    reply: (response, stateId) => sink.reply(response, stateId),
-    ...(replyBytes === undefined ? {} : { replyBytes: replyBytes.bind(sink) }),
-    fail: (refusal, stateId) => {
-      const { code, message } = refusal;
-      const isOfSafeMode = hasSubcode(refusal, 'SAFE_MODE');
-      sink.fail(isOfSafeMode ? new Failure(code, `${message} NamenodeHostName:${hostName}`) : refusal, stateId);
-    },
-  };
 }
 
 /**

@@ -25,6 +25,7 @@ export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
 export type { KeyProvider } from './encryption/key-provider.js';
 export { EventReader } from './events/event-reader.js';
 export { EventPages } from './events/pages.js';
+export { hidingRealPaths } from './failure-messages.js';
 export { callInternally, type InternalClient, internalContext } from './internal-call.js';
 export { LeaseManager, NAMENODE_HOLDER } from './leases/lease-manager.js';
 export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';

@@ -9,7 +9,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '@rfs/protocol/service';
-import { checkRequestSize, type DispatcherDeps, recorded } from '../../clients/index.js';
+import { checkRequestSize, type DispatcherDeps, hidingRealPaths, recorded } from '../../clients/index.js';
 import type { Federation } from '../../namespace/index.js';
 import { callOf } from '../../routing/index.js';
 import { run, type Task } from '../../runtime/index.js';
@@ -68,7 +68,8 @@ export class FederatedService implements ClientService {
     const call = new FederatedCall(this.deps, method, request, context);
     run(responseFor(call, method, sink), (response) => {
       const client = call.isGathered ? recorded(this.deps, method, audit, request, context, sink) : sink;
-      if (isFailure(response)) client.fail(response);
+      // The coordinator gets real paths in place of inode paths.
+      if (isFailure(response)) hidingRealPaths(client, request, context.user).fail(response);
       else if ('bytes' in response) client.replyBytes?.(response.bytes, this.stateId);
       else client.reply(response.response as ResponseOf<M>);
     });

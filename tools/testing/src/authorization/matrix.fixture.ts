@@ -121,6 +121,8 @@ async function checkColumn(site: Site, regime: Regime, { protect }: Column, dir:
     for (const alias of WITH_ALIASES.includes(row.protocol) && !tree.isBucket ? aliases : []) {
       const other = await row.run(site, { ...tree, dir: alias });
       wrong.push(...leaksIn(other, tree, denied).map((secret) => `${row.name} at ${alias} shows the ${secret}`));
+      if (alias.includes('.inodes') && other.outcome === 'denied' && other.text.includes(dir))
+        wrong.push(`${row.name} at ${alias} names the directory`);
       if (mustRefuse && other.outcome === 'done') wrong.push(`${row.name} at ${alias} succeeds`);
     }
   }

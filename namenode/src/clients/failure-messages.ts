@@ -1,0 +1,57 @@
+// Changes to the messages of failures on their way to a client.
+import { Failure } from '@rfs/base/failure';
+import { hasSubcode } from '@rfs/protocol/exceptions';
+import type { ReplySink } from '@rfs/protocol/service';
+
+const NOT_A_DIRECTORY = ' (is not a directory)';
+
+/** A sink that passes responses on, and failures after `rewrite`. */
+function rewritingFailures<Response>(
+  sink: ReplySink<Response>,
+  rewrite: (refusal: Failure) => Failure,
+): ReplySink<Response> {
+  const { replyBytes } = sink;
+  return {
+    reply: (response, stateId) => sink.reply(response, stateId),
+    ...(replyBytes === undefined ? {} : { replyBytes: replyBytes.bind(sink) }),
+    fail: (refusal, stateId) => sink.fail(rewrite(refusal), stateId),
+  };
+}
+
+/** Adds the host to refusals because of safe mode (FSNamesystem.newSafemodeException). The log cannot know it. */
+export function namingHost<Response>(sink: ReplySink<Response>, hostName: string): ReplySink<Response> {
+  return rewritingFailures(sink, (refusal) =>
+    hasSubcode(refusal, 'SAFE_MODE')
+      ? new Failure(refusal.code, `${refusal.message} NamenodeHostName:${hostName}`)
+      : refusal,
+  );
+}
+
+/**
+ * If the request has a path below `/.reserved/.inodes`, returns a sink whose denials name only that path. Inode ids are
+ * easy to guess, so the real paths in HDFS's denials would reveal the names in every directory.
+ */
+export function hidingRealPaths<Response>(
+  sink: ReplySink<Response>,
+  request: unknown,
+  user: string,
+): ReplySink<Response> {
+  const given = inodePathIn(request as Readonly<Record<string, unknown>>);
+  if (given === undefined) return sink;
+  return rewritingFailures(sink, (refusal) => {
+    const { code, message } = refusal;
+    if (code !== 'AccessControlException' || !message.includes('/')) return refusal;
+    // Clients map this text to ENOTDIR.
+    if (message.startsWith('/') && message.endsWith(NOT_A_DIRECTORY)) return new Failure(code, given + NOT_A_DIRECTORY);
+    return new Failure(code, `Permission denied: user=${user}, inode="${given}"`);
+  });
+}
+
+function inodePathIn(request: Readonly<Record<string, unknown>>): string | undefined {
+  // PERF: this runs for every call, and allocates nothing.
+  for (const field in request) {
+    const value = request[field];
+    if (typeof value === 'string' && value.includes('/.inodes/') && value.includes('/.reserved/')) return value;
+  }
+  return undefined;
+}
