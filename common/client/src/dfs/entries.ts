@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { type AclEntry, aclToProto } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   AclEntryProto_FsActionProto,
@@ -97,9 +98,20 @@ export class DfsEntries {
    * unless the entry has this version.
    * @param others an attribute without a value is removed, if it exists
    */
-  async setXAttrs(path: string, version: string, xAttr: XAttrProto, others: XAttrProto[]): Promise<void> {
+  async setXAttrs(
+    path: string,
+    version: string,
+    xAttr: XAttrProto,
+    others: XAttrProto[],
+    acl: readonly AclEntry[] = [],
+  ): Promise<void> {
     const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
-    await this.namenodes.call('setXAttr', { src: path, xAttr, flag, rfsBatch: { xAttrs: others, ifVersion: version } });
+    await this.namenodes.call('setXAttr', {
+      src: path,
+      xAttr,
+      flag,
+      rfsBatch: { xAttrs: others, ifVersion: version, acl: aclToProto(acl) },
+    });
   }
 
   /** Deletes a file or an empty directory. Throws InvalidPathHandleException unless it has this version. */

@@ -74,6 +74,18 @@ describe('a request that another one overtakes', () => {
     assert.deepEqual((await s3.hdfs().entries.get('/races/parent', ['s3.object', 's3.tags']))?.xattrs, []);
   });
 
+  test('a key with a trailing slash has the ACL of the Put whose metadata it has', async (t) => {
+    const path = '/races/guarded/';
+    const put = (acl: string) => ({ headers: { 'x-amz-acl': acl, 'x-amz-meta-m': acl } });
+    const found = async () => [...(await stateOf(path)), (await s3.hdfs().getFileInfo(path))?.mode];
+    await s3.ok('PUT', `${path}child`);
+    overtake(t, path, () => s3.ok('PUT', path, put('authenticated-read')));
+    await s3.ok('PUT', path, put('private'));
+    assert.deepEqual(await found(), ['private', 0o700]);
+    await s3.ok('PUT', path, put('authenticated-read'));
+    assert.deepEqual(await found(), ['authenticated-read', 0o755]);
+  });
+
   test('an emptied directory is not pruned if a concurrent Put makes it an object', async (t) => {
     const path = '/races/emptied/';
     await s3.ok('PUT', `${path}child`);

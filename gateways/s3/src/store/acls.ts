@@ -35,15 +35,28 @@ export function initialMode(acl: CannedAcl | undefined, key: string): number | u
 export async function applyAcl(bucket: Bucket, key: string, acl: CannedAcl): Promise<void> {
   const { client } = bucket;
   const path = bucket.pathOf(key);
+  const { mode, named } = await permissionsOf(bucket, key, acl);
+  // The group bits are the ACL mask, so inherited entries grant no more than the mode.
+  if (named.length === 0) await client.setPermission(path, mode);
+  else await client.attributes.setAcl(path, [...wholeAcl(mode, []), ...named]);
+}
+
+/** The mode and the named ACL entries of a canned ACL. Throws S3Error if the existing key cannot have that ACL. */
+export async function permissionsOf(
+  bucket: Bucket,
+  key: string,
+  acl: CannedAcl,
+): Promise<{ readonly mode: number; readonly named: readonly AclEntry[] }> {
   const ownerMode = initialMode(acl, key) as number;
   const toEnter = (ownerMode >> 6) & EXECUTE;
   const { others, bucketOwner } = CANNED_ACLS[acl];
   if (acl === 'public-read') await checkMayBePublic(bucket, key);
-  // The group bits are the ACL mask, so inherited entries grant no more than the mode.
-  if (bucketOwner === 0) return client.setPermission(path, ownerMode | (others && (others | toEnter) * 0o11));
+  if (bucketOwner === 0) return { mode: ownerMode | (others && (others | toEnter) * 0o11), named: [] };
   const { owner: name } = await bucket.require();
-  const entry: AclEntry = { scope: AclScope.ACCESS, type: AclType.USER, name, access: bucketOwner | toEnter };
-  await client.attributes.setAcl(path, [...wholeAcl(ownerMode, []), entry]);
+  return {
+    mode: ownerMode,
+    named: [{ scope: AclScope.ACCESS, type: AclType.USER, name, access: bucketOwner | toEnter }],
+  };
 }
 
 /** Throws AccessDenied unless the operator has configured the bucket as public, like S3's Block Public Access. */

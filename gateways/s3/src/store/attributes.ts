@@ -1,5 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import type { DfsClient } from '@rfs/client/dfs';
+import type { AclEntry } from '@rfs/protocol/attributes';
 import type { RfsEntryProto, XAttrProto } from '@rfs/protocol/messages';
 import { XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
 import { type Algorithm, type Checksum, type ChecksumType, isAlgorithm } from '../checksums/index.js';
@@ -155,13 +156,14 @@ export function replaceObjectAttributes(
   path: string,
   version: string,
   xattrs: readonly XAttrProto[],
+  acl?: readonly AclEntry[],
 ): Promise<boolean> {
   const [first, ...others] = xattrs;
   assert(first !== undefined, 'at least one attribute must be set');
   const removals = ['s3.object', 's3.tags', 's3.public']
     .filter((name) => !xattrs.some((xattr) => xattr.name === name))
     .map((name) => ({ namespace: USER, name }));
-  const change = client.entries.setXAttrs(path, version, first, [...others, ...removals]);
+  const change = client.entries.setXAttrs(path, version, first, [...others, ...removals], acl);
   return succeeds(change, 'FileNotFoundException', 'InvalidPathHandleException');
 }
 

@@ -1,6 +1,7 @@
+import { wholeAcl } from '@rfs/protocol/attributes';
 import type { Digest } from '../checksums/index.js';
-import { isRefusal, S3Error, succeeds } from '../errors/index.js';
-import { applyAcl, initialMode } from './acls.js';
+import { isRefusal, S3Error } from '../errors/index.js';
+import { applyAcl, initialMode, permissionsOf } from './acls.js';
 import { attributesVersionOf, replaceObjectAttributes } from './attributes.js';
 import { type Bucket, isDirectory, MAX_ATTEMPTS, tooManyAttempts } from './bucket.js';
 import { type Describing, describing, type Metadata, type StoredDigest, storedDigest } from './description.js';
@@ -139,11 +140,11 @@ async function putDirectory(
     }
     if (!isDirectory(entry)) throw parentIsFile(key);
     if (isConditional) await bucket.checkReadable(key, entry, 's3.object');
-    // The ACL is set first, because only the directory's owner can set it.
-    if (metadata.acl && !(await succeeds(applyAcl(bucket, key, metadata.acl), 'FileNotFoundException'))) continue;
+    const permissions = metadata.acl && (await permissionsOf(bucket, key, metadata.acl));
+    const acl = permissions && [...wholeAcl(permissions.mode, []), ...permissions.named];
     const version = isConditional ? attributesVersionOf(entry) : entry.version;
     const xattrs = describing(bucket, undefined, digest, metadata)(entry.version);
-    if (await replaceObjectAttributes(bucket.client, bucket.pathOf(key), version, xattrs)) return digest;
+    if (await replaceObjectAttributes(bucket.client, bucket.pathOf(key), version, xattrs, acl)) return digest;
   }
   throw tooManyAttempts(key);
 }

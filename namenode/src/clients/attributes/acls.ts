@@ -16,7 +16,7 @@ export interface AclDeps extends ChangeDeps {
 type AclMethod = 'modifyAclEntries' | 'removeAclEntries' | 'removeDefaultAcl' | 'removeAcl' | 'setAcl';
 
 /** FSDirAclOp.checkAclsConfigFlag */
-function checkEnabled({ config }: AclDeps): Failure<ExceptionCode> | undefined {
+export function checkAclsEnabled({ config }: Pick<AclDeps, 'config'>): Failure<ExceptionCode> | undefined {
   if (config.aclsEnabled) return undefined;
   return failure(
     'AclException',
@@ -33,7 +33,7 @@ function change<M extends AclMethod>(
   const simple: SimpleChange<M, typeof CommandKind.CHANGE_ACL, AclDeps> = {
     kind: CommandKind.CHANGE_ACL,
     what: ({ src }) => `${what}${src}`,
-    check: (_request, deps) => checkEnabled(deps),
+    check: (_request, deps) => checkAclsEnabled(deps),
     command: (request) => ({
       path: request.src,
       change: kind,
@@ -51,7 +51,7 @@ export const acls = {
   getAclStatus: {
     ...entryRead('getAclStatus'),
     handler: (deps, request, _context, caller, sink) => {
-      const found = checkEnabled(deps) ?? getAclStatus(treeFor(deps, request.src), caller, request.src);
+      const found = checkAclsEnabled(deps) ?? getAclStatus(treeFor(deps, request.src), caller, request.src);
       if (isFailure(found)) {
         sink.fail(found);
         return;

@@ -20,7 +20,7 @@ test('an attribute in a batch is checked like a single one', () => {
   const node = leaderWith({ storagePolicies: 'off' });
   const refusalOf = (name: string) => {
     const xAttr = { ...STORAGE_XATTR, name: 'note', value: Buffer.from('text') };
-    const rfsBatch = { xAttrs: [{ ...xAttr, name }] };
+    const rfsBatch = { acl: [], xAttrs: [{ ...xAttr, name }] };
     return node.call('setXAttr', { src, xAttr, flag: 3, rfsBatch }, { user: 'root' }).refusal?.message ?? '';
   };
   assert.match(refusalOf(SATISFY_XATTR.name), /dfs.storage.policy.enabled/);

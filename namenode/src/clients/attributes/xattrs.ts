@@ -1,5 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { SATISFY_XATTR } from '@rfs/protocol/attributes';
+import { type AclEntry, AclScope, aclFromProto, isMinimalAcl, SATISFY_XATTR } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace, type XAttrProto } from '@rfs/protocol/messages';
 import {
@@ -15,6 +15,7 @@ import {
 import { attributeChange, type Calls, entryRead, treeFor } from '../call.js';
 import type { ClientsConfig } from '../config.js';
 import { type ChangeDeps, handle, nothing } from '../simple-change.js';
+import { checkAclsEnabled } from './acls.js';
 import { checkTiering, mayChange } from './storage-policies.js';
 
 export interface XAttrDeps extends ChangeDeps {
@@ -95,7 +96,9 @@ export const xattrs = {
       kind: CommandKind.SET_XATTR,
       what: ({ src }) => `Cannot set XAttr on ${src}`,
       check: ({ xAttr = UNNAMED, rfsBatch }, deps, caller) =>
-        checkSettable(xAttr, deps, caller) ?? checkUserXAttrs(rfsBatch?.xAttrs ?? [], deps, caller),
+        checkSettable(xAttr, deps, caller) ??
+        checkUserXAttrs(rfsBatch?.xAttrs ?? [], deps, caller) ??
+        checkBatchAcl(aclFromProto(rfsBatch?.acl ?? []), deps),
       command: ({ src, xAttr = UNNAMED, flag = 0, rfsBatch }, { config }) => ({
         path: src,
         namespace: xAttr.namespace,
@@ -103,7 +106,7 @@ export const xattrs = {
         value: xAttr.value,
         flags: flag,
         limit: config.maxXAttrs,
-        batch: rfsBatch && { xattrs: rfsBatch.xAttrs, ifVersion: rfsBatch.ifVersion },
+        batch: rfsBatch && { xattrs: rfsBatch.xAttrs, ifVersion: rfsBatch.ifVersion, acl: aclFromProto(rfsBatch.acl) },
       }),
       respond: nothing,
     }),
@@ -119,3 +122,9 @@ export const xattrs = {
     }),
   },
 } satisfies Calls<XAttrDeps>;
+
+/** An ACL that is only a mode does not need support for ACLs. */
+function checkBatchAcl(acl: readonly AclEntry[], deps: XAttrDeps): Failure<ExceptionCode> | undefined {
+  const isMode = isMinimalAcl(acl) && acl.every(({ scope, name }) => scope === AclScope.ACCESS && name === '');
+  return acl.length === 0 || isMode ? undefined : checkAclsEnabled(deps);
+}

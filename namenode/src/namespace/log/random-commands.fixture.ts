@@ -267,6 +267,7 @@ const messages: Messages = {
       fc.constant(undefined),
       fc.record({
         xattrs: fc.array(fc.record({ name: xattr.name, value: maybe(fc.uint8Array()) }), { maxLength: 3 }),
+        acl: mostly(fc.constant([]), fc.array(aclEntry, { maxLength: 5 })),
         ifVersion,
       }),
       3,

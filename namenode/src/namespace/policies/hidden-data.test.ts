@@ -52,7 +52,7 @@ test('only a user who may read a file marks it as a public object', () => {
   const mark = { ...NOTE, name: PUBLIC_ATTRIBUTE };
   assert.equal(harness.outcome('bob', CommandKind.SET_XATTR, NOTE), true);
   assert.equal(harness.outcome('bob', CommandKind.SET_XATTR, mark), DENIED);
-  assert.equal(harness.outcome('bob', CommandKind.SET_XATTR, { ...NOTE, batch: { xattrs: [mark] } }), DENIED);
+  assert.equal(harness.outcome('bob', CommandKind.SET_XATTR, { ...NOTE, batch: { xattrs: [mark], acl: [] } }), DENIED);
   assert.equal(harness.outcome('alice', CommandKind.SET_XATTR, mark), true);
 });
 

@@ -34,21 +34,27 @@ const typeRange = range('type of an ACL entry', 0, 3);
 const accessRange = range('access of an ACL entry', 0, 7);
 const nameRange = range('length of the name in an ACL entry', 0, MAX_NAME_LENGTH);
 
+/** Checks the numbers and the names in the ACL entries of a command. */
+export function aclRanges(entries: readonly LoggedAclEntry[]) {
+  return firstOf(
+    entries,
+    ({ scope, type, access, name = '' }) =>
+      scopeRange(scope) ?? typeRange(type) ?? accessRange(access) ?? nameRange(name.length),
+  );
+}
+
+/** The `attributeBytes` of a command that adds these ACL entries. */
+export function aclBytesOf(entries: readonly LoggedAclEntry[]): number {
+  return entries.reduce((bytes, { name }) => bytes + attributeBytesOf(name), 0);
+}
+
 export const aclCommands = {
   [CommandKind.CHANGE_ACL]: command({
     codec: ChangeAclCommand,
-    ranges: (c) =>
-      firstOf(
-        c.entries,
-        ({ scope, type, access, name = '' }) =>
-          scopeRange(scope) ?? typeRange(type) ?? accessRange(access) ?? nameRange(name.length),
-      ),
+    ranges: (c) => aclRanges(c.entries),
     footprint: ({ path, change, entries }) => ({
       ...attributesAt(path),
-      attributeBytes:
-        change === AclChange.REMOVE_ENTRIES
-          ? 0
-          : entries.reduce((bytes, { name }) => bytes + attributeBytesOf(name), 0),
+      attributeBytes: change === AclChange.REMOVE_ENTRIES ? 0 : aclBytesOf(entries),
     }),
     reply: SUCCESS,
     apply: changeAcl,
@@ -57,7 +63,7 @@ export const aclCommands = {
 };
 
 /** Changes the access control list of an inode. Only its owner may do this (FSDirAclOp). */
-function changeAcl(context: OpContext, command: ChangeAclCommand): true | Refusal {
+export function changeAcl(context: OpContext, command: ChangeAclCommand): true | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, ATTEMPTS[command.change], command.path);
   if (refusal !== undefined) return refusal;

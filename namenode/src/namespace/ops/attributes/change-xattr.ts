@@ -11,7 +11,13 @@ import {
   xattrText,
 } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
-import { CommandKind, RemoveXAttrCommand, SetXAttrCommand, type UserXAttr } from '../../../generated/command.js';
+import {
+  AclChange,
+  CommandKind,
+  RemoveXAttrCommand,
+  SetXAttrCommand,
+  type UserXAttr,
+} from '../../../generated/command.js';
 import { putXAttrs } from '../../batch/attribute-rows.js';
 import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext } from '../../batch/context.js';
@@ -45,6 +51,7 @@ import { EDEK_XATTR, edekIn, ZONE_XATTR, zoneAt } from '../../tree/encryption.js
 import { type ResolvedPath, resolvedOf } from '../../tree/resolved-path.js';
 import { checkNoTrial, checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial.js';
 import { checkEdekXAttr, setZoneXAttr } from '../encryption/zones.js';
+import { aclBytesOf, aclRanges, changeAcl } from './change-acl.js';
 
 /** XAttrSetFlagProto */
 export const SetFlag = { CREATE: 1, REPLACE: 2 } as const;
@@ -71,12 +78,15 @@ const changesOf = (command: SetXAttrCommand): UserXAttr[] => [command, ...(comma
 export const xattrCommands = {
   [CommandKind.SET_XATTR]: command({
     codec: SetXAttrCommand,
-    ranges: (c) => (c.batch ? batchNamespaceRange : namespaceRange)(c.namespace) ?? xattrRanges(changesOf(c)),
+    ranges: (c) =>
+      (c.batch ? batchNamespaceRange : namespaceRange)(c.namespace) ??
+      xattrRanges(changesOf(c)) ??
+      aclRanges(c.batch?.acl ?? []),
     footprint: (c) => ({
       ...attributesAt(c.path),
       attributeBytes: changesOf(c).reduce(
         (sum, { name, value }) => sum + attributeBytesOf(name) + (value?.length ?? 0),
-        0,
+        aclBytesOf(c.batch?.acl ?? []),
       ),
       // A raw attribute can make its directory an encryption zone.
       whenShared: c.namespace === XAttrNamespace.RAW ? 'REFUSED' : undefined,
@@ -120,6 +130,10 @@ export function setXAttr(context: OpContext, command: SetXAttrCommand): true | R
     checkTotalSize(xattrs) ??
     firstOf(written, (each) => checkMeaning(view, inode, each));
   if (denied !== undefined) return denied;
+  const entries = command.batch?.acl ?? [];
+  const aclChanged =
+    entries.length === 0 || changeAcl(context, { path: command.path, change: AclChange.REPLACE, entries });
+  if (aclChanged !== true) return aclChanged;
   putXAttrs(view, inode, xattrs);
   view.save(inode);
   for (const each of removed) view.feed.xattrSet(inode, { ...each, value: NO_VALUE }, true);
