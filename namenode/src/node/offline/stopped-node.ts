@@ -7,15 +7,15 @@ import type { Clock } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
+import { StoreCorruption } from '@rfs/base/store';
 import type { StoredCheckpoint } from '../../consensus/replicator/index.js';
 import { readInstalled, stateDirectory } from '../../consensus/state-transfer/index.js';
 import type { RemoteEngine } from '../../store/index.js';
-import { isInUse, MIGRATING_HEAD, openLmdbStore, parseHead, readHead } from '../../store/index.js';
+import { isInUse, MIGRATING_HEAD, parseHead, readHead } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
 import { JOURNAL, RESTORING, removeDurably } from '../storage/directories/files.js';
 import { lockNameDirectories } from '../storage/directories/name-directories.js';
-import { settled } from '../storage/storage.js';
-import { checkStore } from '../storage/store-check.js';
+import { readVerified } from '../storage/store-check.js';
 import { connectToStore } from './copy-state.js';
 import { localSource } from './state-ends.js';
 
@@ -83,10 +83,10 @@ export async function emptyDirectories(directories: readonly string[]): Promise<
 export async function storeWithoutJournal(env: OfflineEnv, directory: string): Promise<StoredCheckpoint | undefined> {
   const path = join(directory, stateDirectory(readInstalled(env.disk, directory)));
   if (env.disk.list(join(directory, JOURNAL)).length > 0 || !env.disk.exists(path)) return undefined;
-  const damage = await checkStore(env, path);
-  if (damage !== undefined) throw new StartRefused(`${path}: ${damage.message}`);
-  const store = openLmdbStore(path);
-  const { clusterId, index, term } = localSource(store).position;
-  await settled((done) => store.close(done));
+  const { clusterId, index, term } = await readVerified(env, path, (store) => localSource(store).position).catch(
+    (error) => {
+      throw error instanceof StoreCorruption ? new StartRefused(`${path}: ${error.message}`) : error;
+    },
+  );
   return index === 0 ? undefined : { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
 }

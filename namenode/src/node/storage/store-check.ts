@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { diskSpace } from '@rfs/base/disk';
 import { pause } from '@rfs/base/env';
-import type { StoreCorruption } from '@rfs/base/store';
+import type { Store, StoreCorruption } from '@rfs/base/store';
 import type { IntegrityHistory } from '../../consensus/integrity/index.js';
 import type { StateIndex } from '../../consensus/state-transfer/index.js';
 import { appliedIn } from '../../namespace/index.js';
@@ -71,16 +71,26 @@ export async function setAside(
 }
 
 /** Resolves with the last entry of a store that is not open. Rejects with the damage that `checkStore` finds. */
-export async function inspectStore(
+export function inspectStore(
   env: Pick<OfflineEnv, 'disk' | 'clock'>,
   directory: string,
   maxBytes?: number,
 ): Promise<StateIndex> {
+  return readVerified(env, directory, (store) => appliedIn(store) as StateIndex, maxBytes);
+}
+
+/** Verifies a store that is not open, and opens it for `read`. Rejects with the damage that `checkStore` finds. */
+export async function readVerified<Result>(
+  env: Pick<OfflineEnv, 'disk' | 'clock'>,
+  directory: string,
+  read: (store: Store) => Result,
+  maxBytes?: number,
+): Promise<Result> {
   const damage = await checkStore(env, directory, maxBytes);
   if (damage !== undefined) throw damage;
   const store = openLmdbStore(directory);
   try {
-    return appliedIn(store) as StateIndex;
+    return read(store);
   } finally {
     await settled((done) => store.close(done));
   }
