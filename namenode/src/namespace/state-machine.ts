@@ -443,6 +443,7 @@ export class StateMachine {
       skippedStamps: [],
       recoveryPointMs: 0,
       safeMode: false,
+      isRestorePending: false,
       exitCount: 0,
       forcedExitCount: 0,
       blockCount: 0,

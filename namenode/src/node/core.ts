@@ -114,7 +114,7 @@ export async function openCore(
     bootstraps,
     bootstrap: () => bootstrapCommand(config, env, additional?.name, fetched),
     stateClusterId: () => machine.groupId,
-    safeModePeriod: () => (machine.state.safeMode ? machine.state.exitCount : undefined),
+    isRestorePending: () => machine.state.isRestorePending,
     versions: {
       known: NEWEST_VERSION,
       get valid() {

@@ -84,8 +84,8 @@ export interface RaftMemberDeps {
   readonly bootstrap: () => { readonly clusterId: string; readonly entry: Uint8Array };
   /** The cluster's id from the state, for groups whose log does not contain it. */
   readonly stateClusterId: () => string;
-  /** A number that identifies the present period of manual safe mode; undefined outside it. */
-  readonly safeModePeriod: () => number | undefined;
+  /** See StateRow. */
+  readonly isRestorePending: () => boolean;
   readonly versions: LogVersions;
 }
 
@@ -262,7 +262,7 @@ export async function openGroup(
     source,
     fetched,
   };
-  const rivals = openRivalMonitor(env, member, directories, base.safeModePeriod);
+  const rivals = openRivalMonitor(env, member, directories, base.isRestorePending);
   lifecycle.add('rival monitor', () => rivals.close());
   integrity.start();
   return { ...member, rivals };

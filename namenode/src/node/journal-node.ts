@@ -66,7 +66,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
       throw new StartRefused('a journal node cannot create a cluster');
     },
     stateClusterId: () => '',
-    safeModePeriod: () => undefined,
+    isRestorePending: () => false,
     versions: { known: NEWEST_VERSION, valid: undefined },
   };
   const deps = await openGroup(config, env, nodeConfig, base, lifecycle).catch(giveUp);

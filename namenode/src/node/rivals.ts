@@ -43,7 +43,7 @@ export function openRivalMonitor(
   env: NamenodeEnv,
   member: Member,
   directories: NameDirectories,
-  safeModePeriod: () => number | undefined,
+  isRestorePending: () => boolean,
 ): RivalMonitor {
   const { replicator, group, links } = member;
   const marker = join(directories.first, NODE_FILES.superseded);
@@ -54,14 +54,17 @@ export function openRivalMonitor(
   const [marked, storedReason] = readPrivateText(marker)?.split('\n') ?? [];
   if (marked === owner()) throw refusal(storedReason);
   const caller = callerOf(env, member, 'rival monitor');
-  const isInInitialSafeMode = watchInitialSafeMode(member, safeModePeriod);
   return new RivalMonitor({
     clock: env.clock,
-    claim: () => ({
-      group: describeGroup(member),
-      hasLease: group.leased(),
-      isTentative: replicator.isSoleVoter && isInInitialSafeMode(),
-    }),
+    claim: () => {
+      // Only a leading namenode is sure to have applied the restore, and the end of its safe mode.
+      const { leading } = group;
+      return {
+        group: describeGroup(member),
+        hasLease: leading && group.leased(),
+        isTentative: leading && isRestorePending(),
+      };
+    },
     unlinkedAddresses: () => otherAddresses(member).filter((address) => !links.isLinked(address)),
     exchange: (address, claim) => exchangeClaims(caller, address, claim),
     checkRollback: (other) => {
@@ -85,17 +88,6 @@ export function openRivalMonitor(
       else env.log.error('another Raft group serves this cluster', { reason });
     },
   });
-}
-
-/** Returns a function that tells whether the manual safe mode in which this process began to lead still lasts. */
-function watchInitialSafeMode({ group }: Member, safeModePeriod: () => number | undefined): () => boolean {
-  let initial: { readonly period: number | undefined } | undefined;
-  const lasts = (): boolean => {
-    if (group.leading) initial ??= { period: safeModePeriod() };
-    return initial?.period !== undefined && initial.period === safeModePeriod();
-  };
-  group.watch(lasts);
-  return lasts;
 }
 
 function contenderOf({ replicator, group: { incarnation } }: Member): Contender | undefined {

@@ -17,10 +17,10 @@ that are newer than the namespace. The command changes nothing, and requires sup
 
 With the backup FILE, it also lists the files of the backup that no nameservice has. Use this after restoring only some nameservices:
 there is no other record of files that were moved to those nameservices after the backup. After safe mode, only the backup
-shows which files were open.`;
+that was restored shows which files were open.`;
 
 const OPEN_FILES_UNKNOWN =
-  'Safe mode has ended, so the files that were open at the recovery point are not listed. To list them, pass the backup file.';
+  'Safe mode has ended, so the files that were open at the recovery point are not listed. Only a backup file that was restored has them.';
 
 /** What the namenodes know about the files of a restored cluster. */
 interface RestoredFiles {
@@ -42,18 +42,19 @@ export const reportLosses = adminCommand({
     return async ({ namenodes, web }, { workingDirectory }) => {
       const { di } = await namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
       const { recoveryPointMs, losses, adoptable, lacksOpenFiles } = await restoredFiles(web);
+      const openAtMs = lacksOpenFiles ? recoveryPointMs : undefined;
       const fromBackup =
-        file === undefined ? [] : await lossesInBackup(namenodes, resolve(workingDirectory, file), lacksOpenFiles);
+        file === undefined ? undefined : await lossesInBackup(namenodes, resolve(workingDirectory, file), openAtMs);
       const stats = await namenodes.call('getFsStats', {});
       const { rfsFutureBlocks: newerBlocks = 0, blocks_in_future: newerBytes = 0 } = stats;
       const report = lossReport(
         recoveryPointMs,
-        [...losses, ...fromBackup],
+        [...losses, ...(fromBackup?.losses ?? [])],
         [
           `Live datanodes: ${di.length}. If any datanodes are down, start them and run this command again.`,
           `Blocks that are newer than the restored state: ${newerBlocks}, with ${newerBytes} bytes in all replicas. ` +
             'Files that were created later have no path here, and appended blocks cannot be attributed to their files.',
-          ...(lacksOpenFiles && file === undefined ? [OPEN_FILES_UNKNOWN] : []),
+          ...(lacksOpenFiles && !fromBackup?.listsOpen ? [OPEN_FILES_UNKNOWN] : []),
         ],
       );
       const next =
@@ -71,7 +72,7 @@ export async function restoredFiles(web: ExportClient): Promise<RestoredFiles> {
   const files = lines.filter((line) => line.kind === 'file');
   const restored = lines.filter((line) => line.kind === 'nameservice').filter((each) => each.recoveryPointMs > 0);
   // A nameservice that has left safe mode may have its recovery point from an earlier restore.
-  const pending = restored.filter(({ isInSafeMode }) => isInSafeMode).map((each) => each.recoveryPointMs);
+  const pending = restored.filter(({ isPending }) => isPending).map((each) => each.recoveryPointMs);
   const latest = restored.length === 0 ? undefined : maxOf(restored.map((each) => each.recoveryPointMs));
   return {
     recoveryPointMs: pending.length > 0 ? minOf(pending) : latest,
@@ -99,8 +100,8 @@ async function lossLines({ authority, http }: ExportClient): Promise<LossLine[]>
   throw new FailureError(failure('IOException', `The check of the files has failed: ${reason}`));
 }
 
-/** The files of a backup whose inodes no nameservice has, and with `listsOpen` those that were open. */
-async function lossesInBackup(namenodes: NamenodeCalls, file: string, listsOpen: boolean): Promise<Loss[]> {
+/** The files of a backup whose inodes no nameservice has, and those that were open if it was taken at `openAtMs`. */
+async function lossesInBackup(namenodes: NamenodeCalls, file: string, openAtMs: number | undefined) {
   const exists = (id: number): Promise<boolean> =>
     namenodes.call('getFileLinkInfo', { src: inodePath(id) }).then(
       ({ fs }) => fs !== undefined,
@@ -111,6 +112,7 @@ async function lossesInBackup(namenodes: NamenodeCalls, file: string, listsOpen:
     'in the backup, but in no nameservice: it was later deleted, or moved to a nameservice that was restored';
   const losses: Loss[] = [];
   const backup = await UnpackedBackup.open(file);
+  const listsOpen = backup.backup.timeMs === openAtMs;
   try {
     for (const batch of backup.files()) {
       const found = await Promise.all(batch.map(({ id }) => exists(id)));
@@ -119,7 +121,7 @@ async function lossesInBackup(namenodes: NamenodeCalls, file: string, listsOpen:
       for (const { path } of batch.filter(({ isOpen }) => listsOpen && isOpen))
         losses.push({ kind: 'open', path, reason: 'being written when the backup was taken' });
     }
-    return losses;
+    return { losses, listsOpen };
   } finally {
     await backup.close();
   }

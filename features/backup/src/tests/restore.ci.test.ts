@@ -96,6 +96,14 @@ test('its own is overwritten only on demand, and a namenode does not start from 
   const http = /"http":"([^"]*)"[^\n]*namenode serves/.exec(namenode.log)?.[1];
   const at = ['-fs', `hdfs://${await namenode.rpc()}`, '-D', `dfs.namenode.http-address=${http}`];
   await runRfs(['dfsadmin', ...at, '-safemode', 'forceExit']);
-  assert.match((await runRfs(['restore', '--report', ...at])).out, /files that were open .* are not listed/);
+  // Neither a later safe mode nor another backup shows the files that were open at the recovery point.
+  await runRfs(['dfsadmin', ...at, '-safemode', 'enter']);
+  const other = join(root, 'later.backup');
+  assert.equal((await runRfs(['backup', other], environment)).code, 0);
+  for (const file of [[], [other]]) {
+    const { out } = await runRfs(['restore', '--report', ...at, ...file]);
+    assert.match(out, /files that were open .* are not listed/);
+    assert.doesNotMatch(out, /\/open: /);
+  }
   assert.match((await runRfs(['restore', '--report', ...at, backup])).out, /^ {2}open +\/open: /m);
 });

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { hang, NamenodeProcess, ProcessCluster, resume, runRfs, until } from '@rfs/testing/cluster';
 
-/** Three stopped namenodes, and a backup that has /old and lacks /new. */
-async function stoppedGroup(t: TestContext) {
+/** Stopped namenodes, and a backup that has /old and lacks /new. */
+async function stoppedGroup(t: TestContext, count = 3) {
   const root = mkdtempSync(join(tmpdir(), 'rfs-split-'));
   const cluster = await ProcessCluster.start(
     '--dir',
     join(root, 'up'),
     '--namenodes',
-    '3',
+    String(count),
     '--datanodes',
     '0',
     '--no-flight',
@@ -37,7 +37,7 @@ async function stoppedGroup(t: TestContext) {
     run,
     rfs,
     backup: () => rfs(`backup ${backup}`),
-    /** Runs a command of `fs` or `dfsadmin` against one namenode. */
+    /** Runs a command of `fs`, `dfsadmin` or `haadmin` against one namenode. */
     runAt: async (namenode: NamenodeProcess, command: string) =>
       run(command.replace(' ', ` -fs hdfs://${await namenode.rpc()} `)),
     directoryOf: (index: number) => namenodes[index]!.dir,
@@ -111,6 +111,23 @@ test('a member that was restored by mistake exits, and the working group continu
   assert.equal((await runAt(original, 'fs -mkdir /new/kept')).code, 0);
 });
 
+test('a restored group with two voters does not supersede the working group before the restore is accepted', async (t) => {
+  const { runAt, restore, start } = await stoppedGroup(t, 5);
+  for (const index of [0, 1]) await restore(index);
+  const first = await serving(start(0));
+  const restored = [first, await serving(start(1))];
+  await until('both vote', async () => {
+    const { out } = await runAt(first, 'haadmin -status --json');
+    return out.match(/"votes": ?true/g)?.length === 2;
+  });
+  const originals = await without(restored, () => Promise.all([2, 3, 4].map((index) => serving(start(index)))));
+  await until('the restored leader exits', () =>
+    restored.some(({ log }) => /leads the original group.*exiting/.test(log)),
+  );
+  assert.equal((await runAt(originals[0]!, 'fs -mkdir /new/kept')).code, 0);
+  for (const { log } of originals) assert.doesNotMatch(log, /supersedes/);
+});
+
 test('two restores of one backup refuse changes until one is stopped, and a restore of their own backup supersedes them', async (t) => {
   const { run, runAt, backup, restore, start } = await stoppedGroup(t);
   const takeOver = async (index: number): Promise<NamenodeProcess> => {
@@ -130,6 +147,7 @@ test('two restores of one backup refuse changes until one is stopped, and a rest
     (await run('doctor')).out,
     /^ERROR +Cluster CID-\S+ is split into 2 Raft groups.*a restore of the backup/m,
   );
+  assert.match((await runAt(first, 'haadmin -status')).out, /has two Raft groups/);
   await second.end('SIGTERM');
   await untilLogged(first, /changes are accepted again/);
   assert.equal((await runAt(first, 'fs -mkdir /kept')).code, 0);

@@ -7,8 +7,8 @@ import type { Ending, Report } from './report.js';
 
 /** A line of JSON in the response to `/fsck?rfslosses`. Empty lines may be in between, and the last line is the `Ending`. */
 export type LossLine =
-  /** Sent once for each nameservice. `recoveryPointMs` is 0 if the nameservice was never restored. */
-  | { readonly kind: 'nameservice'; readonly recoveryPointMs: number; readonly isInSafeMode: boolean }
+  /** Sent once for each nameservice. `recoveryPointMs` is 0 if the nameservice was never restored. See StateRow. */
+  | { readonly kind: 'nameservice'; readonly recoveryPointMs: number; readonly isPending: boolean }
   /** `isAdoptable`: `rfs restore --adopt` can give the file its newer replicas. */
   | { readonly kind: 'file'; readonly loss: Loss; readonly isAdoptable: boolean }
   | Ending;
@@ -17,7 +17,7 @@ export const LOSS_REPORT: Report = { opening: () => '', progress: (text) => text
 
 /** The first line of a nameservice. */
 export function nameserviceLine({ machine: { state } }: FsckDeps): string {
-  return lineOf({ kind: 'nameservice', recoveryPointMs: state.recoveryPointMs, isInSafeMode: state.safeMode });
+  return lineOf({ kind: 'nameservice', recoveryPointMs: state.recoveryPointMs, isPending: state.isRestorePending });
 }
 
 /** The line of a file; empty if the file is intact. */
@@ -49,7 +49,7 @@ export function lossLine({ blocks, machine }: FsckDeps, path: string, status: Fi
   }
   // After safe mode, a file may have been opened by a writer of the restored cluster.
   if (found.underConstruction)
-    return machine.state.safeMode ? line({ kind: 'open', reason: 'being written at the recovery point' }) : '';
+    return machine.state.isRestorePending ? line({ kind: 'open', reason: 'being written at the recovery point' }) : '';
   if (!found.blocks.some(({ id }) => blocks.hasNewerReplica(id))) return '';
   const reason = 'appended to or truncated later, and the newer replicas are discarded';
   return line({ kind: 'replaced', reason, recoveredBytes: status.lengthBytes });

@@ -224,6 +224,7 @@ export function describeGroup({
     datanodes: [],
     incarnation: group.incarnation,
     isStarting: replicator.membership === undefined,
+    conflict: replicator.conflict,
   };
 }
 

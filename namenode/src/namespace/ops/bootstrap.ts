@@ -137,6 +137,7 @@ function configure({ view }: OpContext, command: ConfigureCommand): true {
 /** Turns manual safe mode on or off. Returns whether it is on now. */
 function setSafeMode({ view }: OpContext, command: SetSafeModeCommand): boolean {
   view.state.safeMode = command.on;
+  view.state.isRestorePending = command.on && (view.state.isRestorePending || command.restore !== undefined);
   if (!command.on) view.state.exitCount++;
   if (command.isForced === true) view.state.forcedExitCount++;
   if (command.restore !== undefined) skipLostNumbers(view.state, command.restore.backupMs ?? view.previousTimeMs);

@@ -75,6 +75,8 @@ export interface StateRow {
   recoveryPointMs: number;
   /** True during manual safe mode. */
   safeMode: boolean;
+  /** True from a restore until an operator accepts it by ending its safe mode. */
+  isRestorePending: boolean;
   /** The number of times that `-safemode leave` or `forceExit` was applied. */
   exitCount: number;
   /** The number of times that `-safemode forceExit` was applied. */
@@ -373,6 +375,9 @@ export function decodeOpenFile(reader: ByteReader): StoredOpenFile {
   return { holder, user, clientMachine, expected, recoveryStamp, truncateBytes, excessBytes, copyId, frozenUpTo };
 }
 
+const SAFE_MODE = 1;
+const RESTORE_PENDING = 2;
+
 export function encodeState(writer: ByteWriter, state: StateRow): void {
   writer.uint16(state.version);
   writer.int64(state.appliedIndex);
@@ -381,7 +386,7 @@ export function encodeState(writer: ByteWriter, state: StateRow): void {
   writer.int64(state.lastInodeId);
   writer.id64(state.lastBlockId);
   writer.int64(state.lastStamp);
-  writer.uint8(state.safeMode ? 1 : 0);
+  writer.uint8((state.safeMode ? SAFE_MODE : 0) | (state.isRestorePending ? RESTORE_PENDING : 0));
   writer.int64(state.blockCount);
   writer.int64(state.detachedCount);
   writer.int64(state.agedMs);
@@ -413,7 +418,7 @@ export function decodeState(reader: ByteReader): StateRow {
     lastInodeId: reader.int64(),
     lastBlockId: reader.id64(),
     lastStamp: reader.int64(),
-    safeMode: reader.uint8() !== 0,
+    ...decodeStateFlags(reader.uint8()),
     blockCount: reader.int64(),
     detachedCount: reader.int64(),
     agedMs: reader.int64(),
@@ -421,6 +426,10 @@ export function decodeState(reader: ByteReader): StateRow {
     timeSteps: Array.from({ length: reader.uint8() }, () => ({ toMs: reader.int64(), byMs: reader.int64() })),
     ...decodeRecovery(reader),
   };
+}
+
+function decodeStateFlags(flags: number): Pick<StateRow, 'safeMode' | 'isRestorePending'> {
+  return { safeMode: (flags & SAFE_MODE) !== 0, isRestorePending: (flags & RESTORE_PENDING) !== 0 };
 }
 
 /** Decodes the optional end of the state row, which exists only after a restore or a manual exit from safe mode. */

@@ -58,3 +58,11 @@ test('a node that has not joined its group does not speak for it', async () => {
   await assert.rejects(describe(0), /has not joined its Raft group/);
   assert.equal((await describe(0, 3)).members.length, 3);
 });
+
+test('a conflict with another Raft group is shown once', async () => {
+  const conflict = 'Cluster CID-1 has two Raft groups';
+  assert.match(
+    statusText(await statusWith({ 2: { conflict }, 3: { conflict } })),
+    /-\n\nCluster CID-1 has two Raft groups\n$/,
+  );
+});

@@ -27,6 +27,8 @@ export interface MemberStatus {
   readonly lag: number | undefined;
   /** The progress of fetching a Raft snapshot from another member, in percent; undefined unless a fetch is running. */
   readonly fetchedPercent: number | undefined;
+  /** Why the member refuses changes, while another Raft group serves the same cluster. */
+  readonly conflict?: string | undefined;
   /** Undefined for a member that does not respond. */
   readonly integrity?: (Omit<MemberIntegrityProto, 'condition'> & { readonly condition: string }) | undefined;
 }
@@ -73,6 +75,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
         appliedIndex: own?.appliedIndex,
         lag: matched === undefined ? undefined : Math.max(0, group.lastIndex - matched),
         fetchedPercent: own?.fetchedPercent,
+        conflict: own?.conflict,
         integrity: integrity && { ...integrity, condition: conditionName(integrity.condition) },
       };
     }),
@@ -117,9 +120,8 @@ export function statusText(status: GroupStatus, nowMs = systemClock.nowMs()): st
     each.integrity?.condition,
     each.integrity && verifiedText(each.integrity, nowMs),
   ]);
-  const problems = members.flatMap(({ integrity }) =>
-    integrity?.problem === undefined ? [] : ['', integrity.problem],
-  );
+  const reported = new Set(members.flatMap(({ conflict, integrity }) => [conflict, integrity?.problem]));
+  const problems = [...reported].flatMap((problem) => (problem === undefined ? [] : ['', problem]));
   const title = `Cluster ${clusterId}, term ${term}, leader ${leader ?? 'nobody'}`;
   const releases = releasesOf(status);
   const mixed =
