@@ -157,10 +157,8 @@ async function salvageFile(
   const keptBytes = file.readable.find(({ from }) => from === 0)?.to ?? 0;
   const later = file.readable.filter(({ from }) => from > 0);
   const remains = later.length > 0 ? await planCopies(connector, path, later) : undefined;
-  if (!dryRun) {
-    if (remains !== undefined) await copyToLostFound(connector, files, file, remains);
-    await replaceByPrefix(files, status, file, version, keptBytes);
-  }
+  const saveRemains = async () => remains && copyToLostFound(connector, files, file, remains);
+  if (!dryRun) await replaceByPrefix(files, status, file, { version, lengthBytes: keptBytes }, saveRemains);
   const loss = lossOf(path, originalBytes, keptBytes, wasOpen);
   return loss && remains ? { ...loss, reason: `${loss.reason}; ${remainsText(remains)}` } : loss;
 }
@@ -173,13 +171,16 @@ function lossOf(path: string, originalBytes: number, recoveredBytes: number, was
   return { kind, path, reason: `no replica has its ${what} byte with a valid checksum`, originalBytes, recoveredBytes };
 }
 
-/** The stored bytes are copied as they are, so an encrypted file keeps its key, which is a raw extended attribute. */
+/**
+ * The stored bytes are copied as they are, so an encrypted file keeps its key, which is a raw extended attribute.
+ * @param saveRemains runs after the prefix is staged, so that a lack of quota for the prefix leaves no copies behind
+ */
 async function replaceByPrefix(
   files: DfsClient,
   status: FileStatus,
   file: DamagedFile,
-  ifVersion: string,
-  lengthBytes: number,
+  { version: ifVersion, lengthBytes }: { readonly version: string; readonly lengthBytes: number },
+  saveRemains: () => Promise<void>,
 ): Promise<void> {
   const { path, fileId, owner, group, mode, hasAcl, replication, blockSizeBytes } = status;
   const { ecPolicy, underConstruction } = file.located;
@@ -192,12 +193,14 @@ async function replaceByPrefix(
   const [original, copy] = [inodePath(fileId), inodePath(output.fileId)];
   try {
     for await (const piece of file.read({ from: 0, to: lengthBytes })) await output.write(piece);
-    // Raw attributes are not accessible through an inode path.
-    for (const xattr of await files.attributes.xattrs(RAW + path))
-      if (xattr.namespace === XAttrNamespace.RAW) await files.attributes.setXAttr(staged, xattr);
-    // The content of an open file cannot be replaced, so the copy replaces its inode.
+    // This allocates the last block, which quotas may refuse.
+    await output.hflush();
+    // The content of an open file cannot be replaced, so the copy replaces its inode and needs all its attributes.
+    for (const xattr of await files.attributes.xattrs(RAW + original))
+      if (underConstruction || xattr.namespace === XAttrNamespace.RAW)
+        await files.attributes.setXAttr(RAW + copy, xattr);
+    await saveRemains();
     if (underConstruction) {
-      for (const xattr of await files.attributes.xattrs(original)) await files.attributes.setXAttr(copy, xattr);
       await files.setOwner(copy, owner, group);
       await files.attributes.setAcl(copy, wholeAcl(mode, hasAcl ? await files.attributes.aclEntries(original) : []));
       await files.setPermission(copy, mode);

@@ -72,7 +72,10 @@ function realPath(text: string, find: PathFinder): readonly string[] | Plan {
   const components = splitPath(text);
   if (components[0] !== '.reserved') return components;
   const [, kind, id = '', ...below] = components;
-  if (kind === 'raw') return components.slice(2);
+  if (kind === 'raw')
+    return id === '.reserved' && below[0] === '.inodes'
+      ? realPath(`/${id}/${below.join('/')}`, find)
+      : components.slice(2);
   if (kind !== '.inodes' || !/^\+?\d{1,15}$/.test(id)) return components;
   const query = { inodeId: Number(id) };
   const found = find(query);

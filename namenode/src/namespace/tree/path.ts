@@ -78,6 +78,11 @@ export function joinPath(components: readonly string[], count = components.lengt
   return path;
 }
 
+/** The path of a snapshot, such as `/a/.snapshot/s`, from the path of its directory. */
+export function snapshotPathOf(directory: string, name: string): string {
+  return `${directory.replace(/\/$/, '')}/.snapshot/${name}`;
+}
+
 /** Returns false for a path that cannot lead to `/.reserved`, without splitting it. */
 export function isReservedText(path: string): boolean {
   let first = 0;
@@ -109,7 +114,8 @@ export function isRawText(path: string): boolean {
 
 /**
  * The real components of a path. `/.reserved/.inodes/<id>/...` becomes the inode's own path followed by the rest, and
- * `/.reserved/raw/...` loses its prefix (FSDirectory.resolveComponents).
+ * `/.reserved/raw/...` loses its prefix (FSDirectory.resolveComponents). Unlike in HDFS, an inode path may follow that
+ * prefix, so that raw attributes can be addressed by inode id.
  */
 function resolveComponents(tree: Tree, components: string[]): string[] | Failure<ExceptionCode> {
   if (components.length < 2 || components[0] !== RESERVED) return components;
@@ -119,7 +125,8 @@ function resolveComponents(tree: Tree, components: string[]): string[] | Failure
   }
   if (components[1] === RAW) {
     if (components.length === 3 && components[2] === RESERVED) return components;
-    return components.slice(2);
+    const rest = components.slice(2);
+    return isReservedInodes(rest) ? resolveComponents(tree, rest) : rest;
   }
   return components;
 }

@@ -76,6 +76,7 @@ test("fsck's repairs keep all readable bytes", async (t) => {
     for (const path of [src, '/shared/secret']) await write(path, DATA.subarray(0, 100), { mode: 0o600 });
     await dfs.setOwner(src, 'mallory', 'staff');
     const secret = await dfs.getFileInfo('/shared/secret');
+    await rfs(`fs -setfattr -n raw.key -v bait /.reserved/raw${src}`);
     const rpc = rpcOf(cluster);
     await callAsync(rpc, protocols.client, 'append', { src, clientName: 'gone' });
     await callAsync(rpc, protocols.client, 'fsync', { src, client: 'gone', lastBlockLength: 200 });
@@ -97,6 +98,9 @@ test("fsck's repairs keep all readable bytes", async (t) => {
     assert.match((await rfs('fsck /shared -salvage')).out, /Skipped .* was moved or deleted/);
     const found = await dfs.getFileInfo(staged);
     assert.deepEqual([found?.fileId, found?.owner], [secret?.fileId, secret?.owner]);
+    const rawOf = async (path: string) =>
+      (await dfs.attributes.xattrs(`/.reserved/raw${path}`)).map(({ name }) => name);
+    assert.deepEqual([await rawOf(staged), await rawOf('/shared/aside')], [[], ['key']]);
     await dfs.delete('/shared', true);
   });
 
@@ -106,6 +110,7 @@ test("fsck's repairs keep all readable bytes", async (t) => {
     assert.match((await rfs('fsck /full -salvage')).out, /Skipped .*quota/);
     assert.equal((await dfs.getFileInfo('/full/f'))?.lengthBytes, DATA.length);
     assert.match((await rfs('fs -ls /full')).out, /^Found 1 items/);
+    assert.equal(await dfs.getFileInfo('/lost+found/full'), undefined);
     await dfs.delete('/full', true);
   });
 
