@@ -1,7 +1,14 @@
 import type { Failure } from '@rfs/base/failure';
 import type { InodeId } from '@rfs/base/ids';
 import type { BlockManager } from '../blocks/index.js';
-import { pathInSnapshot, pathOf, retainedPathOf, type Snapshot, type StateMachine } from '../namespace/index.js';
+import {
+  pathInSnapshot,
+  pathOf,
+  retainedPathOf,
+  type Snapshot,
+  type StateMachine,
+  snapshotPathOf,
+} from '../namespace/index.js';
 import type { ClientScheduler } from '../runtime/index.js';
 
 export interface StopCheckDeps {
@@ -98,5 +105,5 @@ function presentPath({ tree }: StateMachine, id: InodeId): string | undefined {
 function snapshotPath({ tree }: StateMachine, snapshot: Snapshot, id: InodeId): string | undefined {
   const root = tree.byId(snapshot.root);
   const below = pathInSnapshot(tree, snapshot, id);
-  return root && below && `${pathOf(root).replace(/\/$/, '')}/.snapshot/${snapshot.name}${below}`;
+  return root && below && snapshotPathOf(pathOf(root), snapshot.name) + below;
 }

@@ -11,6 +11,7 @@ import {
   RETAINED_ROOT_ID,
   retainedPathOf,
   s3KeyIds,
+  snapshotPathOf,
   type Tiered,
   type Tree,
   tieredAfter,
@@ -249,7 +250,7 @@ function ancestryOf(tree: Tree, histories: Histories, seen: Seen): Inode[] {
 function pathInSnapshot(tree: Tree, histories: Histories, seen: Seen): string {
   const { snapshot } = seen;
   return ancestryOf(tree, histories, seen)
-    .map(({ id, name }) => (id === snapshot.root ? `${name}/.snapshot/${snapshot.name}` : name))
+    .map(({ id, name }) => (id === snapshot.root ? snapshotPathOf(name, snapshot.name) : name))
     .join('/');
 }
 

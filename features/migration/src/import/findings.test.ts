@@ -172,4 +172,9 @@ test('a snapshot that waits for its ordered deletion is deleted once, whether th
   assert.deepEqual(await importAll(path, marking), ['/d s0 s3']);
   const collecting = ['s0', 's1#1', 's2#2'].map((name) => deleteSnapshot('/d', name));
   assert.deepEqual(await importAll(path, [...marking, ...collecting]), ['/d s3']);
+  const rename = (name: string, newName: string) =>
+    ({ ...deleteSnapshot('/d', name), kind: 'RENAME_SNAPSHOT', newName }) as const;
+  const renaming = [rename('s1#1', 'once'), rename('once', 'twice')];
+  assert.deepEqual(await importAll(path, renaming), ['/d s0']);
+  assert.match(JSON.stringify(await dryRun(path, renaming)), /\/d\/\.snapshot\/twice/);
 });

@@ -1,4 +1,4 @@
-import { isSameXAttr } from '@rfs/namenode/namespace';
+import { isSameXAttr, snapshotPathOf } from '@rfs/namenode/namespace';
 import { DELETED_SNAPSHOT_XATTR } from '../apache/image/index.js';
 import { Finding, type FindingKind } from './findings.js';
 import { entriesUpFrom, pathInImage } from './image-paths.js';
@@ -19,7 +19,7 @@ export interface KeptSnapshots {
 export function keptSnapshots(tree: ImageTree, note: (finding: FindingKind, path: string) => void): KeptSnapshots {
   const snapshots = tree.snapshots.filter(({ name, root }) => {
     const isDeleted = root.xattrs?.some((xattr) => isSameXAttr(xattr, DELETED_SNAPSHOT_XATTR)) === true;
-    if (isDeleted) note(Finding.DELETED_SNAPSHOT, `${pathInImage(tree, root.id).replace(/\/$/, '')}/.snapshot/${name}`);
+    if (isDeleted) note(Finding.DELETED_SNAPSHOT, snapshotPathOf(pathInImage(tree, root.id), name));
     return !isDeleted;
   });
   const withSnapshots = new Set(snapshots.map(({ root }) => root.id));

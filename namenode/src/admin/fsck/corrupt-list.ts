@@ -6,6 +6,7 @@ import {
   pathInSnapshot,
   pathOf,
   type Snapshot,
+  snapshotPathOf,
 } from '../../namespace/index.js';
 import type { CorruptFiles } from '../corrupt-files.js';
 import type { FsckDeps } from './deps.js';
@@ -93,7 +94,7 @@ export class CorruptList {
     for (const { top, snapshot, owner, block } of this.places.splice(0, SNAPSHOTS_AT_ONCE)) {
       const path = pathInSnapshot(tree, snapshot, owner);
       if (path === undefined || !isWithin(`${top}${path}`, this.under)) continue;
-      this.lines.push(`blk_${idToText(block)}\t${top}/.snapshot/${snapshot.name}${path}`);
+      this.lines.push(`blk_${idToText(block)}\t${snapshotPathOf(top, snapshot.name)}${path}`);
     }
   }
 }

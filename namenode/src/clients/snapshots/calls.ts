@@ -9,6 +9,7 @@ import {
   listSnapshots,
   listSnapshottable,
   type StateMachine,
+  snapshotPathOf,
 } from '../../namespace/index.js';
 import type { AuditRule } from '../audit/rule.js';
 import type { Calls, Target } from '../call.js';
@@ -40,7 +41,7 @@ function checkNotEmpty(name: string, what: string): Failure | undefined {
 
 /** Snapshot.getSnapshotPath. Without a name it is the present state of the directory. */
 function snapshotPath(root: string, name: string | undefined): string {
-  return name === undefined || name === '' ? root : `${root === '/' ? '' : root}/.snapshot/${name}`;
+  return name === undefined || name === '' ? root : snapshotPathOf(root, name);
 }
 
 const difference: AuditRule<RequestOf<'getSnapshotDiffReport'>, unknown> = {

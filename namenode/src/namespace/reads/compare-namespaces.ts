@@ -3,10 +3,9 @@ import { type Inode, InodeKind, isRetained, pathOf } from '../inodes/inode.js';
 import { NOBODY } from '../permissions/caller.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { contentVersion } from '../tree/content-version.js';
-import { joinPath, splitPath } from '../tree/path.js';
+import { snapshotPathOf } from '../tree/path.js';
 import type { Tree } from '../tree/tree.js';
 import { retainedPathOf } from './deleted.js';
-import { DOT_SNAPSHOT } from './snapshots/snapshot-tree.js';
 import { TreeWalk } from './tree-walk.js';
 
 const BATCH_ENTRIES = 200;
@@ -87,7 +86,7 @@ function snapshotsOf(tree: Tree): Map<string, { path: string; name: string }> {
   const all = [...tree.snapshots.roots()].flatMap((root) => tree.snapshots.of(root));
   return new Map(
     all.map(({ number, lastInodeId, root, name }) => {
-      const path = joinPath([...splitPath(pathOf(tree.byId(root) as Inode)), DOT_SNAPSHOT, name]);
+      const path = snapshotPathOf(pathOf(tree.byId(root) as Inode), name);
       return [`${number} ${lastInodeId}`, { path, name }];
     }),
   );

@@ -1,11 +1,9 @@
-import { CommandKind, type Directory, pathOf, rootAbove, rootsBelow } from '@rfs/namenode/namespace';
+import { CommandKind, type Directory, pathOf, rootAbove, rootsBelow, snapshotPathOf } from '@rfs/namenode/namespace';
 import type { EditOp } from '../../apache/edits/index.js';
 import { Finding } from '../findings.js';
 import { directoryAt, type Handlers, type Replay, touch } from './replay.js';
 
 const NO_LIMIT = 2 ** 32 - 1;
-/** The end of the name that Apache gives a snapshot when it marks it as deleted (Snapshot.generateDeletedSnapshotName). */
-const MARKED_AS_DELETED = /#\d+$/;
 
 /**
  * The ops about snapshots. With dfs.namenode.snapshot.deletion.ordered, Apache only marks and renames a deleted snapshot while
@@ -28,8 +26,10 @@ export const snapshotHandlers: Handlers<
   RENAME_SNAPSHOT: (op, replay) => {
     const { loader, translator } = replay;
     const [path, oldName] = [translator.path(op.path), translator.path(op.name)];
-    if (!hasSnapshot(replay, enter(replay, op), oldName) && MARKED_AS_DELETED.test(op.name)) return;
-    loader.run(CommandKind.RENAME_SNAPSHOT, { path, oldName, newName: translator.checkedName(op.newName) });
+    if (hasSnapshot(replay, enter(replay, op), oldName))
+      loader.run(CommandKind.RENAME_SNAPSHOT, { path, oldName, newName: translator.checkedName(op.newName) });
+    // A marked snapshot can be renamed to any name, but stays marked (DirectorySnapshottableFeature.renameSnapshot).
+    else replay.note(Finding.DELETED_SNAPSHOT, snapshotPathOf(op.path, op.newName));
   },
   DELETE_SNAPSHOT: (op, replay) => {
     const { loader, translator } = replay;

@@ -22,7 +22,7 @@ import { PathUse, resolveInodes, resolvePath } from '../../permissions/resolve.j
 import type { Refusal } from '../../refusal.js';
 import { encodeInode } from '../../rows/records.js';
 import { MAX_SNAPSHOTS, type Snapshot, type SnapshotManager } from '../../snapshots/snapshot-manager.js';
-import { invalidPath, isValidComponent } from '../../tree/path.js';
+import { invalidPath, isValidComponent, snapshotPathOf } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { asDirectory, checkNotNested, notSnapshottable, SNAPSHOT_QUOTA } from '../../tree/snapshottable.js';
 import { checkName } from '../tree/new-entries.js';
@@ -134,7 +134,7 @@ function createSnapshot(context: OpContext, command: CreateSnapshotCommand): str
   root.mtimeMs = view.state.timeMs;
   view.touch(root);
   takeSnapshot(view, root, name, command.captureOpenFiles === true);
-  return `${path.endsWith('/') ? path : `${path}/`}.snapshot/${name}`;
+  return snapshotPathOf(path, name);
 }
 
 /** Adds a snapshot of the directory as it is now. */
