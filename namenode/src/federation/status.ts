@@ -1,4 +1,5 @@
 import { ROOT_GROUP } from '@rfs/base/ids';
+import { hasSubcode } from '@rfs/protocol/exceptions';
 import {
   type RfsFederationStatusResponseProto,
   type RfsMountPointProto,
@@ -36,6 +37,7 @@ export function federationStatus(
       members: members.map(({ name, rpc, http }) => ({ name, rpc, http })),
       leader: problem === undefined ? status?.leader : undefined,
       problem: problem?.message,
+      isOutdated: problem && hasSubcode(problem, 'OUTDATED_NAMESERVICE'),
       epoch: status?.epoch,
       fileCount: status?.fileCount,
       frozen: (hasPaths && status?.frozen) || [],

@@ -13,6 +13,12 @@ import {
   isUnreachable,
 } from './protocol.js';
 
+/** A restored mount table has no addresses. An outdated root group records none until it is recovered. */
+const NO_ADDRESS = failure(
+  'ConnectException',
+  'its addresses are not known yet (after a restore, see "rfs federation recover")',
+);
+
 export const NOT_LEADING = failure('StandbyException', 'This namenode does not lead its nameservice');
 
 /** Sends a request to one namenode. Fails with the codes of `FederationLinks.call`, or with the namenode's error. */
@@ -47,7 +53,7 @@ export class Leaders {
    * executed the request.
    */
   *request<Reply>({ name, members: listed }: Nameservice, send: Send<Reply>): Task<Reply | Failure> {
-    let response: Reply | Failure = failure('ConnectException', 'it has no namenode');
+    let response: Reply | Failure = NO_ADDRESS;
     let members = listed.length > 0 ? listed : (this.announced.get(name) ?? []);
     let follower: NameserviceMember | undefined;
     const first = this.guesses.get(name) ?? 0;

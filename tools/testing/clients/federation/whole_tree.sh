@@ -118,6 +118,9 @@ are_listed() {
 }
 wait_for are_listed
 same "$(get "$root" /api/v1/problems | python3 -c "import json,sys; print(json.load(sys.stdin)['counts']['missing'])")" 2 "the console counts the problems of both"
+# Until the last replica is known to be corrupt, the namenode may schedule a copy of it, and fsck waits for that copy.
+can_be_moved() { [ "$(there fsck /t -move --dry-run 2> /dev/null | grep -c 'would be moved')" = 2 ]; }
+wait_for can_be_moved
 refused "fsck finds the corrupt files of both" 'CORRUPT FILES:.2' there fsck /t -move -delete
 same "$(admin fs -ls -R -C /lost+found | grep -c '/lost$') $(there fsck /t 2> /dev/null | tail -n 1)" \
   "2 The filesystem under path '/t' is HEALTHY" "-move and -delete work in both"

@@ -197,6 +197,7 @@ test('mixed releases are named, and a member that does not respond has none', ()
     { name: 'nn2', release: undefined },
   ];
   const withDatanode = (release: string) => releaseFinding({ members, datanodes: [{ release, names: ['a:1'] }] });
+  assert.equal(releaseFinding({ members: [], datanodes: [] }).level, 'unknown');
   assert.equal(withDatanode('1.0.0').level, 'fine');
   assert.equal(withDatanode('1.1.0').text, 'The releases are mixed. 1.0.0: nn1. 1.1.0: 1 datanode (a:1).');
 });

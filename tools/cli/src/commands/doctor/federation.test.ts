@@ -36,3 +36,13 @@ test('a failed move counts until the path is moved again', () => {
   assert.match(said(status(5, {}, [failed])), /^advice: Move 2 of \/a has failed: It has a quota$/);
   assert.match(said(status(5, {}, [failed, { id: 4, path: '/a', state: RfsMoveStateProto.DONE }])), /^fine/);
 });
+
+test('the next step fits a restored root group, which knows no addresses and may be outdated', () => {
+  const findings = (isOutdated: boolean) => {
+    const now = status(5, { problem: 'A problem', isOutdated });
+    return JSON.stringify(federationFindings(now, now));
+  };
+  assert.match(findings(false), /Start the namenodes of ns2, or/);
+  assert.match(findings(true), /rfs federation recover/);
+  assert.doesNotMatch(findings(true), /--lost/);
+});

@@ -40,18 +40,21 @@ export function federationFindings(before: Status, now: Status): readonly Findin
 }
 
 function nameserviceFindings(before: Status, { nameservices }: Status): Finding[] {
-  return nameservices.flatMap(({ name, members, problem, epoch = 0, frozen }, number) => {
-    const where = members.map(({ rpc }) => rpc).join(', ');
+  return nameservices.flatMap(({ name, members, problem, isOutdated, epoch = 0, frozen }, number) => {
+    // A restored mount table has no addresses.
+    const where = members.length === 0 ? name : `${name} (${members.map(({ rpc }) => rpc).join(', ')})`;
     if (problem !== undefined) {
       return [
         failed(
           `The directories of ${name} are unavailable. ${problem}`,
-          `Start the namenodes of the nameservice (${where}), or check their logs. If the nameservice is lost, restore ` +
-            `it, or run: rfs federation remove ${name} --lost`,
+          isOutdated
+            ? 'To see what a recovery would lose, without changing anything, run: rfs federation recover'
+            : `Start the namenodes of ${where}, or check their logs. If the nameservice is lost, restore ` +
+                `it, or run: rfs federation remove ${name} --lost`,
         ),
       ];
     }
-    const next = `Check the logs of the nameservice's leader (one of ${where}) and of the root group's leader.`;
+    const next = `Check the logs of the leaders of ${where} and of the root group.`;
     if (epoch < before.epoch) {
       return [
         failed(

@@ -52,6 +52,8 @@ function noResponse({ errors }: AggregateError): Pick<GroupStatus, 'members' | '
 /** The finding about the releases in use. Mixed releases interoperate, so they are not an error. */
 export function releaseFinding(daemons: RunningDaemons): Finding {
   const releases = releasesOf(daemons);
+  if (releases.length === 0)
+    return unknown('The releases were not checked: no member was reached.', 'See rfs haadmin -status.');
   if (releases.length === 1) return fine(`All members and datanodes that respond run rfs ${releases[0]?.release}.`);
   return advice(
     `The releases are mixed. ${releases.map(({ release, daemons }) => `${release}: ${daemons}.`).join(' ')}`,
