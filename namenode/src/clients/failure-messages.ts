@@ -2,6 +2,7 @@
 import { Failure } from '@rfs/base/failure';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
+import { isInodeText } from '../namespace/index.js';
 
 const NOT_A_DIRECTORY = ' (is not a directory)';
 
@@ -51,7 +52,7 @@ function inodePathIn(request: Readonly<Record<string, unknown>>): string | undef
   // PERF: this runs for every call, and allocates nothing.
   for (const field in request) {
     const value = request[field];
-    if (typeof value === 'string' && value.includes('/.inodes/') && value.includes('/.reserved/')) return value;
+    if (typeof value === 'string' && isInodeText(value)) return value;
   }
   return undefined;
 }

@@ -233,7 +233,7 @@ export { formerBlockSizeOf, hasConversions, nameForCopy } from './tree/conversio
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, ZONE_XATTR, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';
-export { checkPathLength, isRawText, isValidName, snapshotPathOf, splitPath } from './tree/path.js';
+export { checkPathLength, isInodeText, isRawText, isValidName, snapshotPathOf, splitPath } from './tree/path.js';
 export { cursorOf, type Retained, retainedEntries, retainedName } from './tree/retained.js';
 export { rootAbove, rootsBelow } from './tree/snapshottable.js';
 export type { Tree } from './tree/tree.js';

@@ -7,6 +7,7 @@ import {
   getFileBlocks,
   getFileInfo,
   InodeKind,
+  isInodeText,
   listSnapshottable,
   treeAt,
 } from '../../namespace/index.js';
@@ -140,7 +141,9 @@ export class FsckRun implements SlicedWork {
       return;
     }
     const { tree } = this.deps.machine;
-    const status = getFileInfo(treeAt(tree, path), caller, path);
+    // Inode ids are easy to guess, and denials contain real paths.
+    const denied = isInodeText(path) ? checkSuperuser(caller, 'fsck by inode id') : undefined;
+    const status = denied ?? getFileInfo(treeAt(tree, path), caller, path);
     if (isFailure(status)) this.fail(status.message);
     else if (status === undefined) this.ending = { kind: 'missing' };
     else if (options.listCorrupt) this.beginList();

@@ -2,11 +2,17 @@ import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { KindGuard, type Static, type TObject, type TSchema } from '@sinclair/typebox';
 import { Errors, type ValueError } from '@sinclair/typebox/errors';
+import { isInodeText } from '../../namespace/index.js';
 
 /** Returns an IllegalArgumentException that names the first invalid field, such as `body.on`, or undefined. */
 export function validate(name: 'query' | 'body', schema: TSchema, value: unknown): Failure | undefined {
   const error = Errors(schema, value).First();
-  return error && failure('IllegalArgumentException', `${name}${error.path.replaceAll('/', '.')}: ${reasonOf(error)}`);
+  if (error !== undefined)
+    return failure('IllegalArgumentException', `${name}${error.path.replaceAll('/', '.')}: ${reasonOf(error)}`);
+  // Inode ids are easy to guess, and responses and denials contain real paths.
+  const { path } = (value ?? {}) as { readonly path?: unknown };
+  if (typeof path !== 'string' || !isInodeText(path)) return undefined;
+  return failure('IllegalArgumentException', `${name}.path: Expected an ordinary path, not an inode id`);
 }
 
 /** TypeBox says only "Expected union value" of enumerations and nullable fields. */

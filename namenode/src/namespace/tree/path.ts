@@ -112,6 +112,13 @@ export function isRawText(path: string): boolean {
   return path.startsWith('/.reserved/raw') && isReservedRaw(splitPath(path));
 }
 
+/** True for a path below `/.reserved/.inodes`, with or without the raw prefix, as the client gave it. */
+export function isInodeText(path: string): boolean {
+  if (!path.includes('/.inodes/')) return false;
+  const components = splitPath(path);
+  return isReservedInodes(isReservedRaw(components) ? components.slice(2) : components);
+}
+
 /**
  * The real components of a path. `/.reserved/.inodes/<id>/...` becomes the inode's own path followed by the rest, and
  * `/.reserved/raw/...` loses its prefix (FSDirectory.resolveComponents). Unlike in HDFS, an inode path may follow that

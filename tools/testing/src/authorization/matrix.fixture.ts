@@ -26,8 +26,6 @@ const PROTOCOLS: Readonly<Record<string, Rows>> = {
   'Flight action': FLIGHT_ACTION_ROWS,
   'Flight table': FLIGHT_NAMESPACE_ROWS,
 };
-/** These protocols take any path, so they are also tried with the other names of the deep directory. */
-const WITH_ALIASES = ['RPC', 'WebHDFS'];
 
 interface NamedRow extends Row {
   readonly protocol: string;
@@ -105,7 +103,10 @@ async function checkPermitted(site: Site, isChosen: (row: Row) => boolean, treeF
 /** Runs all rows against a protected tree. None may succeed without the right that it needs, show a secret, or change the tree. */
 async function checkColumn(site: Site, regime: Regime, { protect }: Column, dir: string, denied: readonly Right[]) {
   const tree = await makeTree(site, dir, { writer: site.admin, protect });
-  const aliases = [`/.reserved/.inodes/${tree.dirId}`, `/.reserved/raw${dir}`, `${dir}/.snapshot/${SNAPSHOT}`];
+  // The protocols that take any path are also tried with the other names of the deep directory.
+  const byId = `/.reserved/.inodes/${tree.dirId}`;
+  const names = [byId, `/.reserved/raw${dir}`, `${dir}/.snapshot/${SNAPSHOT}`];
+  const aliases: Readonly<Record<string, readonly string[]>> = { RPC: names, WebHDFS: names, HTTP: [byId] };
   const isAudited = regime !== 'modes';
   const wrong: string[] = [];
   const state = await stateOf(site, tree);
@@ -118,10 +119,10 @@ async function checkColumn(site: Site, regime: Regime, { protect }: Column, dir:
     if (mustRefuse && answer.outcome !== 'denied') wrong.push(`${row.name} is not denied: ${answer.outcome}`);
     else if (mustRefuse && isAudited)
       await awaitDenial(site, row, denialsBefore).catch((error) => wrong.push(error.message));
-    for (const alias of WITH_ALIASES.includes(row.protocol) && !tree.isBucket ? aliases : []) {
+    for (const alias of tree.isBucket ? [] : (aliases[row.protocol] ?? [])) {
       const other = await row.run(site, { ...tree, dir: alias });
       wrong.push(...leaksIn(other, tree, denied).map((secret) => `${row.name} at ${alias} shows the ${secret}`));
-      if (alias.includes('.inodes') && other.outcome === 'denied' && other.text.includes(dir))
+      if (alias === byId && other.outcome === 'denied' && other.text.includes(dir))
         wrong.push(`${row.name} at ${alias} names the directory`);
       if (mustRefuse && other.outcome === 'done') wrong.push(`${row.name} at ${alias} succeeds`);
     }
