@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { hang, NamenodeProcess, ProcessCluster, resume, runRfs, until } from '@rfs/testing/cluster';
 
-/** Stopped namenodes, and a backup that has /old and lacks /new. */
-async function stoppedGroup(t: TestContext, count = 3) {
+/** Three stopped namenodes, and a backup that has /old and lacks /new. */
+async function stoppedGroup(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), 'rfs-split-'));
   const cluster = await ProcessCluster.start(
     '--dir',
     join(root, 'up'),
     '--namenodes',
-    String(count),
+    '3',
     '--datanodes',
     '0',
     '--no-flight',
@@ -49,6 +49,18 @@ async function stoppedGroup(t: TestContext, count = 3) {
     restore: (index: number) => rfs(`restore ${backup} --overwrite --conf ${confOf(index)}`),
     start: (index: number, ...more: string[]): NamenodeProcess => {
       started.push(new NamenodeProcess(['--conf', confOf(index), ...more]));
+      return started.at(-1)!;
+    },
+    /** Starts a fourth namenode, which joins the group of the member with this RPC address. */
+    startAdditional: (member: string): NamenodeProcess => {
+      const addresses = ['--rpc-address', '127.0.0.1:0', '--http-address', '127.0.0.1:0'];
+      const settings = [
+        `rfs.raft.peers=${member},127.0.0.1:0`,
+        `rfs.cluster.secret-file=${join(root, 'up', 'cluster-secret')}`,
+      ];
+      started.push(
+        new NamenodeProcess(['--name-dir', join(root, 'fourth'), ...addresses, ...settings.map((each) => `-D${each}`)]),
+      );
       return started.at(-1)!;
     },
   };
@@ -112,15 +124,15 @@ test('a member that was restored by mistake exits, and the working group continu
 });
 
 test('a restored group with two voters does not supersede the working group before the restore is accepted', async (t) => {
-  const { runAt, restore, start } = await stoppedGroup(t, 5);
-  for (const index of [0, 1]) await restore(index);
+  const { runAt, restore, start, startAdditional } = await stoppedGroup(t);
+  await restore(0);
   const first = await serving(start(0));
-  const restored = [first, await serving(start(1))];
+  const restored = [first, await serving(startAdditional(await first.rpc()))];
   await until('both vote', async () => {
     const { out } = await runAt(first, 'haadmin -status --json');
     return out.match(/"votes": ?true/g)?.length === 2;
   });
-  const originals = await without(restored, () => Promise.all([2, 3, 4].map((index) => serving(start(index)))));
+  const originals = await without(restored, () => Promise.all([1, 2].map((index) => serving(start(index)))));
   await until('the restored leader exits', () =>
     restored.some(({ log }) => /leads the original group.*exiting/.test(log)),
   );
