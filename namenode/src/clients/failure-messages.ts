@@ -4,8 +4,6 @@ import { hasSubcode } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
 import { isInodeText } from '../namespace/index.js';
 
-const NOT_A_DIRECTORY = ' (is not a directory)';
-
 /** A sink that passes responses on, and failures after `rewrite`. */
 function rewritingFailures<Response>(
   sink: ReplySink<Response>,
@@ -39,13 +37,21 @@ export function hidingRealPaths<Response>(
 ): ReplySink<Response> {
   const given = inodePathIn(request as Readonly<Record<string, unknown>>);
   if (given === undefined) return sink;
-  return rewritingFailures(sink, (refusal) => {
-    const { code, message } = refusal;
-    if (code !== 'AccessControlException' || !message.includes('/')) return refusal;
-    // Clients map this text to ENOTDIR.
-    if (message.startsWith('/') && message.endsWith(NOT_A_DIRECTORY)) return new Failure(code, given + NOT_A_DIRECTORY);
-    return new Failure(code, `Permission denied: user=${user}, inode="${given}"`);
-  });
+  return rewritingFailures(sink, (refusal) => withoutRealPaths(refusal, given, user));
+}
+
+/** If `given` is an inode path and `refusal` a denial, returns a denial that names only that path. */
+export function withoutRealPaths<Code extends string>(
+  refusal: Failure<Code>,
+  given: string,
+  user: string,
+): Failure<Code> {
+  if (refusal.code !== 'AccessControlException' || !isInodeText(given)) return refusal;
+  // Clients map the first text to ENOTDIR.
+  const message = hasSubcode(refusal, 'NOT_A_DIRECTORY')
+    ? `${given} (is not a directory)`
+    : `Permission denied: user=${user}, inode="${given}"`;
+  return new Failure(refusal.code, message, refusal.subcode);
 }
 
 function inodePathIn(request: Readonly<Record<string, unknown>>): string | undefined {

@@ -50,6 +50,7 @@ import type { ClientsConfig } from './config.js';
 import { type SummaryDeps, serveSummary, summaryMessage, usageMessage } from './content-summary.js';
 import { type LocationSource, lastBlockRefusal, locatedBlocks, RESTARTING } from './convert/located-blocks.js';
 import { listingMessage, statusMessage } from './convert/statuses.js';
+import { withoutRealPaths } from './failure-messages.js';
 import { batchedListing, type ListPath, listedPaths } from './listings/batched-listing.js';
 import type { ListingCache } from './listings/listing-cache.js';
 import { checkReplicasKnown, type RepairDeps } from './repair.js';
@@ -295,7 +296,7 @@ export const reads = {
       const list: ListPath = (path, after) => {
         const tree = treeFor(deps, path);
         const found = openListing(tree, caller, path);
-        if (isFailure(found)) return found;
+        if (isFailure(found)) return withoutRealPaths(found, path, caller.user);
         if (found === undefined) return listingWithoutInode(deps, path);
         return page(deps, context, tree, path, found, after, request.needLocation);
       };

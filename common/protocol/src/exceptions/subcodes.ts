@@ -13,6 +13,8 @@ const SUBCODES = [
   'UNREACHABLE_NAMESERVICE',
   /** A copy between two nameservices must be restarted. */
   'COPY_LOST',
+  /** An AccessControlException for a path that leads through a file, as in HDFS. */
+  'NOT_A_DIRECTORY',
   /** The operation cannot be done across nameservices. */
   'NEEDS_ONE_NAMESERVICE',
   /** The refusal of FSNamesystem.newSafemodeException, before the host name has been added. */

@@ -5,6 +5,7 @@ import type { Nameservice } from '../../generated/mounts.js';
 import {
   BUSY,
   type Federation,
+  isInodeText,
   isScopeFrozen,
   needsOneNameservice,
   type Scope,
@@ -54,7 +55,7 @@ export class Gatherer {
 
   /** The scope of a path. Throws FailureError for an inode path, which only the inode's owner can resolve. */
   scopeOf(path: string): PathScope {
-    if (/^\/+\.reserved\/+\.inodes/.test(path)) {
+    if (isInodeText(path)) {
       throw new FailureError(needsOneNameservice(`${path} names an inode by its id. Use its path`));
     }
     return { ...scopeOf(this.federation, path), path };

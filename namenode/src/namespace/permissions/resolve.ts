@@ -53,7 +53,7 @@ export function resolvePath(
   const refusal = raw ?? checkTraverse(tree, caller, resolved);
   if (refusal !== undefined) {
     if (refusal.code !== 'ParentNotDirectoryException' || creates) return refusal;
-    return failure('AccessControlException', refusal.message);
+    return failure('AccessControlException', refusal.message, 'NOT_A_DIRECTORY');
   }
   const { last } = resolved;
   if (last === undefined && use >= PathUse.CHANGE && leadsIntoSnapshots(tree, path, resolved)) {

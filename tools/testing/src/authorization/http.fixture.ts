@@ -12,7 +12,8 @@ async function send(site: Site, [method, target, json]: Request): Promise<Answer
   const text = `${[...response.headers].join(' ')} ${Buffer.from(await response.arrayBuffer()).toString('latin1')}`;
   // fsck has sent its status before it meets the denial.
   const isDenied = response.status === 403 ? text.includes('AccessControlException') : /denied.*FAILED/s.test(text);
-  return { outcome: isDenied ? 'denied' : response.ok ? 'done' : `status ${response.status}`, text };
+  const isDone = response.ok && !/Fsck on path .* FAILED/.test(text);
+  return { outcome: isDenied ? 'denied' : isDone ? 'done' : `status ${response.status}`, text };
 }
 
 export const { read, change, filtered } = rowsOf(send);

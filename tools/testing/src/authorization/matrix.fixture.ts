@@ -120,9 +120,16 @@ async function checkColumn(site: Site, regime: Regime, { protect }: Column, dir:
     else if (mustRefuse && isAudited)
       await awaitDenial(site, row, denialsBefore).catch((error) => wrong.push(error.message));
     for (const alias of tree.isBucket ? [] : (aliases[row.protocol] ?? [])) {
-      const other = await row.run(site, { ...tree, dir: alias });
+      let usesId = false;
+      const other = await row.run(site, {
+        ...tree,
+        get dir() {
+          usesId = alias === byId;
+          return alias;
+        },
+      });
       wrong.push(...leaksIn(other, tree, denied).map((secret) => `${row.name} at ${alias} shows the ${secret}`));
-      if (alias === byId && other.outcome === 'denied' && other.text.includes(dir))
+      if (usesId && other.outcome === 'denied' && other.text.includes(dir))
         wrong.push(`${row.name} at ${alias} names the directory`);
       if (mustRefuse && other.outcome === 'done') wrong.push(`${row.name} at ${alias} succeeds`);
     }

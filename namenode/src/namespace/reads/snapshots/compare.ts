@@ -155,7 +155,7 @@ function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): Refusal 
   if (path.last === undefined || path.last.kind === InodeKind.DIRECTORY) {
     return checkAccess(tree, caller, path, Access.EXECUTE);
   }
-  return failure('AccessControlException', `${path.text} (is not a directory)`);
+  return failure('AccessControlException', `${path.text} (is not a directory)`, 'NOT_A_DIRECTORY');
 }
 
 /** The nearest snapshottable directory: this one or one above it. */
