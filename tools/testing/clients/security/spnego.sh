@@ -49,7 +49,8 @@ login hdfs
 negotiate -f -X PUT "$root/lost%2Bfound?op=MKDIRS&permission=777" > /dev/null
 login alice
 block=$("$rfs" fsck /user/alice/data -files -blocks | grep -o 'blk_[0-9]*' | sed -n 1p)
-find "$work/secure" -name "$block" -exec dd if=/dev/zero of={} bs=512 count=1 conv=notrunc status=none \;
+# The first chunk stays intact, so that there is something to copy.
+find "$work/secure" -name "$block" -exec dd if=/dev/zero of={} bs=512 seek=1 count=1 conv=notrunc status=none \;
 if "$rfs" fs -cat /user/alice/data > /dev/null 2>&1; then wrong "a damaged file was read"; fi
 has_remains() {
   "$rfs" fsck /user/alice/data -move > said 2>&1 || true
