@@ -2,6 +2,7 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import { constants } from 'node:os';
 import { promisify } from 'node:util';
+import { pushAll } from '@rfs/base/collections';
 import { splitPieces } from './pieces.js';
 import {
   CLOSE,
@@ -39,8 +40,7 @@ export const portableCalls: SystemCalls = {
 async function runStep(step: SystemStep, opened: number[]): Promise<void> {
   switch (step[0]) {
     case OPEN:
-      opened.push(...(await openWithSize(step[1], step[2])));
-      return;
+      return pushAll(opened, await openWithSize(step[1], step[2]));
     case CLOSE:
       return close(step[1]);
     case RENAME:
