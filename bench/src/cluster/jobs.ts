@@ -12,6 +12,7 @@ import {
   onAllPeers,
   type Peer,
   runProgram,
+  sparkPython,
 } from '../peers/index.js';
 import { jsonOf, median, type Rounds, roundsTable, table } from '../report/index.js';
 
@@ -35,8 +36,6 @@ const WAYS = ['write', 'read'] as const;
 type Way = (typeof WAYS)[number];
 /** Free memory for the job and the sockets. */
 const SPARE_MEGABYTES = 2048;
-const SPARK = '3.5.9';
-const VENV = resolve(import.meta.dirname, '../../../tools/testing/clients/venv.sh');
 const PARTITIONS = resolve(import.meta.dirname, '../../python/partitions.py');
 
 interface Cost {
@@ -45,7 +44,7 @@ interface Cost {
   readonly jobMs: number;
 }
 
-const python = (await runProgram('bash', [VENV, `spark-${SPARK}`, `pyspark==${SPARK}`])).trim();
+const python = await sparkPython();
 const megabytes = Number(values.files) * Number(values.megabytes);
 const properties = { 'dfs.replication': String(REPLICAS), ...QUICK_DELETIONS };
 await onAllPeers(

@@ -13,13 +13,14 @@ export { classPath, startApache } from './apache.js';
 export { keepMemoryReady } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
-export type { Peer } from './peer.js';
+export type { Peer, PeerName } from './peer.js';
 export { BOTH_CORES, LOAD_CORE, parsePeer, SERVER_CORE } from './peer.js';
 export { startPostgres } from './postgres.js';
 export {
   anonymousMb,
   cpuMs,
   endedProgramsMs,
+  freePort,
   peakMb,
   pin,
   pinLoad,
@@ -28,10 +29,11 @@ export {
   threadSeconds,
 } from './processes.js';
 export type { Daemon, Quorum } from './quorum.js';
-export { describeNow, nodeFlags, PROGRAM, rfsUp } from './rfs.js';
+export { describeNow, nodeFlags, PROGRAM, rfsCommand, rfsUp } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';
 export { startRouter } from './router.js';
 export { type S3Peer, startRfsS3, startSeaweed } from './s3.js';
+export { sparkPython } from './spark.js';
 
 /** Options of every benchmark. */
 export interface PeerChoice {

@@ -69,6 +69,12 @@ export async function startRfs(options: PeerOptions, { name, checkout, nodeVersi
   };
 }
 
+/** The beginning of a command line for the rfs of a peer. */
+export async function rfsCommand({ checkout = THIS_CHECKOUT, nodeVersion }: PeerName): Promise<string[]> {
+  const node = nodeVersion === undefined ? process.execPath : await installNode(nodeVersion);
+  return [node, ...nodeFlags(), programIn(checkout)];
+}
+
 /** Downloads a version of Node.js into npm's cache, and returns the path of its binary. */
 async function installNode(version: string): Promise<string> {
   const args = ['exec', '--yes', `--package=node@${version}`, '--', 'node', '--print', 'process.execPath'];

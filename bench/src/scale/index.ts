@@ -1,3 +1,4 @@
+export { writeNameDirectory } from './image.js';
 export {
   blockIdOf,
   FILE_BYTES,

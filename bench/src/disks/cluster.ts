@@ -1,0 +1,158 @@
+import type { ChildProcess } from 'node:child_process';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { classPath, freePort, type PeerName, rfsCommand, sleep } from '../peers/index.js';
+import { writeNameDirectory } from '../scale/index.js';
+import type { ModelDisk } from './model-disk.js';
+import { exitOf, hasExited, RequestFailed, type Testbed } from './testbed.js';
+
+const LOAD = resolve(import.meta.dirname, '../../java/DiskLoad.java');
+const START_TIMEOUT_MS = 240_000;
+const POLL_MS = 100;
+const APACHE_CLASSES = {
+  namenode: 'org.apache.hadoop.hdfs.server.namenode.NameNode',
+  datanode: 'org.apache.hadoop.hdfs.server.datanode.DataNode',
+};
+
+export type Settings = Readonly<Record<string, string | number | boolean>>;
+
+const COMMON: Settings = {
+  'dfs.replication': 1,
+  'dfs.namenode.safemode.extension': 0,
+  'dfs.namenode.safemode.threshold-pct': 0,
+  'dfs.namenode.datanode.registration.ip-hostname-check': false,
+  'dfs.namenode.redundancy.considerLoad': false,
+  'dfs.block.scanner.volume.bytes.per.second': 0,
+  'dfs.datanode.hostname': '127.0.0.1',
+  // The client then notices within 50 ms that a restarted datanode serves.
+  'dfs.client.retry.window.base': 10,
+};
+
+/** The result of the first load of a request to bench/java/DiskLoad.java. */
+export interface LoadResult {
+  readonly perSecond: number;
+  readonly megabytesPerSecond: number;
+  readonly medianMs: number;
+  readonly maxMs: number;
+}
+
+/** A namenode on the machine's own disk, one datanode on modelled disks, and Hadoop's client. */
+export class Cluster {
+  /** Runs a request of bench/java/DiskLoad.java. */
+  readonly load: (request: string) => Promise<LoadResult>;
+  private readonly testbed: Testbed;
+  private readonly peer: PeerName;
+  private readonly settings: Settings;
+  private readonly jars: string;
+  private readonly daemons = new Map<keyof typeof APACHE_CLASSES, ChildProcess>();
+
+  private constructor(testbed: Testbed, peer: PeerName, settings: Settings, jars: string) {
+    this.testbed = testbed;
+    this.peer = peer;
+    this.settings = settings;
+    this.jars = jars;
+    this.load = testbed.startCoprocess('client', [...this.java(), '-XX:TieredStopAtLevel=1', LOAD]);
+  }
+
+  /**
+   * Starts the namenode and the client.
+   * @param files the namespace begins with this many files of bench/src/scale, each with one block
+   */
+  static async start(testbed: Testbed, peer: PeerName, disks: readonly ModelDisk[], files = 0): Promise<Cluster> {
+    const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
+    const nameDirectory = join(testbed.directory, 'name');
+    const settings = {
+      ...COMMON,
+      'fs.defaultFS': `hdfs://${await address()}`,
+      'hadoop.tmp.dir': testbed.subdirectory('tmp'),
+      'dfs.namenode.name.dir': `file://${nameDirectory}`,
+      'dfs.namenode.http-address': await address(),
+      'dfs.datanode.data.dir': disks.map(({ mountPoint }) => join(mountPoint, 'data')).join(),
+      'dfs.datanode.address': await address(),
+      'dfs.datanode.http.address': await address(),
+      'dfs.datanode.ipc.address': await address(),
+    };
+    const conf = writeConfiguration(testbed, settings);
+    const cluster = new Cluster(testbed, peer, settings, await classPath(conf));
+    if (files > 0) await writeNameDirectory(nameDirectory, files);
+    else if (cluster.isApache) await cluster.runApache(APACHE_CLASSES.namenode, '-format', '-nonInteractive');
+    await cluster.startDaemon('namenode', files > 0 && !cluster.isApache ? ['--adopt'] : []);
+    return cluster;
+  }
+
+  get isApache(): boolean {
+    return this.peer.name === 'apache';
+  }
+
+  /** hdfs://HOST:PORT */
+  get uri(): string {
+    return String(this.settings['fs.defaultFS']);
+  }
+
+  /** Starts the datanode with additional settings, and waits until the request `probe` succeeds. */
+  async startDatanode(settings: Settings, probe = 'write name=/probe length=1000 count=1'): Promise<void> {
+    writeConfiguration(this.testbed, { ...this.settings, ...settings });
+    const { pid } = await this.startDaemon('datanode', []);
+    for (const deadlineMs = performance.now() + START_TIMEOUT_MS; ; await sleep(POLL_MS)) {
+      for (const [name, daemon] of this.daemons) if (hasExited(daemon)) throw this.testbed.exitError(name);
+      try {
+        await this.load(probe);
+        break;
+      } catch (error) {
+        if (!(error instanceof RequestFailed) || performance.now() > deadlineMs) throw error;
+      }
+    }
+    if (this.isApache && !readFileSync(`/proc/${pid}/maps`, 'utf8').includes('libhadoop.so')) {
+      throw new Error('Apache runs without libhadoop.so');
+    }
+  }
+
+  async killDatanode(): Promise<void> {
+    const datanode = this.daemons.get('datanode');
+    datanode?.kill('SIGKILL');
+    if (datanode !== undefined) await exitOf(datanode);
+  }
+
+  /** Stops the datanode in the way that makes its next start fastest. Apache saves no replica map on SIGTERM. */
+  async stopDatanode(): Promise<void> {
+    const datanode = this.daemons.get('datanode')!;
+    const ipc = String(this.settings['dfs.datanode.ipc.address']);
+    if (this.isApache)
+      await this.runApache('org.apache.hadoop.hdfs.tools.DFSAdmin', '-shutdownDatanode', ipc, 'upgrade');
+    else datanode.kill('SIGTERM');
+    await exitOf(datanode);
+    if (datanode.exitCode !== 0) throw this.testbed.exitError('datanode');
+  }
+
+  private async startDaemon(name: keyof typeof APACHE_CLASSES, args: readonly string[]): Promise<ChildProcess> {
+    const command = this.isApache
+      ? [...this.java(), APACHE_CLASSES[name]]
+      : [...(await rfsCommand(this.peer)), name, '--conf', this.testbed.subdirectory('conf')];
+    const daemon = this.testbed.start(name, [...command, ...args]);
+    this.daemons.set(name, daemon);
+    return daemon;
+  }
+
+  private async runApache(...args: string[]): Promise<void> {
+    const tool = this.testbed.start('tool', [...this.java(), '-XX:TieredStopAtLevel=1', ...args]);
+    await exitOf(tool);
+    if (tool.exitCode !== 0) throw this.testbed.exitError('tool');
+  }
+
+  private java(): string[] {
+    return ['java', '-Xmx1500m', '-cp', this.jars];
+  }
+}
+
+/** Returns the directory. Each file is replaced in one step, because a program may be starting. */
+function writeConfiguration(testbed: Testbed, settings: Settings): string {
+  const directory = testbed.subdirectory('conf');
+  const properties = Object.entries(settings).map(
+    ([name, value]) => `<property><name>${name}</name><value>${value}</value></property>\n`,
+  );
+  for (const file of ['core-site.xml', 'hdfs-site.xml']) {
+    writeFileSync(join(directory, 'new'), `<configuration>\n${properties.join('')}</configuration>\n`);
+    renameSync(join(directory, 'new'), join(directory, file));
+  }
+  return directory;
+}

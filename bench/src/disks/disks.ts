@@ -1,0 +1,122 @@
+import process from 'node:process';
+import { parseArgs } from 'node:util';
+import { parsePeer } from '../peers/index.js';
+import { table } from '../report/index.js';
+import type { Settings } from './cluster.js';
+import type { Speed } from './model-disk.js';
+import { type Plan, ROWS, type RowName } from './rows.js';
+import { fourDisks, oneDisk, restart } from './scenes.js';
+import { Testbed } from './testbed.js';
+
+/** How much does a datanode get out of a disk, with a cold cache? bench/README.md describes the method and the options. */
+const { values } = parseArgs({
+  options: {
+    peers: { type: 'string', default: 'apache,rfs' },
+    rows: { type: 'string', default: 'hflush,pread,parquet,sequential,hsync,restart,equal,slow' },
+    disk: { type: 'string', default: 'hdd' },
+    fs: { type: 'string', default: 'ext4' },
+    'readahead-kb': { type: 'string', default: '128' },
+    seconds: { type: 'string', default: '10' },
+    replicas: { type: 'string', default: '200000' },
+    define: { type: 'string', short: 'D', multiple: true, default: [] },
+  },
+});
+const DISKS = {
+  // A third of a real hard disk's speed, so that the processor is not the limit.
+  hdd: { iops: 50, megabytesPerSecond: 50, kind: 'hdd' },
+  // The baseline of Amazon's gp3.
+  cloud: { iops: 3000, megabytesPerSecond: 125, kind: 'cloud' },
+} satisfies Record<string, Speed>;
+
+interface Measurement {
+  readonly peer: string;
+  readonly row: RowName;
+  readonly settings: Settings;
+  readonly figure: number;
+}
+
+const peers = values.peers.split(',').map(parsePeer);
+const rows = values.rows.split(',').map((row) => oneOf('rows', row, Object.keys(ROWS) as RowName[]));
+const disk = DISKS[oneOf('disk', values.disk, ['hdd', 'cloud'])];
+const fileSystem = { type: oneOf('fs', values.fs, ['ext4', 'xfs']), readaheadKb: Number(values['readahead-kb']) };
+const defined: Settings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
+if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
+// Only a regular exit removes the testbed.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+
+const measurements: Measurement[] = [];
+for (const scene of [oneDisk, restart, fourDisks]) {
+  for (const peer of peers) {
+    const testbed = new Testbed();
+    await scene(testbed, peer, planFor(peer.name)).finally(testbed.close);
+  }
+}
+process.stdout.write(resultTable());
+
+function oneOf<const Name extends string>(option: string, value: string, names: readonly Name[]): Name {
+  if (names.includes(value as Name)) return value as Name;
+  throw new Error(`--${option}: ${value} is not one of ${names.join(', ')}`);
+}
+
+function planFor(peer: string): Plan {
+  const candidatesOf = (row: RowName): readonly Settings[] =>
+    peer === 'apache' && values.define.length === 0 ? ROWS[row].apache : [defined];
+  return {
+    disk,
+    fileSystem,
+    seconds: Number(values.seconds),
+    replicas: Number(values.replicas),
+    runsOf<Name extends RowName>(offered: readonly Name[]) {
+      const runs = new Map<string, { settings: Settings; rows: Name[] }>();
+      for (const row of offered.filter((each) => rows.includes(each))) {
+        for (const settings of candidatesOf(row)) {
+          runs.set(textOf(settings), { settings, rows: [...(runs.get(textOf(settings))?.rows ?? []), row] });
+        }
+      }
+      return [...runs.values()];
+    },
+    record(row, settings, figure, details) {
+      measurements.push({ peer, row, settings, figure });
+      const after = `after ${Math.round(process.uptime())} s`;
+      process.stderr.write(`${after}: ${peer} ${row} ${format(figure)} (${textOf(settings)}; ${details})\n`);
+    },
+  };
+}
+
+function resultTable(): string {
+  const names = peers.map(({ name }) => name);
+  const lines = rows.map((row) => {
+    const { title, limit, isLowerBetter } = ROWS[row];
+    const best = names.map(
+      (peer) =>
+        measurements
+          .filter((each) => each.peer === peer && each.row === row)
+          .sort((a, b) => (isLowerBetter ? a.figure - b.figure : b.figure - a.figure))[0]!,
+    );
+    const [first, second] = best.map(({ figure }) => figure);
+    return [
+      title,
+      limit === undefined ? '-' : format(limit(disk)),
+      ...best.map(({ figure }) => format(figure)),
+      ...(names.length === 2 ? [(second! / first!).toFixed(2)] : []),
+      ...best.filter(({ peer }) => peer === 'apache').map(({ settings }) => textOf(settings)),
+    ];
+  });
+  const header = [
+    `${values.disk}, ${fileSystem.type}, kernel readahead ${fileSystem.readaheadKb} KB`,
+    "the disk's limit",
+    ...names,
+    ...(names.length === 2 ? [names.toReversed().join(' / ')] : []),
+    ...(names.includes('apache') ? ["Apache's dfs.datanode.*"] : []),
+  ];
+  return table([header, ...lines]);
+}
+
+function textOf(settings: Settings): string {
+  const words = Object.entries(settings).map(([key, value]) => `${key.replace('dfs.datanode.', '')}=${value}`);
+  return words.join(' ') || 'defaults';
+}
+
+function format(figure: number): string {
+  return figure < 1 ? figure.toPrecision(2) : figure.toFixed(figure < 100 ? 1 : 0);
+}
