@@ -118,5 +118,5 @@ function textOf(settings: Settings): string {
 }
 
 function format(figure: number): string {
-  return figure.toFixed(figure < 1 ? 2 : figure < 100 ? 1 : 0);
+  return figure < 1 ? figure.toPrecision(2) : figure.toFixed(figure < 100 ? 1 : 0);
 }

@@ -4,8 +4,10 @@ import { type FileSystemOptions, type Speed, serviceSeconds } from './model-disk
 export const MIB = 1024 * 1024;
 /** The size of the files that are read, and their number. */
 export const [FILE_LENGTH, FILES] = [64 * MIB, 8];
-/** The size of a column chunk, and the numbers of columns in a file and in a query. */
-export const [COLUMN_BYTES, COLUMNS, READ_COLUMNS] = [2 * MIB, 32, 3];
+/** The size of a column chunk, and the number of columns in a file. */
+export const [COLUMN_BYTES, COLUMNS] = [2 * MIB, 32];
+/** DiskLoad.java and parquet_query.py read this many columns. */
+const READ_COLUMNS = 3;
 /** The disks of the rows `equal` and `slow`. */
 export const HEALTHY_DISK: Speed = { iops: 10, megabytesPerSecond: 10, kind: 'hdd' };
 export const SLOW_DISK: Speed = { iops: 2, megabytesPerSecond: 2, kind: 'hdd' };
@@ -21,10 +23,13 @@ interface Row {
 }
 
 /**
- * Apache's default of 4 MB, and the size of the device's largest request. Linux shortens a larger readahead to that size or
- * to its own readahead, which leaves gaps. No other value from 0 to 16 MB was better.
+ * Apache's default of 4 MB, and these other sizes. They were the best of several from 0 to 16 MB: Linux shortens a readahead
+ * to the device's largest request or to its own readahead, so a larger one leaves gaps.
  */
-const READAHEADS: readonly Settings[] = [{}, { 'dfs.datanode.readahead.bytes': 1280 * 1024 }];
+const readaheads = (...mebibytes: number[]): Settings[] => [
+  {},
+  ...mebibytes.map((each) => ({ 'dfs.datanode.readahead.bytes': each * MIB })),
+];
 /** The footer and the column chunks of one file. */
 const parquetSeconds = (disk: Speed): number => serviceSeconds(disk, 1 + READ_COLUMNS, READ_COLUMNS * COLUMN_BYTES);
 
@@ -33,17 +38,17 @@ const ALL = {
   pread: {
     title: 'preads of 1 MB per second',
     limit: (disk) => 1 / serviceSeconds(disk, 1, MIB),
-    apache: READAHEADS,
+    apache: readaheads(1),
   },
   parquet: {
     title: 'Parquet-like files per second',
     limit: (disk) => 1 / parquetSeconds(disk),
-    apache: READAHEADS,
+    apache: readaheads(1, 2),
   },
   sequential: {
     title: 'eight sequential readers, MB/s',
     limit: (disk) => disk.megabytesPerSecond,
-    apache: READAHEADS,
+    apache: readaheads(1),
   },
   hsync: {
     title: 'longest hsync beside a bulk writer, s',
@@ -66,7 +71,7 @@ const ALL = {
     title: 'Spark query on cold Parquet files, s',
     isLowerBetter: true,
     limit: (disk) => FILES * parquetSeconds(disk),
-    apache: READAHEADS,
+    apache: readaheads(1, 2),
   },
 } satisfies Record<string, Row>;
 
