@@ -81,6 +81,11 @@ export function checkDatanodeStop(
     if (unsearched.pop() !== undefined && owners.size > 0) return false;
     for (const owner of owners) files.push(`inode ${owner} (being deleted)`);
     if (atRisk > 0) reasons.push(`${atRisk} ${atRisk === 1 ? 'block' : 'blocks'} would become unreadable.`);
+    const verifying = all.filter((each) => !stopping.has(each) && each.storages.some((one) => one.isUnverified));
+    if (atRisk > 0 && verifying.length > 0) {
+      const more = verifying.length > 1 ? ` and ${verifying.length - 1} more` : '';
+      reasons.push(`The replicas on ${verifying[0]!.hostAndPort}${more} are not verified yet after a restart.`);
+    }
     done({ reasons, files: files.sort(), knownDatanodes, knownNamenodes: [] });
     return true;
   };

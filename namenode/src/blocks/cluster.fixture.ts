@@ -50,6 +50,8 @@ export class TestCluster {
   /** What all datanodes report. */
   failedVolumes = 0;
   hasSkippedReplicas = false;
+  /** The datanodes whose full reports come from a saved replica map. */
+  readonly unverified = new Set<number>();
   /** What the next heartbeat of any datanode reports. */
   readonly failedPulls: BlockId[] = [];
   /** What the heartbeats of each datanode say about parity. */
@@ -147,7 +149,12 @@ export class TestCluster {
   fullReport(i: number, replicas: readonly TestReplica[], chunkBytes = 1 << 20): void {
     const refused = this.blocks.datanodeHandler.fullReport(
       uuid(i),
-      [encodeReport(storageId(i), replicas, chunkBytes, this.types.get(i))],
+      [
+        {
+          ...encodeReport(storageId(i), replicas, chunkBytes, this.types.get(i)),
+          isUnverified: this.unverified.has(i),
+        },
+      ],
       { leaseId: 0, totalRpcs: 1, currentRpc: 0 },
       this.nowMs,
       (failure) => {

@@ -162,6 +162,8 @@ export interface FullReport {
   readonly buffers: readonly Uint8Array[];
   /** Used when `buffers` is empty: [finalized, under construction, triplets, delimiter, quadruplets]. */
   readonly longs: readonly number[];
+  /** True if the replicas come from a saved replica map, so that some may not be on the disk. */
+  readonly isUnverified?: boolean | undefined;
   /** Called for each replica when it is processed. */
   readonly onReplica?: ((id: BlockId) => void) | undefined;
 }

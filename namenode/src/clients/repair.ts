@@ -32,6 +32,7 @@ const OBSTACLES: Readonly<Record<Exclude<StorageState, 'reported'>, readonly [st
     'could not load some replicas, which may be intact',
     'Their logs name the skipped files. Correct the cause or remove the disk, and restart them',
   ],
+  unverified: ['are still verifying their replicas after a restart', 'Try again later'],
   unreported: [
     'have not reported their replicas yet',
     'Try again, if necessary after "rfs dfsadmin -triggerBlockReport"',

@@ -138,6 +138,7 @@ export class DatanodeService {
       // index.
       state: undefined,
       rfsDigests: true,
+      rfsAcceptsUnverified: true,
       rfsMember: this.leadership.self || undefined,
       rfsNameservice: nameserviceOf(this.machine.federation),
     };
@@ -269,6 +270,7 @@ export class DatanodeService {
       entryCount: report.numberOfBlocks ?? 0,
       buffers: report.blocksBuffers,
       longs: report.blocks,
+      isUnverified: report.rfsUnverified,
       onReplica: ownership && ((id) => ownership.add(id, false)),
     }));
     const context = request.context;

@@ -86,7 +86,7 @@ export function explain(deps: ExplainDeps, waitAdvice: AffectedFile): Explanatio
   if (health.missingRacks > 0) return misplaced(health.missingRacks);
   if (health.dependsOnRack) return RACK_DEPENDENT;
   if (numbers.live > wanted && numbers.stale > 0) return surplus(numbers.live - wanted, replicas);
-  return silent(deps, replicas);
+  return silent(deps, replicas) ?? unverified(replicas);
 }
 
 function missing(deps: ExplainDeps, waitAdvice: AffectedFile): Explanation {
@@ -193,6 +193,16 @@ function silent({ rule }: ExplainDeps, replicas: BlockInspection['replicas']): E
     'Check these datanodes and the network to them. A datanode that is silent for ten heartbeats and twice ' +
       'dfs.namenode.heartbeat.recheck-interval is declared dead, and its blocks are then re-replicated ' +
       'automatically.',
+  ];
+}
+
+/** Explains a block with replicas that are known only from a saved replica map. */
+function unverified(replicas: BlockInspection['replicas']): Explanation | undefined {
+  const datanodes = replicas.filter(({ storage }) => storage.isUnverified).map(({ storage }) => storage.datanode);
+  if (datanodes.length === 0) return undefined;
+  return [
+    `its replicas on ${names(datanodes)} are not verified yet after a restart.`,
+    'Nothing: these datanodes are comparing their saved replica maps with their disks.',
   ];
 }
 

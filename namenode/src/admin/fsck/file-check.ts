@@ -247,7 +247,7 @@ function misplacedText(
 
 /**
  * The fsck line for a block with replicas on stale datanodes. HDFS has no such line: it counts the replicas of a
- * datanode as live until the datanode is declared dead, ten minutes later.
+ * datanode as live until the datanode is declared dead, ten minutes later. An unverified replica may be gone too.
  */
 function staleText(
   { options, poolId, tally, rule }: FileCheckDeps,
@@ -257,17 +257,21 @@ function staleText(
   { redundancy, total, minimum }: BlockHealth,
   problems: Problems,
 ): string {
-  const silent = replicas.filter(
-    ({ good, storage }) => good && storage.datanode.isStale(rule.nowMs, rule.staleIntervalMs),
-  );
-  if (silent.length === 0 || total < minimum) return '';
-  if (distinctGood(replicas.filter((one) => !silent.includes(one))).length >= minimum) return '';
+  const isSilent = ({ storage }: (typeof replicas)[number]) =>
+    storage.datanode.isStale(rule.nowMs, rule.staleIntervalMs);
+  const doubtful = replicas.filter((one) => one.good && (isSilent(one) || one.storage.isUnverified));
+  if (doubtful.length === 0 || total < minimum) return '';
+  if (distinctGood(replicas.filter((one) => !doubtful.includes(one))).length >= minimum) return '';
+  const causes = [
+    ...(doubtful.some(isSilent) ? ['do not respond'] : []),
+    ...(doubtful.every(isSilent) ? [] : ['are still verifying their replicas after a restart']),
+  ];
   const which = isStriped(redundancy) ? 'Too many of its internal blocks' : 'All its replicas';
   tally.onlyStale++;
   problems.onlyStale++;
   return (
     `${options.files ? '' : `\n${path}: `} STALE ${fullName({ poolId }, placed)}. ${which} are on datanodes that ` +
-    `do not respond: ${silent.map(({ storage }) => storage.datanode.name).join(', ')}\n`
+    `${causes.join(' or ')}: ${doubtful.map(({ storage }) => storage.datanode.name).join(', ')}\n`
   );
 }
 

@@ -368,6 +368,17 @@ test('a block that is only on stale datanodes is not healthy', () => {
   assert.match(text, /\nStatus: STALE\n.* Blocks only on stale datanodes:\t1\n.*'\/d' is STALE$/s);
 });
 
+test('a block that is only on unverified storages is not healthy', () => {
+  const bench = new Bench([0, 1]);
+  const { datanodes } = bench.cluster.blocks;
+  for (const uuid of ['dn0', 'dn1']) {
+    assert.match(bench.request('path=/d'), /is HEALTHY$/);
+    datanodes.get(uuid)!.storages[0]!.isUnverified = true;
+  }
+  const text = bench.request('path=/d&explain=1');
+  assert.match(text, /All its replicas are on datanodes that are still verifying.*are not verified yet.*is STALE$/s);
+});
+
 test('a name in an advised command is one word, and no pattern', () => {
   const adviceFor = (replicas: number[], replication: number) => {
     const bench = new Bench(replicas, replication);

@@ -30,7 +30,7 @@ export class Tally {
   parityMismatches = 0;
   /** Block groups that would not survive the loss of a rack. */
   rackDependent = 0;
-  /** Blocks whose good replicas are all on stale datanodes. */
+  /** Blocks whose good replicas are all on stale datanodes, or are not verified after a restart. */
   onlyStale = 0;
   decommissioned = 0;
   decommissioning = 0;

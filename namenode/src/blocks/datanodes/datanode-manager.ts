@@ -124,7 +124,8 @@ export class DatanodeManager {
       // The datanode may have restarted with an empty cache. Otherwise it sends a new cache report.
       datanode.cache.report([]);
       datanode.cache.dropCommands();
-      for (const storage of datanode.storages) storage.reportCount = 0;
+      // Files may have disappeared while the datanode was stopped.
+      for (const storage of datanode.storages) storage.expectReport();
       if (!datanode.alive) this.liveCount++;
       datanode.alive = true;
       this.refreshStorages(datanode);
@@ -256,12 +257,13 @@ export class DatanodeManager {
     return false;
   }
 
-  /** True when each live datanode has sent a full report of each of its storages since it registered. */
+  /** True when each live datanode has sent a full report, verified or not, of each storage since it registered. */
   haveReported(): boolean {
     for (const { alive, heartbeatSinceRegistration, storages } of this.byUuid.values()) {
       if (!alive) continue;
       if (!heartbeatSinceRegistration) return false;
-      for (const { health, reportCount } of storages) if (health !== 'FAILED' && reportCount === 0) return false;
+      for (const { health, reportCount, isUnverified } of storages)
+        if (health !== 'FAILED' && reportCount === 0 && !isUnverified) return false;
     }
     return true;
   }

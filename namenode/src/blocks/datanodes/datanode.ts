@@ -167,9 +167,12 @@ export class Datanode {
     return this.adminState === 'DECOMMISSION_INPROGRESS' || this.adminState === 'DECOMMISSIONED';
   }
 
-  /** True when a working storage may have changed since its last full report. */
+  /**
+   * True when a working storage may have changed since its last full report. An unverified storage is not asked for a
+   * report, because its datanode sends one when the verification ends.
+   */
   get owesReport(): boolean {
-    return this.storages.some(({ contentsStale, health }) => contentsStale && health !== 'FAILED');
+    return this.storages.some((each) => each.contentsStale && !each.isUnverified && each.health !== 'FAILED');
   }
 
   /** True when there was no heartbeat for `staleIntervalMs`. */
@@ -257,12 +260,18 @@ export class Storage {
   nonDfsUsedBytes = 0;
   /** True if the storage may have intact replicas that its datanode could not load, and does not report. */
   hasSkippedReplicas = false;
-  /** The number of full reports since the datanode registered (DatanodeStorageInfo.blockReportCount). */
+  /** The number of verified full reports since the datanode registered (DatanodeStorageInfo.blockReportCount). */
   reportCount = 0;
+  /**
+   * True if the last full report came from a saved replica map that the datanode has not yet compared with the disk.
+   * Clients read these replicas, but the contents of the storage stay stale.
+   */
+  isUnverified = false;
   /** True if the storage has sent a full report, possibly before the last registration. */
   hasReported = false;
   /**
-   * True if replicas may have been removed or changed since the last full report, or since this node became the leader.
+   * True if replicas may have been removed or changed without a report: until the first verified full report after the
+   * datanode has registered, and after this node has become the leader.
    */
   contentsStale = true;
   /**
@@ -289,11 +298,17 @@ export class Storage {
     this.index = index;
   }
 
+  /** Stops trusting the full reports so far. The replicas stay. */
+  expectReport(): void {
+    this.reportCount = 0;
+    this.isUnverified = false;
+    this.contentsStale = true;
+  }
+
   /** Resets the storage to no replicas, under a new index. */
   renumber(index: number): void {
     this.index = index;
-    this.reportCount = 0;
-    this.contentsStale = true;
+    this.expectReport();
     this.replicaCount = 0;
     this.epoch = 0;
     this.epochCounts.fill(0);

@@ -8,11 +8,12 @@ import { newerReplicas } from './newer-replicas.js';
  * What the leader knows about the replicas on a storage.
  * - `reported`: the block map has them all, and clients can read them.
  * - `unreported`: the datanode responds, but a full report is outstanding.
+ * - `unverified`: the datanode has reported a saved replica map, and is still comparing it with the disk.
  * - `incomplete`: the datanode could not load some replicas, so its reports lack them.
  * - `maintenance`: the datanode responds, but clients are not sent to it.
  * - `unavailable`: the datanode does not respond, or the disk has failed or is no longer listed.
  */
-export type StorageState = 'reported' | 'unreported' | 'incomplete' | 'maintenance' | 'unavailable';
+export type StorageState = 'reported' | 'unreported' | 'unverified' | 'incomplete' | 'maintenance' | 'unavailable';
 
 /** Tells whether the block map proves the loss of a block. Valid only on a leader that has checked all blocks. */
 export class LossEvidence {
@@ -33,6 +34,7 @@ export class LossEvidence {
       return 'unavailable';
     if (datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
     if (storage.hasSkippedReplicas) return 'incomplete';
+    if (storage.isUnverified) return 'unverified';
     return storage.reportCount === 0 || storage.contentsStale ? 'unreported' : 'reported';
   }
 

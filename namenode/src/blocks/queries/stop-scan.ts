@@ -7,7 +7,8 @@ import { NOT_GOOD } from '../map/block-map.js';
 
 /**
  * Checks `count` slots of the map from `from` on, and calls `visit` with the file of each block that is readable with
- * the stopping datanodes and not without them. A block that is being written counts as being on its pipeline. Returns
+ * the stopping datanodes and not without them. A block that is being written counts as being on its pipeline. The
+ * replicas of a storage without a verified report since its datanode registered may or may not exist. Returns
  * the slot where the next call continues, or -1 at the end.
  */
 export function scanAtRisk(
@@ -20,15 +21,17 @@ export function scanAtRisk(
   const { map, table, open } = context;
   const end = Math.min(map.highSlot, from + count);
   // Sets of internal blocks. A replicated block has only number 0.
-  let [leaving, staying] = [0, 0];
+  let [leaving, staying, unconfirmed] = [0, 0, 0];
   const add = (storage: Storage | undefined, blockIndex: number): void => {
     if (storage === undefined) return;
     if (stopping.has(storage.datanode)) leaving |= 1 << blockIndex;
-    else if (isReliable(context, storage)) staying |= 1 << blockIndex;
+    else if (!willStay(context, storage.datanode)) return;
+    else if (storage.reportCount > 0) staying |= 1 << blockIndex;
+    else unconfirmed |= 1 << blockIndex;
   };
   for (let slot = from; slot < end; slot++) {
     if (!map.inUse(slot)) continue;
-    leaving = staying = 0;
+    leaving = staying = unconfirmed = 0;
     const construction = open.get(slot);
     if (construction === undefined) {
       for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
@@ -45,13 +48,14 @@ export function scanAtRisk(
     const policy = map.codingOf(slot);
     const needed =
       policy === undefined ? 1 : construction ? policy.dataUnits : usedDataBlocks(policy, map.lengthOf(slot));
-    if (countIndices(staying) < needed && countIndices(staying | leaving) >= needed) visit(map.inodeOf(slot));
+    const mayBeReadable = countIndices(staying | unconfirmed | leaving) >= needed;
+    if (mayBeReadable && countIndices(staying) < needed) visit(map.inodeOf(slot));
   }
   return end < map.highSlot ? end : -1;
 }
 
-/** True if the datanode is running, is not allowed to shut down, and has reported the storage since it registered. */
-function isReliable(context: BlockContext, { datanode, reportCount }: Storage): boolean {
+/** True if the datanode is running, and is not allowed to shut down. */
+function willStay(context: BlockContext, datanode: Datanode): boolean {
   const mayGo = datanode.adminState === 'DECOMMISSIONED' || datanode.adminState === 'IN_MAINTENANCE';
-  return context.isRunning(datanode) && !mayGo && reportCount > 0;
+  return context.isRunning(datanode) && !mayGo;
 }

@@ -6,7 +6,7 @@ import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
 import { blockIndexOf, EPOCH_MASK, NO_STORAGE, RBW } from '../map/block-map.js';
 import { MAX_LOOKUPS } from '../map/id-index.js';
-import { type FullReport, ReplicaState } from '../types.js';
+import { type DatanodeRegistration, type FullReport, ReplicaState } from '../types.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
 import type { ReportProcessor } from './report-processor.js';
 
@@ -34,6 +34,9 @@ interface Job {
    * leader.
    */
   fresh: boolean;
+  /** The datanode's registration when the report arrived. After another one, the report may be of an earlier process. */
+  registration: DatanodeRegistration;
+  isUnverified: boolean;
   started: boolean;
 }
 
@@ -88,26 +91,27 @@ export class FullReportProcessor {
 
   /** Queues the report of a storage. The buffers must not change until `done`. */
   submit(storage: Storage, report: FullReport, done: ReportDone): void {
-    const cursor = new ReportCursor(report);
-    const { onReplica } = report;
-    const fresh = storage.heartbeatSinceTakeover;
-    const sizeBytes = report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length);
-    this.heldBytes += sizeBytes;
+    const received = {
+      cursor: new ReportCursor(report),
+      onReplica: report.onReplica,
+      sizeBytes: report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length),
+      done,
+      fresh: storage.heartbeatSinceTakeover,
+      registration: storage.datanode.registration,
+      isUnverified: report.isUnverified === true,
+    };
+    this.heldBytes += received.sizeBytes;
     const waiting = this.queue.find((job) => job.storage === storage && !job.started && job.index === storage.index);
     if (waiting !== undefined) {
       waiting.done(undefined);
       this.heldBytes -= waiting.sizeBytes;
-      waiting.cursor = cursor;
-      waiting.onReplica = onReplica;
-      waiting.sizeBytes = sizeBytes;
-      waiting.done = done;
-      waiting.fresh = fresh;
+      Object.assign(waiting, received);
       return;
     }
     storage.epoch = (storage.epoch + 1) & EPOCH_MASK;
     storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
-    this.queue.push({ storage, index, epoch, cursor, onReplica, sizeBytes, done, fresh, started: false });
+    this.queue.push({ storage, index, epoch, ...received, started: false });
   }
 
   /** Marks the reports received so far as outdated, so that they do not clear the stale flag of their storages. */
@@ -246,11 +250,15 @@ export class FullReportProcessor {
 
   private succeed(job: Job): void {
     const { storage } = job;
-    storage.reportCount++;
     storage.hasReported = true;
     storage.datanode.lastReportMs = this.context.nowMs;
-    if (job.fresh && storage.contentsStale) {
-      storage.contentsStale = false;
+    if (job.registration === storage.datanode.registration) {
+      if (job.isUnverified) storage.expectReport();
+      else {
+        storage.reportCount++;
+        if (job.fresh) storage.contentsStale = false;
+      }
+      storage.isUnverified = job.isUnverified;
       this.context.table.refresh(storage);
     }
     this.finish(job, undefined);

@@ -96,7 +96,8 @@ export const FSCK_USAGE = `Usage: rfs fsck [-fs hdfs://host:port] [--conf direct
   --json                       print the result as one JSON object
 
 The exit code is 0 when the file system under PATH is HEALTHY, and 1 when it is CORRUPT or PATH does not exist.
-It is 6 when it is STALE: a block has replicas only on datanodes that do not respond, but are not yet declared dead.
+It is 6 when it is STALE: a block has replicas only on datanodes that do not respond, but are not yet declared dead,
+or that are still verifying their replicas after a restart.
 
 -move, -delete and -salvage fail and leave a file alone while a datanode or disk that may have its bytes is unavailable.
 If it will not return, run "rfs dfsadmin -declareLost DATANODE" first.
