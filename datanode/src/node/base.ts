@@ -16,6 +16,8 @@ export interface DatanodeBase {
   readonly config: Config;
   readonly env: DatanodeEnv;
   readonly lifecycle: Lifecycle;
+  /** For the disks and their locks, which are closed after `lifecycle`. The replica maps are saved in between. */
+  readonly storageLifecycle: Lifecycle;
   readonly metrics: Metrics;
   readonly latencies: Latencies;
   readonly failedLogins: FailedLogins;
@@ -26,7 +28,12 @@ export interface DatanodeBase {
 }
 
 /** Creates the metrics and the services for authentication and group mapping. */
-export function openBase(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): DatanodeBase {
+export function openBase(
+  config: Config,
+  env: DatanodeEnv,
+  lifecycle: Lifecycle,
+  storageLifecycle: Lifecycle,
+): DatanodeBase {
   const { clock, log } = env;
   const metrics = new Metrics();
   const failedLogins = new FailedLogins(metrics, log, clock);
@@ -41,6 +48,7 @@ export function openBase(config: Config, env: DatanodeEnv, lifecycle: Lifecycle)
     config,
     env,
     lifecycle,
+    storageLifecycle,
     metrics,
     latencies: declareLatencies(metrics),
     failedLogins,

@@ -98,15 +98,20 @@ export class BlockPool {
     });
   }
 
-  /** Opens the directories for a namespace and loads its replicas. */
+  /**
+   * Opens the directories for a namespace and loads its replicas.
+   * @param acceptsUnverified true if the replica maps of the last stop may be used
+   */
   static async open(
     namespace: NamespaceIdentity,
+    acceptsUnverified: boolean,
     events: BlockPoolService,
     options: BlockPoolOptions,
   ): Promise<BlockPool> {
     const { clock, log, directories, choice, workers, counters, balancing } = options;
     const beganMs = clock.monotonicMs();
-    const store: ReplicaStore = await openStore(directories, namespace, {
+    const rejected = ({ message }: Error) => void log.info('all volumes are scanned', { reason: message });
+    const storeOptions: Parameters<typeof openStore>[2] = {
       files: options.files,
       backgroundFiles: options.backgroundFiles,
       clock,
@@ -129,7 +134,8 @@ export class BlockPool {
         fileSkipped: (path, error) => log.warn('a file that cannot be used was skipped', { path, error }),
         volumeFailed: (volume, volumes) => volumeFailed(volume, volumes, events, options),
       },
-    });
+    };
+    const store = await openStore(directories, namespace, storeOptions, acceptsUnverified ? { rejected } : undefined);
     // Loading the store emits no replica events, so the queue is created before its first use.
     const digests = new DigestQueue(store, (block, error) => {
       log.warn('a replica could not be read for its digest', { block: blockText(block), error });
@@ -147,10 +153,23 @@ export class BlockPool {
     };
     const { random, scan: settings } = options;
     const verified: BlockPoolService['verified'] = (block, volume, digest) => events.verified(block, volume, digest);
-    const scanners: Scanners = new Scanners({ store, clock, random, log, settings, reportBad, verified });
+    const onVolumesVerified = (): void => {
+      for (const namenode of events.namenodes) namenode.triggerHeartbeat();
+    };
+    const scanners: Scanners = new Scanners({
+      store,
+      clock,
+      random,
+      log,
+      settings,
+      reportBad,
+      verified,
+      onVolumesVerified,
+    });
     log.info('opened the replicas', {
       pool: namespace.blockPoolId,
       replicas: store.finalizedCount,
+      fromSavedMaps: store.hasUnverifiedVolumes,
       tookMs: Math.round(clock.monotonicMs() - beganMs),
     });
     scanners.start();
@@ -182,7 +201,8 @@ export class BlockPool {
     return changes;
   }
 
-  async close(): Promise<void> {
+  /** Stops all work on the replicas. The store stays open. */
+  async stop(): Promise<void> {
     await this.diskBalancer.stop();
     await this.rewriter.stop();
     await this.options.cache.close();
@@ -193,7 +213,7 @@ export class BlockPool {
     await this.trashEmptier.stop();
     await this.scanners.stop();
     await this.digests.stop();
-    await this.store.close();
+    await this.store.stop();
   }
 }
 

@@ -1,10 +1,11 @@
+import { once } from 'node:events';
 import { assert } from '@rfs/base/assert';
 import { type Address, datanodeOptions as options } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
 import { WorkerPool } from '@rfs/base/threads';
 import type { ReplicaCache } from '../cache/index.js';
 import { BlockPoolService, ClusterDatanodes, type DatanodeAddress } from '../reports/index.js';
-import type { NamespaceIdentity, ReplicaStore, SlowDisk } from '../store/index.js';
+import { type NamespaceIdentity, type ReplicaStore, type SlowDisk, saveReplicaMaps } from '../store/index.js';
 import {
   countersOf,
   newCounterCells,
@@ -91,7 +92,7 @@ export class DataLayer {
       nowMs: () => clock.monotonicMs(),
       storedClusterId: disks.directories.clusterId,
       address,
-      open: (namespace) => this.openPool(namespace),
+      open: (namespace, acceptsUnverified) => this.openPool(namespace, acceptsUnverified),
       addKeys: (keys) => {
         access.addKeys(keys);
         this.updateWorkers();
@@ -113,7 +114,7 @@ export class DataLayer {
 
   /** Starts the workers, and opens the data port and the domain socket. Resolves to the address of the data port. */
   async listen(http: HttpSide): Promise<Address> {
-    const { config, env, lifecycle, revocations } = this.base;
+    const { config, env, lifecycle, storageLifecycle, revocations } = this.base;
     const threads = await lifecycle.open(
       'workers',
       () => this.startWorkers(http),
@@ -124,7 +125,8 @@ export class DataLayer {
     this.disks.diskSet.onDiskAdded = () => this.updateWorkers();
     if (revocations !== undefined) revocations.onChange = () => this.updateWorkers();
     this.updateWorkers();
-    lifecycle.add('replicas', () => this.pool?.close());
+    storageLifecycle.add('replica store', () => this.pool?.store.close());
+    lifecycle.add('replicas', () => this.pool?.stop());
     lifecycle.add('transfers', async () => {
       await Promise.allSettled(threads.workers.map(({ channel }) => channel.call('closePorts')));
     });
@@ -138,6 +140,32 @@ export class DataLayer {
     this.dataPort = port;
     await openShortCircuit(config, (socket) => threads.handOver(socket, DOMAIN_SOCKET), port, lifecycle, env.log);
     return { host: address.host, port };
+  }
+
+  /**
+   * Saves the replica maps for the next start, and logs the outcome. Call it only after all services have stopped in order.
+   * @param timeoutMs the time after which it gives up, even if a disk hangs
+   */
+  async saveReplicaMaps(timeoutMs: number): Promise<void> {
+    const { clock, log } = this.base.env;
+    const store = this.pool?.store;
+    if (store === undefined) return;
+    const beganMs = clock.monotonicMs();
+    const timeout = new AbortController();
+    const timer = clock.setTimer(timeoutMs, () => timeout.abort());
+    const timedOut = once(timeout.signal, 'abort').then(() => timeout.signal.throwIfAborted());
+    try {
+      if (this.disks.diskSet.isStuck || this.threads.hangs) throw new Error('a disk call has not returned');
+      // The writes of a worker end only after its thread has exited.
+      await Promise.race([timedOut, store.stop().then(() => saveReplicaMaps(store, timeout.signal))]);
+      const tookMs = Math.round(clock.monotonicMs() - beganMs);
+      log.info('saved the replica maps', { replicas: store.finalizedCount, tookMs });
+    } catch (error) {
+      const reason = timeout.signal.aborted ? 'the volumes could not be synced in time' : (error as Error).message;
+      log.warn('the replica maps were not saved, so the next start scans all volumes', { reason });
+    } finally {
+      timer.cancel();
+    }
   }
 
   private startWorkers(http: HttpSide): Promise<DatanodeWorkers> {
@@ -193,7 +221,7 @@ export class DataLayer {
     for (const { channel } of this.threads.workers) channel.notify('update', state);
   }
 
-  private async openPool(namespace: NamespaceIdentity): Promise<ReplicaStore> {
+  private async openPool(namespace: NamespaceIdentity, acceptsUnverified: boolean): Promise<ReplicaStore> {
     const { namenodes, counters, balancing } = this;
     const { config, env } = this.base;
     const { clock, random, log, user, credentials } = env;
@@ -201,7 +229,7 @@ export class DataLayer {
     const { datanodeUuid } = directories;
     const { readTimeoutMs: timeoutMs, useHostname } = transferSettings(config);
     const remote = { user, credentials, clock, random, timeoutMs, useHostname };
-    this.pool = await BlockPool.open(namespace, namenodes, {
+    this.pool = await BlockPool.open(namespace, acceptsUnverified, namenodes, {
       clock,
       random: random.fork('scanners'),
       log,

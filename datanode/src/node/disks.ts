@@ -15,7 +15,7 @@ export interface Disks {
 }
 
 /** Locks the data directories. Their replicas are read later, when the block pool is known. */
-export async function openDisks({ config, env, lifecycle, latencies }: DatanodeBase): Promise<Disks> {
+export async function openDisks({ config, env, storageLifecycle, latencies }: DatanodeBase): Promise<Disks> {
   const { clock, random, log, threads } = env;
 
   const diskSet = new DiskSet({
@@ -30,8 +30,8 @@ export async function openDisks({ config, env, lifecycle, latencies }: DatanodeB
   });
   for (const { path } of config.get(options.dataDirs)) diskSet.add(path);
   env.mayHang(() => diskSet.isStuck);
-  lifecycle.add('disks', () => diskSet.stop());
-  const directories = await lifecycle.open(
+  storageLifecycle.add('disks', () => diskSet.stop());
+  const directories = await storageLifecycle.open(
     'data directories',
     () =>
       StorageDirectories.open({

@@ -17,8 +17,11 @@ export interface RunningDatanode {
   close(): Promise<void>;
 }
 
-/** The timeout for closing all components. */
+/** The timeouts for closing all services, and for releasing the disks. */
 const CLOSE_TIMEOUT_MS = 3000;
+const RELEASE_TIMEOUT_MS = 1000;
+/** The replica maps must be saved this long after a stop has begun. The process is terminated after 8 s. */
+const SAVE_DEADLINE_MS = 6000;
 
 /**
  * Builds a datanode from its configuration. Its components are opened in order and closed in reverse order. Resolves
@@ -26,17 +29,19 @@ const CLOSE_TIMEOUT_MS = 3000;
  */
 export async function startDatanode(config: Config, env: DatanodeEnv): Promise<RunningDatanode> {
   const lifecycle = new Lifecycle(env.clock, env.log, CLOSE_TIMEOUT_MS);
+  const storageLifecycle = new Lifecycle(env.clock, env.log, RELEASE_TIMEOUT_MS);
   try {
     const login = logIn(config, 'datanode', hostNameOf(config), env, lifecycle);
-    return await build(openBase(config, { ...env, ...login }, lifecycle));
+    return await build(openBase(config, { ...env, ...login }, lifecycle, storageLifecycle));
   } catch (error) {
     await lifecycle.close();
+    await storageLifecycle.close();
     throw error;
   }
 }
 
 async function build(base: DatanodeBase): Promise<RunningDatanode> {
-  const { config, env, lifecycle } = base;
+  const { config, env, lifecycle, storageLifecycle } = base;
   const disks = await openDisks(base);
   const { datanodeUuid } = disks.directories;
   const dataLayer = new DataLayer(base, disks, () => address);
@@ -66,8 +71,10 @@ async function build(base: DatanodeBase): Promise<RunningDatanode> {
     addresses: { data, ipc, http: { host: http.host, port: http.port } },
     datanodeUuid,
     close: async () => {
+      const deadlineMs = env.clock.monotonicMs() + SAVE_DEADLINE_MS;
       await announceShutdown(namenodes, counters, env.clock);
-      await lifecycle.close();
+      if (await lifecycle.close()) await dataLayer.saveReplicaMaps(deadlineMs - env.clock.monotonicMs());
+      await storageLifecycle.close();
     },
   };
 }

@@ -63,8 +63,11 @@ export interface BlockPoolServiceOptions {
   readonly storedClusterId?: string | undefined;
   /** The address is known when the ports are open. */
   readonly address: () => DatanodeAddress;
-  /** Opens the replicas of the namespace. Called once, after the first response from a namenode. */
-  readonly open: (namespace: NamespaceIdentity) => Promise<ReplicaStore>;
+  /**
+   * Opens the replicas of the namespace. Called once, after the first response from a namenode.
+   * @param acceptsUnverified true if that namenode accepts reports from saved replica maps
+   */
+  readonly open: (namespace: NamespaceIdentity, acceptsUnverified: boolean) => Promise<ReplicaStore>;
   /** Executes a command of an active namenode. */
   readonly execute: (command: DatanodeCommandProto, findIssuer: IssuerLookup) => void;
   /** Installs the block keys of a namenode. Throws if the datanode must not serve this namenode. */
@@ -226,7 +229,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   /**
    * Processes the namespace information from a namenode's handshake. The first call opens the replica store. Later
    * calls only check that the namespace is the same.
-   * @returns the registration to send. Throws if the namespace differs
+   * @returns the registration to send. Throws if the namespace differs, or if the namenode must not be served yet
    */
   async accept(actor: Actor, info: NamespaceInfoProto): Promise<DatanodeRegistrationProto> {
     const namespace = {
@@ -235,10 +238,11 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
       cTime: info.storageInfo.cTime,
       blockPoolId: info.blockPoolID,
     };
+    const acceptsUnverified = info.rfsAcceptsUnverified === true;
     const known = this.namespace;
     if (known === null) {
       this.namespace = namespace;
-      this.opening = this.options.open(namespace);
+      this.opening = this.options.open(namespace, acceptsUnverified);
     } else if (JSON.stringify(known) !== JSON.stringify(namespace)) {
       throw new Error(
         `${actor.name} serves ${JSON.stringify(namespace)}, but this datanode serves ${JSON.stringify(known)}`,
@@ -250,6 +254,10 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
       this.options.fatal(error as Error);
       throw error;
     }
+    if (this.opened?.hasUnverifiedVolumes && !acceptsUnverified)
+      throw new Error(
+        `${actor.name} would trust unverified replicas, so the registration waits for their verification`,
+      );
     if (info.state === HaState.ACTIVE) this.nameserviceOf(actor).choice.presume(actor);
     return registrationOf(this.options.address(), namespace);
   }

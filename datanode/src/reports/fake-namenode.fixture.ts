@@ -35,6 +35,7 @@ export class FakeNamenode implements RpcCaller {
   /** The next responses to heartbeats ask for a full report. */
   wantsReport = false;
   comparesDigests = false;
+  acceptsUnverified = true;
   member: number | undefined;
   nameservice: string | undefined;
   /** The number of its nameservice in a federation. */
@@ -83,6 +84,7 @@ export class FakeNamenode implements RpcCaller {
             softwareVersion: '3.4.1',
             capabilities: 1,
             rfsDigests: this.comparesDigests,
+            rfsAcceptsUnverified: this.acceptsUnverified,
             rfsMember: this.member,
             rfsNameservice: this.nameservice,
           },

@@ -45,7 +45,8 @@ export class VolumeReport {
     this.count++;
   }
 
-  proto(): StorageBlockReportProto {
+  /** @param isUnverified true if the replicas come from a saved map that has not been compared with the disk */
+  proto(isUnverified = false): StorageBlockReportProto {
     return {
       storage: {
         storageUuid: this.volume.storageId,
@@ -55,6 +56,7 @@ export class VolumeReport {
       blocks: [],
       numberOfBlocks: this.count,
       blocksBuffers: [this.writer.take(0)],
+      ...(isUnverified && { rfsUnverified: true }),
     };
   }
 }
@@ -67,12 +69,14 @@ export type ReplicaTest = (blockId: BlockId, generationStamp: GenerationStamp) =
  * concurrent change may be missing from the report, so its incremental report must be sent afterwards.
  * @param isPendingDeletion returns true for finalized replicas to omit
  * @param isWanted returns true for the replicas that are reported to the namenode
+ * @param isUnverified marks all storage reports as unverified
  * @param pause yields to the event loop
  */
 export async function fullReport(
   store: ReplicaStore,
   isPendingDeletion: ReplicaTest,
   isWanted: ReplicaTest,
+  isUnverified: boolean,
   pause: () => Promise<void>,
 ): Promise<StorageBlockReportProto[]> {
   const reports = new Map<number, VolumeReport>();
@@ -87,7 +91,7 @@ export async function fullReport(
     store.walkFinalized(shard, visit);
     await pause();
   }
-  return [...reports.values()].map((report) => report.proto());
+  return [...reports.values()].map((report) => report.proto(isUnverified));
 }
 
 /** Reports the replicas without a known owner to all nameservices again. Runs in time slices. */

@@ -64,6 +64,8 @@ export class NamenodeActor implements Actor {
   private spare = false;
   /** True for an rfs namenode, which compares digests. */
   private comparesDigests = false;
+  /** True if the last full report was unverified, so that another must follow the verification. */
+  private hasReportedUnverified = false;
   private registration: DatanodeRegistrationProto | null = null;
   private registered = false;
   private heartbeatDueMs = 0;
@@ -238,6 +240,12 @@ export class NamenodeActor implements Actor {
   /** Makes the calls that are due. Returns the monotonic time at which the next call is due, in ms. */
   private async step(): Promise<number> {
     const nowMs = this.options.clock.monotonicMs();
+    // Read first, so that everything that the verification has found is sent before the verified report.
+    const isUnverified = this.service.store!.hasUnverifiedVolumes;
+    if (this.hasReportedUnverified && !isUnverified) {
+      this.hasReportedUnverified = false;
+      this.triggerBlockReport();
+    }
     const mustAnnounce = this.service.isShuttingDown && !this.announcedShutdown;
     if (nowMs >= this.heartbeatDueMs || mustAnnounce) {
       this.lastHeartbeat = this.heartbeat(nowMs);
@@ -250,7 +258,7 @@ export class NamenodeActor implements Actor {
     if (nowMs >= this.changesDueMs) await this.incremental();
     // After a full report, a new leader deletes excess replicas. It must know the damaged ones by then.
     if (hasMoreBad) return 0;
-    if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) await this.full();
+    if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) await this.full(isUnverified);
     if (this.service.owners.takeRepeat()) await repeatUnowned(this.service.store!, this.service.owners, this.pause);
     this.planRecheck();
     return Math.min(this.heartbeatDueMs, this.changesDueMs);
@@ -397,7 +405,7 @@ export class NamenodeActor implements Actor {
     this.options.latencies[report].observe((this.options.clock.monotonicMs() - startedMs) / 1000);
   }
 
-  private async full(): Promise<void> {
+  private async full(isUnverified: boolean): Promise<void> {
     const { clock, random, times, log } = this.options;
     const startedMs = clock.monotonicMs();
     const others = this.service.heartbeatsToOthers(this);
@@ -409,6 +417,7 @@ export class NamenodeActor implements Actor {
       store,
       this.service.isPendingDeletion,
       (id, stamp) => this.scope.hasInFullReport(id, stamp),
+      isUnverified,
       this.pause,
     );
     const leaseId = this.leaseId;
@@ -427,10 +436,13 @@ export class NamenodeActor implements Actor {
     this.reportAtMs = startedMs;
     this.recordTime('full', startedMs);
     this.fullReportDueMs = startedMs + times.fullReportMs;
-    if (this.comparesDigests) this.digests.begin();
+    this.hasReportedUnverified = isUnverified;
+    // The digests are in all directories of a volume, which the verification is about to bring into the cache.
+    if (this.comparesDigests && !isUnverified) this.digests.begin();
     log.info('sent a full block report', {
       namenode: this.name,
       replicas: reports.reduce((sum, { numberOfBlocks = 0 }) => sum + numberOfBlocks, 0),
+      ...(isUnverified && { isUnverified }),
       tookMs: Math.round(clock.monotonicMs() - startedMs),
     });
   }

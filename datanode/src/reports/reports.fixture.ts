@@ -38,6 +38,8 @@ export class Fixture {
   readonly namenodes: FakeNamenode[] = [];
   readonly service: BlockPoolService;
   cacheCapacityBytes = 0;
+  /** Makes the volume unverified, if the first namenode allows that. */
+  hasSavedMap = false;
 
   constructor(replicas: readonly number[] = []) {
     this.service = new BlockPoolService({
@@ -53,7 +55,7 @@ export class Fixture {
         infoSecurePort: 0,
         ipcPort: 3,
       }),
-      open: async (namespace) => {
+      open: async (namespace, acceptsUnverified) => {
         const directories = await StorageDirectories.open({
           files: nodeFiles,
           random: seededRandom(1),
@@ -63,7 +65,7 @@ export class Fixture {
           toleratedFailures: 0,
         });
         for (const id of replicas) this.place(id);
-        return openStore(directories, namespace, {
+        const store = await openStore(directories, namespace, {
           files: nodeFiles,
           clock: this.clock,
           choice: new RoundRobinPolicy(),
@@ -78,6 +80,8 @@ export class Fixture {
             volumeFailed: () => undefined,
           },
         });
+        store.volumes[0]!.isUnverified = this.hasSavedMap && acceptsUnverified;
+        return store;
       },
       execute: (command, findIssuer) => {
         this.executed.push(command);

@@ -3,7 +3,8 @@ import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { checksumsOf } from '../store/index.js';
+import { nodeFiles } from '../store/disk/node-files.fixture.js';
+import { checksumsOf, invalidate } from '../store/index.js';
 import { block, bytes, create, FORMAT } from '../store/store.fixture.js';
 import { HOUR_MS, ScannedStore } from './scanner.fixture.js';
 
@@ -166,5 +167,54 @@ test('when a whole volume is missing, it has failed, and its replicas are not re
   assert.ok(node.fixture.heard.includes('failed 0'));
   assert.ok(!node.fixture.heard.some((what) => what.startsWith('deleted')));
   assert.equal(node.store.finalizedCount, 1);
+  await node.end();
+});
+
+/** Verifies the saved maps. All regular scans are switched off. */
+async function verify(node: ScannedStore): Promise<void> {
+  node.scan({ periodMs: -1 }).start();
+  await node.until(() => node.fixture.heard.includes('verified the volumes'));
+  assert.equal(node.store.hasUnverifiedVolumes, false);
+}
+
+test('a verification finds what has changed while the datanode was stopped, as a scan would', async () => {
+  const node = await ScannedStore.open(2);
+  const ids = [1, 2, 3, 4, 5, 6];
+  await node.add(ids);
+  await invalidate(node.store, 6 as BlockId, block(6).generationStamp, true);
+  await node.fixture.stop();
+  fs.rmSync(node.paths(1).data);
+  fs.rmSync(node.paths(2).meta);
+  fs.truncateSync(node.paths(3).data, 512);
+  for (const path of Object.values(node.paths(4))) fs.renameSync(path, path.replace('/data1/', '/data0/'));
+  assert.deepEqual([await node.fixture.resume(), node.store.finalizedCount], [undefined, 5]);
+  await verify(node);
+  const state = () => [
+    node.store.volumes.map(({ trash }) => trash.replicas),
+    ids
+      .map((id) => node.store.view(id as BlockId))
+      .map((one) => one && [one.generationStamp, one.lengthBytes, one.volume.index]),
+  ];
+  const verified = state();
+  assert.deepEqual(verified[1], [null, [0, 3000, 1], [1001, 512, 0], [1001, 3000, 0], [1001, 3000, 0], null]);
+  await node.fixture.taker.stop();
+  await node.fixture.crash();
+  assert.deepEqual(verified, state());
+  await node.end();
+});
+
+test('a verification starts again after a stall, and leaves out the replicas that it cannot check', async () => {
+  const node = await ScannedStore.open(1);
+  await node.add([1, 300]);
+  await node.fixture.stop();
+  await node.fixture.resume();
+  const [hidden, errors] = [node.paths(1), ['EBUSY', 'EIO']];
+  node.fixture.files.list = async (directory) => {
+    if (directory !== dirname(hidden.data)) return nodeFiles.list(directory);
+    throw Object.assign(new Error('injected by the test'), { code: errors.shift() });
+  };
+  await verify(node);
+  assert.deepEqual([errors, node.store.view(1 as BlockId), node.store.finalizedCount], [[], null, 1]);
+  assert.ok(node.store.volumes[0]!.hasSkippedReplicas && fs.existsSync(hidden.data) && fs.existsSync(hidden.meta));
   await node.end();
 });

@@ -1,8 +1,12 @@
+import { ByteWriter } from '@rfs/base/bytes';
 import type { Clock, Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import {
+  blockFileName,
   isFileError,
+  isOutOfSpace,
+  mayHideReplica,
   type ReplicaStore,
   replicasOf,
   SUBDIR_COUNT,
@@ -13,22 +17,31 @@ import {
 import { ScanPacer } from './pacer.js';
 import { checkThere, type Reconciler } from './reconcile.js';
 
-/** The pause between two shards of the replica map, so that other work can run. */
-const YIELD_MS = 1;
+/** The pause before a verification starts again, for example after a disk has stalled. */
+const RETRY_MS = 10_000;
+/** A stop waits for the status of at most this many files. */
+const FILES_PER_STEP = 64;
+/** The generation stamp that the startup scan gives a replica without a meta file. No namenode accepts it. */
+const NO_STAMP = 0 as GenerationStamp;
 
 export interface DirectoryScannerOptions {
   readonly store: ReplicaStore;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  /** The time between two regular runs. A value below 1 switches them off. */
   readonly intervalMs: number;
   readonly reconciler: Reconciler;
+  /** Called when the last unverified volume has been verified. */
+  readonly onVerified: () => void;
 }
 
 /**
- * Compares the files on the volumes with the replicas in memory (DirectoryScanner). It checks one volume after another,
- * one directory at a time and file by file, since this is not urgent. The first run starts after a random fraction of
- * the interval, so that the datanodes of a cluster do not all begin at the same time.
+ * Compares the files on the volumes with the replicas in memory (DirectoryScanner), one directory at a time.
+ *
+ * The volumes that were loaded from saved maps are verified first, all at the same time. The regular runs check one
+ * volume after another, since they are not urgent. The first one starts after a random fraction of the interval, so that
+ * the datanodes of a cluster do not all begin at the same time.
  */
 export class DirectoryScanner {
   private readonly options: DirectoryScannerOptions;
@@ -50,40 +63,65 @@ export class DirectoryScanner {
   }
 
   private async run(): Promise<void> {
-    const { random, intervalMs } = this.options;
+    const { store, random, intervalMs } = this.options;
+    while (store.hasUnverifiedVolumes && !this.pacer.stopped) {
+      await Promise.all(store.volumes.map((volume) => this.verify(volume)));
+      if (store.hasUnverifiedVolumes) await this.pacer.sleep(RETRY_MS);
+      else this.options.onVerified();
+    }
+    if (intervalMs < 1) return;
     await this.pacer.sleep(Math.floor((random.uint32() / 2 ** 32) * intervalMs));
     while (!this.pacer.stopped) {
-      for (const volume of this.options.store.volumes) {
-        if (volume.failure === null && !this.pacer.stopped) await this.scan(volume);
-      }
+      for (const volume of store.volumes) await this.scan(volume);
       await this.pacer.sleep(intervalMs);
     }
   }
 
-  private async scan(volume: Volume): Promise<void> {
+  private async verify(volume: Volume): Promise<void> {
+    const { clock, log } = this.options;
+    const beganMs = clock.monotonicMs();
+    if (!volume.isUnverified || !(await this.scan(volume))) return;
+    volume.isUnverified = false;
+    const tookMs = Math.round(clock.monotonicMs() - beganMs);
+    log.info('verified the saved replica map of a volume', { directory: volume.directory, tookMs });
+  }
+
+  /** Returns false if the scan did not reach its end. */
+  private async scan(volume: Volume): Promise<boolean> {
     const { store, log } = this.options;
+    if (this.mustEnd(volume)) return false;
     try {
       await checkThere(store, volume);
-      const known = await this.replicasIn(volume);
-      for (let subdir = 0; subdir < SUBDIR_COUNT; subdir++) {
-        if (volume.failure !== null || this.pacer.stopped) return;
-        await this.scanDirectory(volume, subdir, known[subdir]!).catch((error) => this.skip(volume, error));
+      for (const batch of [...volume.trash.batches]) {
+        if (this.mustEnd(volume)) return false;
+        await volume.trash.measure(batch, store.backgroundFiles).catch((error) => this.skip(volume, [], error));
       }
+      for (const [subdir, ids] of (await this.replicasIn(volume)).entries()) {
+        if (this.mustEnd(volume)) return false;
+        const known = Array.from({ length: ids.offset / 8 }, (_, at) => ids.view.getFloat64(8 * at) as BlockId);
+        await this.scanDirectory(volume, subdir, known).catch((error) => this.skip(volume, known, error));
+      }
+      return !this.mustEnd(volume);
     } catch (error) {
       log.warn('the directory scan of a volume failed', { directory: volume.directory, error });
       store.diskError(volume, error as Error);
+      return false;
     }
   }
 
-  /** The finalized replicas of the volume, by directory. */
-  private async replicasIn(volume: Volume): Promise<BlockId[][]> {
+  private mustEnd(volume: Volume): boolean {
+    return volume.failure !== null || this.pacer.stopped;
+  }
+
+  /** The ids of the volume's finalized replicas by directory, as Float64 values off the heap. */
+  private async replicasIn(volume: Volume): Promise<ByteWriter[]> {
     const { store } = this.options;
-    const known: BlockId[][] = Array.from({ length: SUBDIR_COUNT }, () => []);
+    const known = Array.from({ length: SUBDIR_COUNT }, () => new ByteWriter(0));
     for (let shard = 0; shard < store.finalizedShardCount && !this.pacer.stopped; shard++) {
       store.walkFinalized(shard, (replica) => {
-        if (replica.volume === volume.index) known[subdirOf(replica.blockId)]!.push(replica.blockId);
+        if (replica.volume === volume.index) known[subdirOf(replica.blockId)]!.float64(replica.blockId);
       });
-      await this.pacer.sleep(YIELD_MS);
+      await new Promise<void>(store.files.endOfIteration);
     }
     return known;
   }
@@ -92,43 +130,59 @@ export class DirectoryScanner {
     const { store, reconciler, log } = this.options;
     const directory = `${volume.directories.finalized}/${subdirPath(subdir)}`;
     const { blocks, stamps } = replicasOf(await store.backgroundFiles.list(directory));
-    const onDisk = new Set(blocks);
-    for (const blockId of onDisk) {
-      if (this.pacer.stopped) return;
-      if (subdirOf(blockId) !== subdir) log.warn('a replica is in the wrong directory', { directory, blockId });
-      else await this.compare(volume, blockId, stamps.get(blockId) ?? null).catch((error) => this.skip(volume, error));
+    const belongs = (blockId: BlockId): boolean => subdirOf(blockId) === subdir;
+    for (const blockId of blocks)
+      if (!belongs(blockId)) log.warn('a replica is in the wrong directory', { directory, blockId });
+    const listed = blocks.filter(belongs);
+    const differing = new Set([...known, ...listed, ...[...stamps.keys()].filter(belongs)]);
+    for (let from = 0; from < listed.length && !this.pacer.stopped; from += FILES_PER_STEP) {
+      const some = listed.slice(from, from + FILES_PER_STEP);
+      const found = await store.backgroundFiles
+        .stats(some.map((id) => `${directory}/${blockFileName(id)}`))
+        .catch((error) => {
+          if (!isFileError(error)) throw error;
+          // The reconciler checks each of these files, and so finds the one with the error.
+          return [];
+        });
+      for (const [at, blockId] of some.entries())
+        if (this.matches(volume, blockId, stamps.get(blockId), found[at]?.sizeBytes)) differing.delete(blockId);
     }
-    const withoutData = new Set(known);
-    for (const blockId of stamps.keys()) if (subdirOf(blockId) === subdir) withoutData.add(blockId);
-    for (const blockId of withoutData) {
-      if (onDisk.has(blockId)) continue;
+    for (const blockId of differing) {
       if (this.pacer.stopped) return;
-      await reconciler.check(volume, blockId, stamps.get(blockId) ?? null).catch((error) => this.skip(volume, error));
+      // A report of a bad block may reach a namenode after the verified full report, which must not list the replica as good.
+      const stamp = stamps.get(blockId) ?? (volume.isUnverified ? NO_STAMP : null);
+      await reconciler.check(volume, blockId, stamp).catch((error) => this.skip(volume, [blockId], error));
     }
   }
 
-  private async compare(volume: Volume, blockId: BlockId, stamp: GenerationStamp | null): Promise<void> {
-    if (await this.differs(volume, blockId)) await this.options.reconciler.check(volume, blockId, stamp);
+  /**
+   * Whether the files of a block agree with the replica in memory.
+   * @param stamp that of the newest meta file
+   * @param sizeBytes that of the data file
+   */
+  private matches(volume: Volume, blockId: BlockId, stamp: number | undefined, sizeBytes: number | undefined): boolean {
+    const view = this.options.store.view(blockId);
+    if (view?.volume !== volume) return false;
+    if (view.state !== 'FINALIZED') return true;
+    const expectedBytes = volume.savings.fileOf(blockId)?.sizeBytes ?? view.lengthBytes;
+    return stamp === view.generationStamp && sizeBytes === expectedBytes;
   }
 
   /**
    * Logs an error that may affect only one file or directory, so that the scan continues. Rethrows all other errors.
+   * @param unchecked the blocks that the error has hidden. Like the startup scan, a verification leaves their replicas out
    */
-  private skip(volume: Volume, error: Error): void {
-    if (!isFileError(error)) throw error;
-    this.options.log.warn('the directory scanner could not check a file', { directory: volume.directory, error });
-    this.options.store.diskError(volume, error);
-  }
-
-  /** Whether a listed block file differs from the replica in memory. */
-  private async differs(volume: Volume, blockId: BlockId): Promise<boolean> {
-    const { store } = this.options;
-    const view = store.view(blockId);
-    if (view === null || view.volume !== volume) return true;
-    if (view.state !== 'FINALIZED') return false;
-    const { data, meta } = store.pathsAt(volume, blockId, view.generationStamp);
-    const sizeBytes = volume.savings.fileOf(blockId)?.sizeBytes ?? view.lengthBytes;
-    if ((await store.backgroundFiles.sizeBytes(data)) !== sizeBytes) return true;
-    return (await store.backgroundFiles.sizeBytes(meta)) === null;
+  private async skip(volume: Volume, unchecked: readonly BlockId[], error: Error): Promise<void> {
+    const { store, log } = this.options;
+    if (!isFileError(error) && !isOutOfSpace(error)) throw error;
+    log.warn('the directory scanner could not check a file', { directory: volume.directory, error });
+    store.diskError(volume, error);
+    for (const blockId of volume.isUnverified ? unchecked : []) {
+      volume.hasSkippedReplicas ||= mayHideReplica(error);
+      await store.serialized(blockId, async () => {
+        const view = store.view(blockId);
+        if (view?.volume === volume && view.state === 'FINALIZED') store.forget(view);
+      });
+    }
   }
 }

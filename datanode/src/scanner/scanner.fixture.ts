@@ -61,6 +61,7 @@ export class ScannedStore {
       settings: { ...BLOCKS_ONLY, ...settings },
       reportBad: (bad: Block) => this.bad.push(bad.blockId),
       verified: (good: Block) => this.verified.push(good.blockId),
+      onVolumesVerified: () => this.fixture.heard.push('verified the volumes'),
     });
     return this.scanners;
   }

@@ -27,6 +27,8 @@ export interface ScannersOptions {
   readonly reportBad: (block: Block, volume: Volume) => void;
   /** Called when a replica is good that a namenode has asked about, or that was marked as damaged. */
   readonly verified: (block: Block, volume: Volume, digest: Uint8Array) => void;
+  /** Called when the volumes that were loaded from saved maps have all been verified. */
+  readonly onVolumesVerified: () => void;
 }
 
 /** The background scanners that detect damaged replicas on a datanode. */
@@ -35,7 +37,7 @@ export class Scanners {
   /** Empty when the block scanner is off. */
   private readonly volumes = new Map<Volume, VolumeScanner>();
   private readonly scannerOf: (volume: Volume) => VolumeScanner | null;
-  private readonly directories: DirectoryScanner | null;
+  private readonly directories: DirectoryScanner;
   private readonly requested: RequestedChecks;
   private readonly store: ReplicaStore;
   private readonly reconciler: Reconciler;
@@ -73,15 +75,20 @@ export class Scanners {
       on ? new VolumeScanner({ store, volume, clock, log, settings: scan, counters, check }) : null;
     for (const volume of store.volumes) this.prepare(volume);
     const { directoryIntervalMs: intervalMs } = settings;
-    this.directories =
-      intervalMs > 0
-        ? new DirectoryScanner({ store, clock, random, log, intervalMs, reconciler: this.reconciler })
-        : null;
+    this.directories = new DirectoryScanner({
+      store,
+      clock,
+      random,
+      log,
+      intervalMs,
+      reconciler: this.reconciler,
+      onVerified: options.onVolumesVerified,
+    });
   }
 
   start(): void {
     for (const scanner of this.volumes.values()) scanner.start();
-    this.directories?.start();
+    this.directories.start();
     for (const volume of this.store.volumes) this.checkAtStart(volume);
   }
 
@@ -128,7 +135,7 @@ export class Scanners {
   async stop(): Promise<void> {
     await Promise.all([
       ...[...this.volumes.values()].map((scanner) => scanner.stop()),
-      this.directories?.stop(),
+      this.directories.stop(),
       this.requested.stop(),
     ]);
   }

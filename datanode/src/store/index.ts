@@ -32,6 +32,7 @@ export {
 export type { SharedDisk } from './disk/scheduler/disk-state.js';
 export type { DiskTimeouts } from './disk/scheduler/io-scheduler.js';
 export { BYTES_PER_SEEK, type IoClass } from './disk/scheduler/policy.js';
+export { isOutOfSpace } from './disk/shortage.js';
 export { closing, inOrder } from './disk/steps.js';
 export { type JobName, jobsOn, type RunJob } from './jobs/jobs.js';
 export { type Pace, spend } from './jobs/pace.js';
@@ -49,7 +50,8 @@ export {
 } from './replica-reader.js';
 export type { ReplicaEvents, ReplicaStore, ReplicaView } from './replica-store.js';
 export { ReplicaVersions } from './replica-versions.js';
-export { replicasOf } from './scan.js';
+export { saveReplicaMaps } from './saved-map.js';
+export { mayHideReplica, replicasOf } from './scan.js';
 export { changeVolumes, type VolumeChanges } from './volumes/change-volumes.js';
 export { copyChecksums, moveToVolume, settleMove, type VolumeMove } from './volumes/move-volume.js';
 export { type SlowDisk, type SlowDiskSettings, SlowDisks } from './volumes/slow-disks.js';

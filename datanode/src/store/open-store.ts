@@ -2,20 +2,33 @@ import { isShortage } from './disk/shortage.js';
 import { type FinalizedReplica, resolveDuplicateReplicas } from './duplicates.js';
 import type { OpenReplica } from './open-replica.js';
 import { ReplicaStore, type StoreOptions } from './replica-store.js';
+import { readSavedMaps, type SavedMap } from './saved-map.js';
 import { type ScanSink, scanVolume } from './scan.js';
 import type { NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 import type { Volume } from './volumes/volume.js';
 
-/** Opens the replicas in `directories` for a namespace: formats, checks and scans the directories. */
+/** Allows a store to use the replica maps that were saved at the last stop. */
+export interface SavedMapUse {
+  /** Called with the reason if the volumes are scanned instead. */
+  readonly rejected: (reason: Error) => undefined;
+}
+
+/**
+ * Opens the replicas in `directories` for a namespace: formats, checks and scans the directories.
+ * @param savedMaps if given, the caller must verify the volumes that are unverified afterwards
+ */
 export async function openStore(
   directories: StorageDirectories,
   namespace: NamespaceIdentity,
   options: Omit<StoreOptions, 'poolId'>,
+  savedMaps?: SavedMapUse,
 ): Promise<ReplicaStore> {
   const store = new ReplicaStore({ ...options, poolId: namespace.blockPoolId });
   const { volumes, failures } = await directories.attach(namespace, (volume, record) => store.holds(volume, record));
   store.volumes = volumes;
-  await load(store, new Map(failures));
+  const working = volumes.filter((volume) => !failures.has(volume));
+  const saved = savedMaps && (await readSavedMaps(store.files, working).catch(savedMaps.rejected));
+  await load(store, new Map(failures), saved ?? new Map());
   return store;
 }
 
@@ -23,7 +36,12 @@ export async function openStore(
  * Loads the replicas. A volume that cannot be read has failed, but the others are used.
  * @param failures the volumes that must not be scanned; more are added
  */
-async function load(store: ReplicaStore, failures: Map<Volume, Error>): Promise<void> {
+async function load(
+  store: ReplicaStore,
+  failures: Map<Volume, Error>,
+  saved: ReadonlyMap<Volume, SavedMap>,
+): Promise<void> {
+  store.reserveFinalized([...saved.values()].reduce((sum, { replicaCount }) => sum + replicaCount, 0));
   const duplicates: FinalizedReplica[] = [];
   const unfinished: OpenReplica[] = [];
   const diskErrors = new Map<Volume, Error>();
@@ -39,7 +57,7 @@ async function load(store: ReplicaStore, failures: Map<Volume, Error>): Promise<
     },
   };
   const scan = (volume: Volume) =>
-    scanVolume(store.files, volume, sink, store.clock.monotonicMs()).catch((error: Error) => {
+    scanVolume(store.files, volume, sink, store.clock.monotonicMs(), saved.get(volume)).catch((error: Error) => {
       // Resource exhaustion is not a volume failure, so the whole startup is retried.
       if (isShortage(error)) throw error;
       failures.set(volume, error);

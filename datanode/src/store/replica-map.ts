@@ -30,6 +30,7 @@ export class ReplicaMap {
     volume: 0,
   };
   private total = 0;
+  private changes = 0;
 
   constructor() {
     for (let i = 0; i < SHARD_COUNT; i++) this.shards.push(new Shard(shardMemory(INITIAL_SLOTS)));
@@ -37,6 +38,11 @@ export class ReplicaMap {
 
   get size(): number {
     return this.total;
+  }
+
+  /** Grows with every change of the map. */
+  get changeCount(): number {
+    return this.changes;
   }
 
   /** The number of shards for {@link walk}. */
@@ -59,16 +65,26 @@ export class ReplicaMap {
     return this.shards[hash >>> (32 - SHARD_BITS)]!.slotOf(blockId, hash) >= 0;
   }
 
+  /**
+   * Makes room for this many replicas. PERF: with linear probing, adding replicas to a growing map in the order of a
+   * {@link walk} takes quadratic time.
+   */
+  reserve(replicas: number): void {
+    for (let index = 0; index < SHARD_COUNT; index++) this.makeRoom(index, replicas / SHARD_COUNT);
+  }
+
   /** Adds a replica, or replaces the existing one of the block. */
   set(blockId: BlockId, generationStamp: GenerationStamp, lengthBytes: number, volume: number): void {
+    this.changes++;
     const hash = hashOf(blockId);
     const index = hash >>> (32 - SHARD_BITS);
-    if (this.shards[index]!.isFull) this.shards[index] = this.shards[index]!.grown();
+    this.makeRoom(index, 1);
     if (this.shards[index]!.set(blockId, hash, generationStamp, lengthBytes, volume)) this.total++;
   }
 
   /** Returns false when there was no replica. */
   delete(blockId: BlockId): boolean {
+    this.changes++;
     const hash = hashOf(blockId);
     const removed = this.shards[hash >>> (32 - SHARD_BITS)]!.delete(blockId, hash);
     if (removed) this.total--;
@@ -88,6 +104,13 @@ export class ReplicaMap {
       shard.read(slot, this.found);
       visit(this.found);
     }
+  }
+
+  private makeRoom(index: number, additional: number): void {
+    const shard = this.shards[index]!;
+    let slots = shard.volumes.length;
+    while ((shard.used + additional) * 4 > slots * 3) slots *= 2;
+    if (slots > shard.volumes.length) this.shards[index] = shard.grown(slots);
   }
 }
 
@@ -123,7 +146,7 @@ class Shard {
   private readonly lengths: Float64Array;
   /** The seqlock counter. It is odd during a change, and after a larger shard has replaced this one. */
   private readonly sequence: Int32Array;
-  private used = 0;
+  used = 0;
 
   constructor(memory: SharedArrayBuffer) {
     const slots = (memory.byteLength - HEADER_BYTES) / SLOT_BYTES;
@@ -134,10 +157,6 @@ class Shard {
     this.stamps = new Float64Array(memory, start(1), slots);
     this.lengths = new Float64Array(memory, start(2), slots);
     this.volumes = new Uint8Array(memory, start(3), slots);
-  }
-
-  get isFull(): boolean {
-    return (this.used + 1) * 4 > this.volumes.length * 3;
   }
 
   findConcurrently(blockId: BlockId, hash: number): FoundReplica | undefined {
@@ -193,10 +212,10 @@ class Shard {
     return true;
   }
 
-  /** Returns a copy with twice as many slots. This shard must not be used afterwards. */
-  grown(): Shard {
+  /** Returns a copy with more slots, a power of two. This shard must not be used afterwards. */
+  grown(slots: number): Shard {
     const { ids, stamps, lengths, volumes } = this;
-    const larger = new Shard(shardMemory(volumes.length * 2));
+    const larger = new Shard(shardMemory(slots));
     for (let old = 0; old < volumes.length; old++) {
       if (volumes[old] === 0) continue;
       larger.write(larger.freeSlot(hashOf(ids[old]!)), ids[old]!, stamps[old]!, lengths[old]!, volumes[old]! - 1);

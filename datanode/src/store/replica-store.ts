@@ -107,6 +107,21 @@ export class ReplicaStore {
     return this.finalized.size;
   }
 
+  /** Grows whenever a finalized replica is added, changed or removed. */
+  get changeCount(): number {
+    return this.finalized.changeCount;
+  }
+
+  /** True while a working volume is unverified. */
+  get hasUnverifiedVolumes(): boolean {
+    return this.volumes.some(({ isUnverified, failure }) => isUnverified && failure === null);
+  }
+
+  /** See {@link ReplicaMap.reserve}. */
+  reserveFinalized(replicas: number): void {
+    this.finalized.reserve(replicas);
+  }
+
   openReplicas(): IterableIterator<OpenReplica> {
     return this.open.values();
   }
@@ -371,11 +386,17 @@ export class ReplicaStore {
     return this.open.stopAll();
   }
 
-  /** Stops all writers and unlocks the directories. */
-  async close(): Promise<void> {
+  /** Stops all writers, and waits for the running operations. The directories stay locked. */
+  async stop(): Promise<void> {
     await this.stopWriters();
+    await this.locks.idle();
     await Promise.all(this.volumes.map((volume) => this.catalogs.flush(volume)));
     await this.checks.idle();
+  }
+
+  /** Stops the store, and unlocks the directories. */
+  async close(): Promise<void> {
+    await this.stop();
     await Promise.all(this.volumes.map((volume) => volume.unlock()));
   }
 

@@ -18,6 +18,7 @@ import {
 import { isOutOfSpace } from './disk/shortage.js';
 import { spaceOf } from './disk/space.js';
 import { OpenReplica, replicaPaths } from './open-replica.js';
+import { forEachSaved, removeSavedMap, type SavedMap } from './saved-map.js';
 import type { Volume } from './volumes/volume.js';
 import { breakHardLinks } from './writing/hard-links.js';
 
@@ -54,8 +55,15 @@ interface Scan {
  * Finds the replicas on a volume when a datanode starts (BlockPoolSlice.getVolumeMap). Finalized ones are used with the
  * lengths that their files have. Those in `rbw` are truncated to the prefix that matches their checksums. Unfinished
  * copies are removed. Throws when `finalized` or `rbw` cannot be listed, and for errors of the whole disk.
+ * @param saved replaces the scan of `finalized`, and makes the volume unverified
  */
-export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSink, nowMs: number): Promise<void> {
+export async function scanVolume(
+  files: FileSystem,
+  volume: Volume,
+  sink: ScanSink,
+  nowMs: number,
+  saved?: SavedMap,
+): Promise<void> {
   const guard: Scan['guard'] = async (path, step) => {
     try {
       await step();
@@ -67,8 +75,7 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   const guardReplicas: Scan['guard'] = (path, step) =>
     guard(path, () =>
       step().catch((error) => {
-        // An I/O error may be transient, and the scan does not try again.
-        volume.hasSkippedReplicas ||= isPermissionError(error) || isOutOfSpace(error) || isMediaError(error);
+        volume.hasSkippedReplicas ||= mayHideReplica(error);
         throw error;
       }),
     );
@@ -79,6 +86,38 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   await guard(bootFile, async () => {
     sameBoot = bootId !== '' && (await files.readAll(bootFile))?.toString('utf8') === bootId;
   });
+  const { tmp } = volume.directories;
+  // If this fails, the volume is checked. That fails the volume, or changes its directories and so invalidates the map.
+  await guard(tmp, async () => {
+    await removeSavedMap(files, volume);
+    volume.isUnverified = saved !== undefined;
+  });
+  if (saved !== undefined && volume.isUnverified) {
+    // The volume was synced before the map was saved, so a power loss since then has torn no replica.
+    await forEachSaved(files, saved.entries, (blockId, stamp, lengthBytes, file) =>
+      sink.finalized(blockId, stamp, lengthBytes, volume, file),
+    );
+  } else await scanAllFinalized(scan, sameBoot);
+  const hasAllUnfinished = await scanUnfinished(scan, sameBoot);
+  for (const name of await files.list(tmp)) await guard(`${tmp}/${name}`, () => files.removeTree(`${tmp}/${name}`));
+  await guard(volume.directories.trash, () => volume.trash.load(nowMs));
+  // The trash may be as large as `finalized`, so it is measured when the volume is verified.
+  for (const batch of volume.isUnverified ? [] : volume.trash.batches)
+    await guard(batch.directory, () => volume.trash.measure(batch));
+  await trashOrphanedChecksums({ ...scan, guard }, nowMs);
+  await guard(volume.directories.damaged, () => volume.damaged.load());
+  await guard(volume.directories.parityMismatches, () => volume.parityMismatches.load());
+  volume.keepsDeleted = (await files.sizeBytes(volume.directories.upgradeMarker)) !== null;
+  // Keep the old boot id if a replica was skipped, because that replica is not yet marked for the power loss.
+  if (!sameBoot && hasAllUnfinished) await guard(bootFile, () => files.replace(bootFile, bootId));
+}
+
+/** True if a replica that was skipped because of this error may be intact. An I/O error may be transient. */
+export function mayHideReplica(error: unknown): boolean {
+  return isPermissionError(error) || isOutOfSpace(error) || isMediaError(error);
+}
+
+async function scanAllFinalized(scan: Scan, sameBoot: boolean): Promise<void> {
   const subdirs = (await findSubdirs(scan)).values();
   const work = async (): Promise<void> => {
     for (const subdir of subdirs) await scanFinalized(scan, subdir, sameBoot);
@@ -87,16 +126,6 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   for (const result of await Promise.allSettled(Array.from({ length: PARALLEL_DIRECTORIES }, work))) {
     if (result.status === 'rejected') throw result.reason;
   }
-  const hasAllUnfinished = await scanUnfinished(scan, sameBoot);
-  const { tmp } = volume.directories;
-  for (const name of await files.list(tmp)) await guard(`${tmp}/${name}`, () => files.removeTree(`${tmp}/${name}`));
-  await volume.trash.load(nowMs, guard);
-  await trashOrphanedChecksums({ ...scan, guard }, nowMs);
-  await guard(volume.directories.damaged, () => volume.damaged.load());
-  await guard(volume.directories.parityMismatches, () => volume.parityMismatches.load());
-  volume.keepsDeleted = (await files.sizeBytes(volume.directories.upgradeMarker)) !== null;
-  // Keep the old boot id if a replica was skipped, because that replica is not yet marked for the power loss.
-  if (!sameBoot && hasAllUnfinished) await guard(bootFile, () => files.replace(bootFile, bootId));
 }
 
 /** The numbers of the directories for finalized replicas. Other names, such as subdir01, are ignored. */

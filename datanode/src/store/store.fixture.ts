@@ -11,11 +11,12 @@ import type { FileSystem } from './disk/files.js';
 import { type ChecksumFormat, ChecksumType, META_HEADER_BYTES } from './disk/meta-header.js';
 import { nodeFiles } from './disk/node-files.fixture.js';
 import { jobsOn } from './jobs/jobs.js';
-import { openStore } from './open-store.js';
+import { openStore, type SavedMapUse } from './open-store.js';
 import { ReplicaFileCache } from './replica-file-cache.js';
 import { locate } from './replica-location.js';
 import { type ReadableReplica, ReplicaReaders } from './replica-reader.js';
 import type { ReplicaStore } from './replica-store.js';
+import { saveReplicaMaps } from './saved-map.js';
 import { StorageDirectories } from './volumes/storage-directories.js';
 import { RoundRobinPolicy } from './volumes/volume-choice.js';
 import { createRbw } from './writing/creating.js';
@@ -64,7 +65,8 @@ export class Fixture {
     this.files = { ...files };
   }
 
-  async start(): Promise<this> {
+  /** @param savedMaps allows the store to use the maps of the last stop */
+  async start(savedMaps?: SavedMapUse): Promise<this> {
     const locations = Array.from({ length: this.volumes }, (_, i) => ({
       directory: join(this.root, `data${i}`),
       storageType: 'DISK' as const,
@@ -79,25 +81,30 @@ export class Fixture {
       permissions: 0o700,
       toleratedFailures: 0,
     });
-    this.store = await openStore(this.directories, NAMESPACE, {
-      files,
-      clock: new VirtualClock(),
-      choice: new RoundRobinPolicy(),
-      runJob: jobsOn(files),
-      events: {
-        receiving: (replica) => this.heard.push(`receiving ${replica.blockId}`),
-        digestComputed: (block) =>
-          this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
-        received: (block, _, digest) => {
-          this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`);
-          if (digest === null) this.taker.want(block);
+    this.store = await openStore(
+      this.directories,
+      NAMESPACE,
+      {
+        files,
+        clock: new VirtualClock(),
+        choice: new RoundRobinPolicy(),
+        runJob: jobsOn(files),
+        events: {
+          receiving: (replica) => this.heard.push(`receiving ${replica.blockId}`),
+          digestComputed: (block) =>
+            this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
+          received: (block, _, digest) => {
+            this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`);
+            if (digest === null) this.taker.want(block);
+          },
+          deleted: (blockId) => this.heard.push(`deleted ${blockId}`),
+          reportAgain: ({ blockId, generationStamp }) => this.heard.push(`mistaken ${blockId}_${generationStamp}`),
+          fileSkipped: (path) => this.heard.push(`skipped ${basename(path)}`),
+          volumeFailed: (volume) => this.heard.push(`failed ${volume.index}`),
         },
-        deleted: (blockId) => this.heard.push(`deleted ${blockId}`),
-        reportAgain: ({ blockId, generationStamp }) => this.heard.push(`mistaken ${blockId}_${generationStamp}`),
-        fileSkipped: (path) => this.heard.push(`skipped ${basename(path)}`),
-        volumeFailed: (volume) => this.heard.push(`failed ${volume.index}`),
       },
-    });
+      savedMaps,
+    );
     this.taker = new DigestQueue(this.store, (block, error) =>
       this.heard.push(`unread ${block.blockId} ${error.message}`),
     );
@@ -108,6 +115,26 @@ export class Fixture {
   async crash(): Promise<this> {
     for (const volume of this.store.volumes) await volume.unlock();
     return this.start();
+  }
+
+  /** Stops in order, and saves the replica maps. The file system is not really synced, because that would take long. */
+  async stop(): Promise<void> {
+    await this.taker.stop();
+    workers.get(this.store)?.cache.close();
+    await this.store.stop();
+    this.files.syncFileSystem = async (directory) => void this.heard.push(`synced ${basename(directory)}`);
+    await saveReplicaMaps(this.store, new AbortController().signal).finally(() => this.store.close());
+  }
+
+  /** Starts with the saved maps. Returns the reason if they are not used. */
+  async resume(): Promise<string | undefined> {
+    let reason: string | undefined;
+    await this.start({
+      rejected: ({ message }) => {
+        reason = message;
+      },
+    });
+    return reason;
   }
 
   async end(): Promise<void> {

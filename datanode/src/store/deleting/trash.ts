@@ -39,6 +39,7 @@ export class ReplicaTrash {
   private readonly files: FileSystem;
   private readonly directory: string;
   private readonly all: TrashBatch[] = [];
+  private readonly unmeasured = new Set<TrashBatch>();
   private lastNumber = 0;
   private readonly locks = new BlockLocks();
 
@@ -61,21 +62,19 @@ export class ReplicaTrash {
     return this.all.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /**
-   * Loads the contents of the trash at startup.
-   * @param guard runs each step, and decides whether its error aborts the startup
-   */
-  async load(nowMs: number, guard: (path: string, step: () => Promise<void>) => Promise<void>): Promise<void> {
-    await guard(this.directory, async () => {
-      const numbers = (await this.files.list(this.directory)).filter((name) => BATCH_NAME.test(name)).map(Number);
-      for (const number of numbers.sort((a, b) => a - b)) this.addBatch(number, nowMs);
+  /** Finds the batches at startup. They count as empty until they are measured. */
+  async load(nowMs: number): Promise<void> {
+    const numbers = (await this.files.list(this.directory)).filter((name) => BATCH_NAME.test(name)).map(Number);
+    for (const number of numbers.sort((a, b) => a - b)) this.unmeasured.add(this.addBatch(number, nowMs));
+  }
+
+  /** Counts the replicas of a batch that `load` has found, and their space. Only the first call for a batch does so. */
+  measure(batch: TrashBatch, files = this.files): Promise<void> {
+    return this.serialized(async () => {
+      if (!this.unmeasured.delete(batch)) return;
+      const found = await files.stats((await this.list(batch)).map((name) => pathsIn(batch, name).data));
+      for (const stats of found) count(batch, stats?.sizeBytes ?? 0, 1);
     });
-    for (const batch of this.all) {
-      await guard(batch.directory, async () => {
-        const paths = (await this.list(batch)).map((name) => pathsIn(batch, name).data);
-        for (const stats of await this.files.stats(paths)) count(batch, stats?.sizeBytes ?? 0, 1);
-      });
-    }
   }
 
   async list({ directory }: TrashBatch): Promise<ReplicaName[]> {
@@ -113,7 +112,8 @@ export class ReplicaTrash {
   /**
    * Moves a replica out of the trash to `to`. Returns false if the replica is no longer in the trash or `to` exists.
    */
-  takeOut(batch: TrashBatch, name: ReplicaName, to: ReplicaPaths): Promise<boolean> {
+  async takeOut(batch: TrashBatch, name: ReplicaName, to: ReplicaPaths): Promise<boolean> {
+    await this.measure(batch);
     return this.serialized(async () => {
       const from = pathsIn(batch, name);
       const lengthBytes = await this.files.sizeBytes(from.data);
@@ -130,7 +130,8 @@ export class ReplicaTrash {
    * cannot be deleted is ignored until the next restart, so that it does not block the others.
    * @param files the file system for the deletions
    */
-  expunge(batch: TrashBatch, wantedBytes: number, files = this.files): Promise<void> {
+  async expunge(batch: TrashBatch, wantedBytes: number, files = this.files): Promise<void> {
+    await this.measure(batch, files);
     return this.serialized(async () => {
       const keptBytes = batch.bytes - wantedBytes;
       let isKept = false;

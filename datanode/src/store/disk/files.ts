@@ -61,6 +61,8 @@ export interface FileStats {
   /** The number of hard links. */
   readonly links: number;
   readonly modifiedMs: number;
+  /** When the inode last changed (ctime). Unlike `modifiedMs`, no program can restore it. */
+  readonly changedMs: number;
 }
 
 export interface FileSystemSpace {
@@ -119,6 +121,11 @@ export interface FileSystem {
   /** Replaces the content of `path` atomically and syncs it. */
   replace(path: string, content: Uint8Array | string): Promise<void>;
   syncDirectory(directory: string): Promise<void>;
+  /**
+   * Makes everything durable that was written to the file system of `directory` (syncfs). It holds no thread of this
+   * process, and rejects at once when `signal` is aborted.
+   */
+  syncFileSystem(directory: string, signal: AbortSignal): Promise<void>;
   space(directory: string): Promise<FileSystemSpace>;
   /** False while the disk that holds the directory is unresponsive. */
   isResponsive(directory: string): boolean;

@@ -11,6 +11,7 @@ import type { IoCallback } from './scheduler/io-scheduler.js';
 import type { IoClass } from './scheduler/policy.js';
 import { isOutOfFiles } from './shortage.js';
 import { rollBack } from './steps.js';
+import { syncFileSystem } from './sync-file-system.js';
 import { CLOSE, OPEN, RENAME, SYNC_DIRECTORY, type SystemStep, stepError } from './system-calls.js';
 
 const OPEN_FLAGS: Record<OpenMode, number> = {
@@ -113,6 +114,7 @@ export function systemFiles(diskOf: (path: string) => Disk, client: string): Fil
     replace: (path, content) => run(path, () => replace(path, content)),
     syncDirectory: async (directory) =>
       submit(directory, diskOf(directory).startOf([[SYNC_DIRECTORY, directory]]), 'sync'),
+    syncFileSystem,
     async space(directory) {
       const { blocks, bfree, bavail, bsize } = await run(directory, () => fsp.statfs(directory));
       return { totalBytes: blocks * bsize, freeBytes: bfree * bsize, availableBytes: bavail * bsize };
@@ -206,7 +208,11 @@ async function makeDirectory(disk: Disk, directory: string, mode: number | undef
 function statAll(paths: readonly string[], done: IoCallback<(FileStats | null)[]>): void {
   const found: (FileStats | null)[] = [];
   const take = (error: NodeJS.ErrnoException | null, stats: fs.Stats): void => {
-    found.push(error === null ? { sizeBytes: stats.size, links: stats.nlink, modifiedMs: stats.mtimeMs } : null);
+    found.push(
+      error === null
+        ? { sizeBytes: stats.size, links: stats.nlink, modifiedMs: stats.mtimeMs, changedMs: stats.ctimeMs }
+        : null,
+    );
     if (error !== null && error.code !== 'ENOENT') done(error, found);
     else if (found.length === paths.length) done(null, found);
     else fs.stat(paths[found.length]!, take);

@@ -43,6 +43,8 @@ export class Volume {
   readonly parityMismatches: BlockMarkers;
   /** True if the startup scan could not load a replica that may be intact. */
   hasSkippedReplicas = false;
+  /** True while the finalized replicas are known from a saved map, which has not been compared with the disk yet. */
+  isUnverified = false;
   /**
    * True during a trial or an Apache rolling upgrade. All deleted replicas then go to the trash, and none is purged.
    */

@@ -195,6 +195,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'datanode/src/store/disk/system-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
   { path: 'datanode/src/store/disk/disk-file.ts', kinds: ['fs'], reason: 'an open file of a volume' },
   { path: 'datanode/src/store/disk/portable-calls.ts', kinds: ['fs'], reason: 'stands in for the native addon' },
+  { path: 'datanode/src/store/disk/sync-file-system.ts', kinds: ['process'], reason: 'runs sync(1) at a clean stop' },
   { path: 'datanode/src/transfer/wire/node-sockets.ts', kinds: ['timer'], reason: 'the TCP of the data port' },
   {
     path: 'datanode/src/transfer/wire/domain-socket.ts',

@@ -72,7 +72,9 @@ export class ProcessFiles {
         paths
           .map((path) => this.find(path))
           .map((inode) =>
-            inode === undefined ? null : { sizeBytes: inode.bytes.length, links: inode.links, modifiedMs: 0 },
+            inode === undefined
+              ? null
+              : { sizeBytes: inode.bytes.length, links: inode.links, modifiedMs: 0, changedMs: 0 },
           ),
       ),
     linkCount: (path) => this.run(() => this.existing(path).links),
@@ -94,6 +96,7 @@ export class ProcessFiles {
       }),
     replace: (path, content) => this.run(() => void this.create(path, Buffer.from(content))),
     syncDirectory: () => this.run(() => undefined),
+    syncFileSystem: () => this.run(() => undefined),
     space: () => this.run(() => SPACE),
     isResponsive: () => true,
     lock: (path) =>
