@@ -15,6 +15,19 @@ export function trustReports({ running }: SimMember): void {
   if (blocks !== undefined) blocks.datanodes.markAllStale = () => {};
 }
 
+/** Takes a report from a saved replica map for a verified one, as an Apache namenode would. */
+export function trustSavedMaps({ running }: SimMember): void {
+  const handler = running?.server?.blocks.datanodeHandler;
+  if (handler === undefined) return;
+  const take = handler.fullReport.bind(handler);
+  handler.fullReport = (uuid, reports, ...rest) =>
+    take(
+      uuid,
+      reports.map((report) => ({ ...report, isUnverified: false })),
+      ...rest,
+    );
+}
+
 /** Drops reports about blocks that this replica’s log does not have yet. */
 export function dropEarlyReports({ running }: SimMember): void {
   const blocks = running?.server?.blocks;

@@ -10,6 +10,7 @@ import {
   spareNothing,
   stopAtHopelessBlock,
   trustReports,
+  trustSavedMaps,
 } from './block-maps.js';
 import { concatCached, trustUncached } from './caches.js';
 import {
@@ -228,6 +229,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       clients: 12,
     },
     bugHooks: { inside: trustReports },
+  },
+  {
+    name: 'an unverified replica is proof for a deletion',
+    events: 150_000,
+    options: { faultMs: 3000, focus: ['restart a datanode'], losesDisks: false, datanodes: 6, clients: 12 },
+    bugHooks: { inside: trustSavedMaps },
   },
   {
     name: 'fsck does not wait for an absent datanode',

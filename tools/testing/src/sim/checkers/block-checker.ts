@@ -89,8 +89,26 @@ export class BlockChecker {
           'fresh reports',
           () => `${server.name} has ${blockText(block)} deleted at ${node.id.datanodeUuid} before its report`,
         );
+        this.checkVerified(server, node, block);
       }
     }
+  }
+
+  /** An excess replica may be deleted only if the block has its replicas without those that are unverified. */
+  private checkVerified(server: SimServer, node: SimDatanode, block: ModelBlock): void {
+    const known = server.blocks.inspect(block.id as BlockId);
+    const own = known?.replicas.find(({ storage }) => storage.datanode.uuid === node.id.datanodeUuid);
+    if (known === undefined || own === undefined || own.corrupt || typeof known.redundancy !== 'number') return;
+    const unverified = this.world.datanodes.filter((other) => isUnverifiedAt(other, server));
+    const verified = known.replicas.filter(
+      ({ good, storage }) => good && !unverified.some(({ id }) => id.datanodeUuid === storage.datanode.uuid),
+    );
+    must(
+      verified.length >= known.redundancy,
+      'verified replicas',
+      () =>
+        `${server.name} has ${blockText(block)} deleted at ${node.id.datanodeUuid}; ${verified.length} are verified`,
+    );
   }
 
   /** A datanode is about to delete a replica, by order of a namenode. */
@@ -403,6 +421,11 @@ export class BlockChecker {
     });
     return places.join(', ');
   }
+}
+
+/** True when the namenode has registered a process of the datanode that has not verified its saved replica map yet. */
+export function isUnverifiedAt(node: SimDatanode, server: SimServer): boolean {
+  return node.isUnverified && node.links.some((link) => link.isRegisteredWith(server));
 }
 
 /** Returns true when the shorter text is the beginning of the longer one. */

@@ -78,6 +78,7 @@ export class Nemesis {
       { name: 'remove a member', weight: 2, strike: () => this.removeMember(this.pick()) },
       { name: 'lose a disk', weight: 3, strike: () => this.loseDisk(this.pick()) },
       { name: 'crash a datanode', weight: 12, strike: () => this.crashDatanode(this.pickDatanode()) },
+      { name: 'restart a datanode', weight: 8, strike: () => this.restartDatanode(this.pickDatanode()) },
       { name: 'power failure of a datanode', weight: 4, strike: () => this.cutDatanodePower(this.pickDatanode()) },
       { name: 'pause a datanode', weight: 6, strike: () => this.pauseDatanode(this.pickDatanode()) },
       { name: 'cut off a datanode', weight: 8, strike: () => this.cutDatanode(this.pickDatanode()) },
@@ -175,6 +176,19 @@ export class Nemesis {
   /** For a moment, or for so long that the datanode counts as dead. */
   private crashDatanode(node: SimDatanode | undefined): void {
     if (node?.isOn === true) this.world.crashDatanode(node, 20 + this.random.below(this.outageMs()));
+  }
+
+  /** A clean stop, during which the files of some finalized replicas may disappear. */
+  private restartDatanode(node: SimDatanode | undefined): void {
+    const { world, random } = this;
+    if (node?.isOn !== true) return;
+    const mayLose = world.losesDisks && !world.isEnding && world.blockChecker.mayLose(node);
+    // A namenode counts on a stopped datanode, so a block may lose only one replica in this way.
+    const isFirstLoss = (id: number): boolean => world.datanodes.every(({ vanished }) => !vanished.has(id));
+    const lost = [...node.replicas.keys()].filter(
+      (id) => mayLose && node.replicas.get(id)!.state === 'FINALIZED' && isFirstLoss(id) && random.below(2) === 0,
+    );
+    world.stopDatanode(node, lost, 20 + random.below(this.outageMs()));
   }
 
   /** All bytes survive, but some replicas are back in `rbw`. Lost bytes are left to the tests on real disks. */

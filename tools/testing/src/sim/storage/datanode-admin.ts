@@ -2,6 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import type { Datanode } from '@rfs/namenode/blocks';
 import { HostSet, NO_HOSTS } from '@rfs/namenode/datanodes';
 import { widthOf } from '@rfs/protocol/erasure-coding';
+import { isUnverifiedAt } from '../checkers/block-checker.js';
 import type { ModelBlock } from '../model/model-files.js';
 import { SIM_POLICY } from '../model/model-groups.js';
 import { BLOCKS } from '../settings.js';
@@ -126,7 +127,10 @@ export class DatanodeAdmin {
       const serving = this.inServiceFor(block, server);
       const others = datanodes.filter(({ id }) => serving.has(id.datanodeUuid));
       // Replicas that were lost with a disk still count until the namenode notices that their datanode is gone.
-      const unnoticed = serving.size - others.length;
+      // So do those that have vanished from a stopped datanode, until it registers again.
+      const hasVanished = (other: SimDatanode): boolean =>
+        other.vanished.has(block.id) && !blockChecker.isRightAt(block, other) && !isUnverifiedAt(other, server);
+      const unnoticed = serving.size - others.length + others.filter(hasVanished).length;
       if (block.file.isStriped) {
         if (unnoticed === 0) groupChecker.checkSpared(block, node, others);
         continue;

@@ -54,6 +54,7 @@ export class NamenodeLink {
   private registration: DatanodeRegistrationProto | undefined;
   private registered = false;
   private busy = false;
+  private hasReportedUnverified = false;
   private heartbeatDueMs = 0;
   private fullReportDueMs = 0;
   private leaseId = 0n;
@@ -86,7 +87,11 @@ export class NamenodeLink {
 
   /** Returns true when this finalized replica was reported to the namenode’s running program. */
   hasReported(server: SimServer, id: number, stamp: number): boolean {
-    return this.registered && this.hearer === server && this.told.get(id) === stamp;
+    return this.isRegisteredWith(server) && this.told.get(id) === stamp;
+  }
+
+  isRegisteredWith(server: SimServer): boolean {
+    return this.registered && this.hearer === server;
   }
 
   /** The namenode has become the leader, so it gets a full report soon. */
@@ -112,6 +117,10 @@ export class NamenodeLink {
     if (this.busy) return;
     const nowMs = this.process.monotonicMs();
     this.planRecheck();
+    if (this.hasReportedUnverified && !this.datanode.isUnverified) {
+      this.hasReportedUnverified = false;
+      this.reportSoon();
+    }
     if (!this.registered) this.introduce();
     else if (nowMs >= this.heartbeatDueMs) this.heartbeat(nowMs);
     else if (!this.reports.isEmpty || this.recheck?.awaited.size === 0) this.incremental();
@@ -273,13 +282,14 @@ export class NamenodeLink {
       (server, back) =>
         server.services.datanodes.blockReport(request, this.datanode.ip, {
           reply: (response) => {
-            server.reported(this.datanode);
+            if (report.rfsUnverified !== true) server.reported(this.datanode);
             back({ ...response, term: server.term });
           },
           fail: (refused) => back(refused),
         }),
       ({ cmd, rfsOwnership, term }) => {
         this.fullReportDueMs = nowMs + FULL_REPORT_MS;
+        this.hasReportedUnverified = report.rfsUnverified === true;
         this.told.clear();
         // Replicas that have changed since the report was made are not reported yet.
         for (const [id, stamp] of finalized) if (this.datanode.holds(id, stamp)) this.told.set(id, stamp);

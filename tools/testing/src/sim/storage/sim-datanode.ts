@@ -42,6 +42,8 @@ const DELETE_MS = 150;
 /** One in this many takes much longer. */
 const SLOW_ONE_IN = 8;
 const SLOW_MS = 6000;
+/** The longest time for the verification of a saved replica map. */
+const VERIFY_MS = 20_000;
 /** The datanode with this number is like Apache's, which take no part in pulls. */
 const APACHE_NUMBER = 3;
 
@@ -61,6 +63,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   readonly work: ReplicaWork;
   readonly pulls: SimPulls;
   readonly cache: SimCache = new SimCache(this);
+  readonly vanished = new Set<number>();
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLink[] = [];
@@ -73,6 +76,8 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   private readonly nameservices = new Map<World, Nameservice>();
   private deletions: BlockName[] = [];
   private copies = 0;
+  /** From a clean stop until the verification: the replicas that the saved map has, but the disk does not. */
+  private phantoms: Map<number, SimReplica> | undefined;
 
   constructor(world: World, endpoint: number, number: number) {
     this.world = world;
@@ -92,6 +97,10 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
 
   get isOn(): boolean {
     return this.process !== undefined;
+  }
+
+  get isUnverified(): boolean {
+    return this.phantoms !== undefined;
   }
 
   get id(): DatanodeIDProto {
@@ -117,9 +126,23 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       .filter(({ isJournalNode }) => !isJournalNode)
       .map((member) => new NamenodeLink(world, this, process, member, this.random));
     for (const link of this.links) link.next();
+    if (this.isUnverified) process.setTimer(this.random.below(VERIFY_MS), () => this.verifySavedMap());
+  }
+
+  stop(lost: readonly number[]): void {
+    const phantoms = this.phantoms ?? new Map();
+    this.crash();
+    this.phantoms = phantoms;
+    for (const id of lost) {
+      phantoms.set(id, this.replicas.get(id));
+      this.replicas.delete(id);
+      this.vanished.add(id);
+      this.world.groupChecker.excuse(id);
+    }
   }
 
   crash(): void {
+    this.phantoms = undefined;
     this.process?.end();
     this.process = undefined;
     this.links = [];
@@ -132,6 +155,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.crash();
     for (const id of this.replicas.keys()) this.world.groupChecker.excuse(id);
     this.replicas.clear();
+    this.vanished.clear();
     this.uuid = `${this.uuid.split('.')[0]}.${++this.disks}`;
     // The list of excluded hosts has the old address.
     if (this.disks % 2 === 1 && !this.world.leaving.has(this))
@@ -201,7 +225,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   find(id: number): ReturnType<SimDatanode['find']> {
-    const replica = this.replicas.get(id);
+    const replica = this.replicas.get(id) ?? this.phantoms?.get(id);
     if (replica === undefined || replica.state === 'TEMPORARY' || this.isGoing(id, replica)) return undefined;
     const status = settledState(replica) === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
     return { volume: this.volume, info: replicaInfo(id, replica.stamp, replica.text.length, status) };
@@ -210,14 +234,14 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   fullReport(scope: ReportScope): { report: StorageBlockReportProto; finalized: Map<number, number> } {
     const report = new VolumeReport(this.volume);
     const finalized = new Map<number, number>();
-    for (const [id, replica] of this.replicas) {
+    for (const [id, replica] of new Map([...(this.phantoms ?? []), ...this.replicas])) {
       const state = settledState(replica);
       if (state === 'TEMPORARY' || this.isGoing(id, replica)) continue;
       if (!scope.hasInFullReport(id as BlockId, replica.stamp)) continue;
       report.add(id, replica.text.length, replica.stamp, stateToProto(state));
       if (state === 'FINALIZED') finalized.set(id, replica.stamp);
     }
-    return { report: report.proto(), finalized };
+    return { report: report.proto(this.isUnverified), finalized };
   }
 
   heard(link: NamenodeLink, { status, term }: HeartbeatStatus): void {
@@ -266,6 +290,12 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     for (const link of this.links) link.verify(id);
   }
 
+  private verifySavedMap(): void {
+    for (const [id, { stamp }] of this.phantoms!)
+      if (!this.replicas.has(id)) this.reportReplica(id, stamp, 0, BlockStatus.DELETED);
+    this.phantoms = undefined;
+  }
+
   private noOwners(): ReplicaOwners {
     return new ReplicaOwners((id) => this.replicas.has(id));
   }
@@ -278,6 +308,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
 
   private reportReplica(id: number, stamp: number, lengthBytes: number, status: BlockStatus): void {
     const info = replicaInfo(id, stamp, lengthBytes, status);
+    this.phantoms?.delete(id);
     for (const link of this.links) link.note(info);
     this.owners.reported(id as BlockId, status === BlockStatus.DELETED);
   }

@@ -257,6 +257,12 @@ export class SimCluster implements World {
     this.restartDatanodeAfter(node, restartMs);
   }
 
+  /** See {@link SimDatanode.stop}. */
+  stopDatanode(node: SimDatanode, lost: readonly number[], restartMs: number): void {
+    node.stop(lost);
+    this.restartDatanodeAfter(node, restartMs);
+  }
+
   powerLost(member: SimMember): void {
     this.crash(member, 100 + this.random.below(3000));
   }

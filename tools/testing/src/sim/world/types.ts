@@ -214,6 +214,12 @@ export interface SimDatanode {
   start(): void;
   /** kill -9: everything that was written stays on disk. */
   crash(): void;
+  /** A clean stop. The next start reports the present replicas as unverified, although the files of `lost` are gone. */
+  stop(lost: readonly number[]): void;
+  /** True until the replicas from the saved map have been compared with the disk. */
+  readonly isUnverified: boolean;
+  /** The replicas whose files have disappeared from this disk during any clean stop. */
+  readonly vanished: ReadonlySet<number>;
   /** The disk is lost. The datanode comes back with an empty disk and a new id, and like a container sometimes at a new address. */
   loseDisk(): void;
   /** Returns true when it has a finalized replica with exactly this stamp. */
@@ -303,6 +309,7 @@ interface LeaseCheckerView {
 /** What the other parts use of `NamenodeLink`. */
 interface NamenodeLinkView {
   hasReported(server: SimServer, id: number, stamp: number): boolean;
+  isRegisteredWith(server: SimServer): boolean;
   readonly member: SimMember;
   readonly isBeating: boolean;
   note(info: ReceivedDeletedBlockInfoProto): void;
