@@ -111,7 +111,7 @@ export class BlockMapUpdater implements NamespaceEvents {
   }
 
   /**
-   * Replicas on the expected datanodes are assumed to have the new stamp too, because datanodes do not report that
+   * Replicas on the expected datanodes are assumed to have the new stamp too, because Apache's datanodes do not report that
    * change (pipeline recovery). All other replicas keep the old stamp and are therefore detected as stale.
    */
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void {

@@ -88,7 +88,10 @@ export function recoverRbw(
     if (replica.onDiskBytes < replica.ackedBytes) {
       throw refusal('ReplicaNotFoundException', `Found fewer bytesOnDisk than bytesAcked for replica ${replica}`);
     }
-    return resume(store, replica, newStamp, replica.ackedBytes, block.lengthBytes, user);
+    const opened = await resume(store, replica, newStamp, replica.ackedBytes, block.lengthBytes, user);
+    // A delayed report with the old stamp may arrive after the pipeline's update, and mark the replica as outdated.
+    store.events.receiving(replica);
+    return opened;
   });
 }
 

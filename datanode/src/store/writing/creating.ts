@@ -75,10 +75,14 @@ export function createTemporary(
 
 /**
  * Changes a copy into a replica that is being written, because its pipeline will continue to write it
- * (FsDatasetImpl.convertTemporaryToRbw).
+ * (FsDatasetImpl.convertTemporaryToRbw). The replica is reported: if the pipeline then loses this datanode, the namenode
+ * must know that it has a replica to delete.
  */
 export function convertTemporaryToRbw(store: ReplicaStore, replica: OpenReplica): Promise<void> {
-  return store.serialized(replica.blockId, () => installCopy(store, replica, 'RBW'));
+  return store.serialized(replica.blockId, async () => {
+    await installCopy(store, replica, 'RBW');
+    store.events.receiving(replica);
+  });
 }
 
 /** Creates a replica and its files. Call it only while no other operation on the block runs. */
