@@ -251,7 +251,7 @@ function drawXAttr(random: Random, { path }: Subject): Asked {
     { ...xAttr, name: 'a' },
     { ...xAttr, name: 'b', value },
   ];
-  const rfsBatch = value.length % 4 === 0 ? { xAttrs } : undefined;
+  const rfsBatch = value.length % 4 === 0 ? { xAttrs, acl: [] } : undefined;
   return {
     method: 'setXAttr',
     request: { src: path, xAttr: { ...xAttr, value }, flag: 1 + random.below(3), rfsBatch },
