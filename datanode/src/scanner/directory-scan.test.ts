@@ -6,7 +6,8 @@ import type { BlockId } from '@rfs/base/ids';
 import { nodeFiles } from '../store/disk/node-files.fixture.js';
 import { checksumsOf, invalidate } from '../store/index.js';
 import { block, bytes, create, FORMAT } from '../store/store.fixture.js';
-import { HOUR_MS, ScannedStore } from './scanner.fixture.js';
+import { Reconciler } from './reconcile.js';
+import { HOUR_MS, quiet, ScannedStore } from './scanner.fixture.js';
 
 const DIRECTORIES_ONLY = { periodMs: -1, directoryIntervalMs: 6 * HOUR_MS };
 
@@ -200,6 +201,23 @@ test('a verification finds what has changed while the datanode was stopped, as a
   await node.fixture.taker.stop();
   await node.fixture.crash();
   assert.deepEqual(verified, state());
+  await node.end();
+});
+
+test('a replica that was moved to another volume survives when both volumes are checked at the same time', async () => {
+  const node = await ScannedStore.open(2);
+  await node.add([1]);
+  const { blockId, generationStamp, volume: from } = node.store.view(1 as BlockId)!;
+  const to = node.store.volumes.find((volume) => volume !== from)!;
+  const [old, moved] = [node.paths(1), node.store.pathsAt(to, blockId, generationStamp)];
+  fs.mkdirSync(dirname(moved.data), { recursive: true });
+  for (const file of ['data', 'meta'] as const) fs.renameSync(old[file], moved[file]);
+  const { counters } = node.scan(DIRECTORIES_ONLY);
+  const ignore = () => undefined;
+  const reconciler = new Reconciler({ store: node.store, log: quiet, counters, reportBad: ignore, suspect: ignore });
+  await Promise.all([reconciler.check(from, blockId, null), reconciler.check(to, blockId, generationStamp)]);
+  assert.deepEqual([node.store.view(blockId)?.volume, to.trash.replicas], [to, 0]);
+  assert.ok(fs.existsSync(moved.data) && fs.existsSync(moved.meta));
   await node.end();
 });
 

@@ -5,10 +5,10 @@ import {
   announce,
   type Block,
   type DataFile,
+  deleteReplica,
   dropDuplicate,
   halfMovedPaths,
   inspectData,
-  invalidate,
   type ReplicaStore,
   type ReplicaView,
   type Volume,
@@ -43,12 +43,15 @@ export class Reconciler {
    */
   async check(volume: Volume, blockId: BlockId, stamp: GenerationStamp | null): Promise<void> {
     const { store, counters } = this.options;
-    const gone = await store.serialized(blockId, () => this.settle(volume, blockId, stamp));
-    if (gone === null) return;
-    this.warn('a replica is no longer on disk', volume, blockId);
-    // The generation stamp identifies the replica, so a new file of the same block cannot be deleted by mistake.
-    // If the data file has come back meanwhile, it goes to the trash.
-    if (await invalidate(store, blockId, gone.generationStamp, true)) counters.missing++;
+    // The lock is held until the deletion. Otherwise it could hit the same replica, found meanwhile on another volume.
+    await store.serialized(blockId, async () => {
+      const gone = await this.settle(volume, blockId, stamp);
+      if (gone === null) return;
+      this.warn('a replica is no longer on disk', volume, blockId);
+      // If the data file has come back meanwhile, it goes to the trash.
+      await deleteReplica(store, gone, true);
+      counters.missing++;
+    });
   }
 
   /**
@@ -62,7 +65,7 @@ export class Reconciler {
     const paths = store.pathsAt(volume, blockId, stamp ?? view?.generationStamp ?? (0 as GenerationStamp));
     const file = await inspectData(store.files, paths);
     if (file === null) {
-      // The checksums of a replica that is in memory go to the trash when that replica is invalidated.
+      // The checksums of a replica that is in memory go to the trash when that replica is deleted.
       if (stamp !== null && (view?.volume !== volume || view.generationStamp !== stamp))
         await this.trashChecksums(volume, blockId, stamp);
       if (view?.volume !== volume) return null;

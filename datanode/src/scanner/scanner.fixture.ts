@@ -10,7 +10,7 @@ import { Scanners, type ScanSettings } from './index.js';
 export const HOUR_MS = 3_600_000;
 const TIMEOUT_MS = 120_000;
 
-const quiet: Logger = {
+export const quiet: Logger = {
   debug: () => undefined,
   info: () => undefined,
   warn: () => undefined,

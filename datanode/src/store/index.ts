@@ -5,7 +5,7 @@ export type { CatalogRecord } from './content/catalog.js';
 export { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
 export { DigestQueue } from './content/digest-queue.js';
 export { readBytes } from './content/integrity.js';
-export { dropDuplicate, invalidate } from './deleting/deletion.js';
+export { deleteReplica, dropDuplicate, invalidate } from './deleting/deletion.js';
 export { restoreTrash } from './deleting/restore.js';
 export { TrashEmptier } from './deleting/trash-emptier.js';
 export { isFileError, isMediaError } from './disk/disk-errors.js';

@@ -48,18 +48,24 @@ export async function invalidate(
   return store.withoutWriter(blockId, async () => {
     const view = store.view(blockId);
     if (view?.generationStamp !== generationStamp) return false;
-    const replica = storedOf(store.openReplica(blockId) ?? view);
-    store.forget(view);
-    try {
-      await (toTrash || view.volume.keepsDeleted
-        ? moveToTrash(store, replica)
-        : store.removeFiles(storedPaths(replica), store.backgroundFiles));
-    } catch (error) {
-      store.diskError(view.volume, error as Error);
-    }
-    store.events.deleted(blockId, generationStamp, view.volume);
+    await deleteReplica(store, view, toTrash);
     return true;
   });
+}
+
+/** Deletes a replica, and reports the deletion. Call it only while no writer and no other operation on the block runs. */
+export async function deleteReplica(store: ReplicaStore, view: ReplicaView, toTrash: boolean): Promise<void> {
+  const { blockId, generationStamp, volume } = view;
+  const replica = storedOf(store.openReplica(blockId) ?? view);
+  store.forget(view);
+  try {
+    await (toTrash || volume.keepsDeleted
+      ? moveToTrash(store, replica)
+      : store.removeFiles(storedPaths(replica), store.backgroundFiles));
+  } catch (error) {
+    store.diskError(volume, error as Error);
+  }
+  store.events.deleted(blockId, generationStamp, volume);
 }
 
 /**
