@@ -133,11 +133,23 @@ test('a background request does not wait beyond its deadline for its share', () 
   const disk = new Disk();
   disk.submit('read', 'read');
   for (const name of ['first', 'second', 'third']) disk.submit('background', name, { bytes: 64 * MIB });
+  disk.submit('background', 'small');
   disk.clock.advance(1900);
   disk.running.pop()!.respond();
   assert.deepEqual(disk.names, ['read']);
   disk.clock.advance(200);
+  assert.deepEqual(disk.names, ['read', 'small']);
+  disk.clock.advance(8000);
+  disk.running.pop()!.respond();
   assert.deepEqual(disk.names, ['read', 'second', 'third']);
+});
+
+test('many copies at once leave most of the disk to clients', () => {
+  const disk = new Disk();
+  disk.keepBusy('read', 4, 0);
+  disk.keepBusy('background', 24, 8 * MIB);
+  const { read, background } = disk.serve();
+  assert.ok(read! > 0.6 && background! > 0.2, `clients got ${read}, and the copies ${background}`);
 });
 
 test('the service time of a disk does not depend on the length of its queue, and expires', () => {

@@ -3,11 +3,12 @@ import { RoundRobinQueue } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
 import { DiskState, type SharedDisk } from './disk-state.js';
 import {
-  BACKGROUND_DEADLINE_MS,
+  backgroundDeadlineMs,
   backgroundPauseMs,
   costOf,
   IO_CLASSES,
   type IoClass,
+  isBulk,
   nextBackgroundStartMs,
   serviceTimeMs,
   slotsOf,
@@ -64,6 +65,9 @@ interface Entry {
   startCost: number;
 }
 
+/** Bulk requests of the background class have their own queue, so that they do not hide the earlier deadline of others. */
+const QUEUES = [...IO_CLASSES, 'bulk'] as const;
+const FOREGROUND_QUEUES = IO_CLASSES.filter((each) => each !== 'background');
 /** The limit of the queued requests of a class, which exceeds what all transfers need. A client's first is always accepted. */
 const MAX_QUEUED = 16_384;
 /** Timeouts are counted in ticks of a timer, so that a pause of the whole process does not count. */
@@ -95,8 +99,8 @@ export class IoScheduler {
   readonly state: DiskState;
   readonly clock: Clock;
   private readonly options: IoSchedulerOptions;
-  private readonly queues = Object.fromEntries(IO_CLASSES.map((each) => [each, new RoundRobinQueue()])) as Readonly<
-    Record<IoClass, RoundRobinQueue<Entry>>
+  private readonly queues = Object.fromEntries(QUEUES.map((each) => [each, new RoundRobinQueue()])) as Readonly<
+    Record<(typeof QUEUES)[number], RoundRobinQueue<Entry>>
   >;
   /** Oldest first. */
   private readonly running = new Set<Entry>();
@@ -144,7 +148,7 @@ export class IoScheduler {
       startTick: 0,
       startCost: 0,
     };
-    const queue = this.queues[request.ioClass];
+    const queue = this.queues[request.ioClass === 'background' && isBulk(request.bytes) ? 'bulk' : request.ioClass];
     const error = request.failsOnStall ? this.stall : this.failure;
     if (error !== null) this.cancel(entry, error);
     else if (queue.length === 0 && this.mayStart(entry, nowMs)) this.start(entry, nowMs);
@@ -162,11 +166,11 @@ export class IoScheduler {
   }
 
   /** If the result is false, a completion in this thread or a timer will lead to another attempt. */
-  private mayStart({ request: { ioClass }, submitMs }: Entry, nowMs: number): boolean {
+  private mayStart({ request: { ioClass, bytes }, submitMs }: Entry, nowMs: number): boolean {
     const { state } = this;
     const threads = state.get('threads');
     let slots = slotsOf(ioClass, threads);
-    const untilDeadlineMs = submitMs + BACKGROUND_DEADLINE_MS - nowMs;
+    const untilDeadlineMs = submitMs + backgroundDeadlineMs(bytes, this.options.timeouts.stallMs) - nowMs;
     if (ioClass === 'background' && untilDeadlineMs > 0 && this.isUsedByClients(nowMs)) {
       const pauseMs = backgroundPauseMs(state.get('nextBackgroundStartMs'), nowMs);
       if (pauseMs > 0) {
@@ -193,10 +197,16 @@ export class IoScheduler {
   };
 
   private startQueued(nowMs: number): void {
-    for (const ioClass of IO_CLASSES) {
-      const queue = this.queues[ioClass];
-      while (queue.length > 0 && this.mayStart(queue.peek()!, nowMs)) this.start(queue.shift()!, nowMs);
-    }
+    const { queues } = this;
+    for (const ioClass of FOREGROUND_QUEUES) this.startFrom(queues[ioClass], nowMs);
+    const { background, bulk } = queues;
+    const isBulkOlder = (bulk.peek()?.submitMs ?? nowMs) < (background.peek()?.submitMs ?? nowMs);
+    this.startFrom(isBulkOlder ? bulk : background, nowMs);
+    this.startFrom(isBulkOlder ? background : bulk, nowMs);
+  }
+
+  private startFrom(queue: RoundRobinQueue<Entry>, nowMs: number): void {
+    while (queue.length > 0 && this.mayStart(queue.peek()!, nowMs)) this.start(queue.shift()!, nowMs);
   }
 
   private start(entry: Entry, nowMs: number): void {

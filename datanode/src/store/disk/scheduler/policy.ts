@@ -33,7 +33,9 @@ export const BYTES_PER_SEEK = 1024 * 1024;
 /** The share of a disk's time that background work gets while clients use the disk. */
 const BACKGROUND_SHARE = 1 / 4;
 /** A background request starts after this time in the queue, whatever its share. */
-export const BACKGROUND_DEADLINE_MS = 2000;
+const BACKGROUND_DEADLINE_MS = 2000;
+/** The same for a bulk request. With a short deadline, a few copies at once would take the whole disk. */
+const BULK_DEADLINE_MS = 10_000;
 /** Short pauses are added up, because a timer cannot wait for a fraction of a millisecond. */
 const MIN_PAUSE_MS = 4;
 
@@ -45,6 +47,19 @@ export function slotsOf(ioClass: IoClass, threads: number): number {
 /** The cost of a request that transfers `bytes`, in seeks. */
 export function costOf(bytes: number): number {
   return 1 + bytes / BYTES_PER_SEEK;
+}
+
+/** True if a request of this size spends most of its time on the transfer, such as a window of a copy. */
+export function isBulk(bytes: number): boolean {
+  return bytes > BYTES_PER_SEEK;
+}
+
+/**
+ * How long (ms) a background request that transfers `bytes` waits for its share at most.
+ * @param stallMs half the socket timeout, which the receiver of a copy must not reach
+ */
+export function backgroundDeadlineMs(bytes: number, stallMs: number): number {
+  return Math.min(isBulk(bytes) ? BULK_DEADLINE_MS : BACKGROUND_DEADLINE_MS, stallMs / 3);
 }
 
 /**
