@@ -12,7 +12,6 @@ import {
   IntegrityMonitor,
   type MonitoredState,
 } from '../consensus/integrity/index.js';
-import { JournalCorruption } from '../consensus/journal/index.js';
 import {
   GroupJoiner,
   HaTransitions,
@@ -25,6 +24,7 @@ import {
 } from '../consensus/peers/index.js';
 import {
   type Applier,
+  checkSoleVoter,
   encodeRoster,
   FIRST_MEMBER_ID,
   GroupView,
@@ -270,11 +270,8 @@ export async function openGroup(
 
 /** Throws JournalCorruption if a node with other members in its configuration must not use its journal. */
 function checkJournalOfGroup(replicator: Replicator, history: IntegrityHistory, directory: string): void {
-  if (replicator.isSoleVoter) {
-    if (replicator.loss !== 'unknown') return;
-    const finding = 'its end is lost, which may have given other members a vote (if not, use "rfs restore --in-place")';
-    throw new JournalCorruption(directory, 0, finding);
-  }
+  checkSoleVoter(replicator, directory);
+  if (replicator.isSoleVoter) return;
   // A member that has crashed on an old segment, which it read for another member, would do so again.
   if (history.isDamaged || history.unexplainedCrashes > 0) Array.from(replicator.scrubJournal());
 }

@@ -9,7 +9,7 @@ export { type LogVersions, missingVersion, refusalForVersion } from './members/v
 export type { PeerLink, ReplicatorLimits, ReplicatorOptions } from './options.js';
 export { Replicator } from './replicator.js';
 export type { DurableIndexReport } from './retention/durable-indexes.js';
-export { FIRST_MEMBER_ID, hasOtherNamenodeIn, isSoleVoterIn, rosterIn } from './start.js';
+export { checkSoleVoter, FIRST_MEMBER_ID, hasOtherNamenodeIn, isSoleVoterIn, rosterIn } from './start.js';
 export type {
   Applier,
   Defer,

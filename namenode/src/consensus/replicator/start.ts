@@ -76,6 +76,16 @@ export function checkStart(journal: Journal, options: ReplicatorOptions): void {
   journal.verify((applied + 1) as LogIndex);
 }
 
+/**
+ * Throws JournalCorruption if the journal names its owner as the sole voter, but has lost an unknown number of writes.
+ * Call it for a node with other members in its configuration.
+ */
+export function checkSoleVoter(member: { isSoleVoter: boolean; loss: Journal['loss'] }, directory: string): void {
+  if (!member.isSoleVoter || member.loss !== 'unknown') return;
+  const finding = 'its end is lost, which may have given other members a vote (if not, use "rfs restore --in-place")';
+  throw new JournalCorruption(directory, 0, finding);
+}
+
 /** True if the journal has the last entry of the applier's state. */
 export function hasState(journal: Journal, { appliedIndex: index, appliedTerm: term }: Applier): boolean {
   return term === undefined || hasEntry(journal, { index, term });

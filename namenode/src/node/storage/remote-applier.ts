@@ -88,7 +88,9 @@ export class RemoteApplier implements Applier {
     if (ours && clusterId && ours !== clusterId) throw otherCluster(clusterId, ours);
     if (index < journal.firstIndex - 1) throw tooOld(index, journal.firstIndex);
     const isSoleVoter = journal.memberships.length === 0 ? this.deps.isAlone : isSoleVoterIn(journal);
-    if (isSoleVoter && index > journal.lastIndex) throw otherLog(index);
+    // Such a journal is rejected by `checkSoleVoter`, and its member then joins the others again.
+    const isReplaced = !this.deps.isAlone && journal.loss === 'unknown';
+    if (isSoleVoter && !isReplaced && index > journal.lastIndex) throw otherLog(index);
     if (index > 0 && index <= committed && journal.term(index as LogIndex) !== term) throw otherLog(index);
     this.appliedIndex = Math.min(index, committed) as LogIndex;
     this.openedIndex = index;

@@ -10,6 +10,7 @@ import { type IntegrityHistory, IntegrityMonitor, NO_HISTORY } from '@rfs/nameno
 import { JournalNodeTransfer, MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { Message, PeerId } from '@rfs/namenode/consensus/raft';
 import {
+  checkSoleVoter,
   type DurableIndexReport,
   GroupView,
   JournalNodeApplier,
@@ -278,6 +279,11 @@ export class MemberMachine implements SimMember {
         applyCount: this.endpoint % 2 === 0 ? 8 : 1,
       },
     });
+    // After a mere power cut, a true sole voter would need `rfs restore --in-place`, which is not simulated.
+    if (this.hasLostWrites && replicator.isSoleVoter) {
+      this.corrupted ||= replicator.loss === 'unknown';
+      checkSoleVoter(replicator, JOURNAL_DIRECTORY);
+    }
     const source =
       engine &&
       new SnapshotSource({
