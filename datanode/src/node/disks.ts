@@ -49,9 +49,6 @@ export async function openDisks({ config, env, storageLifecycle, latencies }: Da
   const failedAtMs = clock.nowMs();
   const failedDirectories = () =>
     directories.failed.map(({ location }) => ({ directory: location.directory, failedAtMs }));
-  const slowDisks = new SlowDisks(
-    (volume, ioClass) => diskSet.averageServiceMs(volume.directory, ioClass),
-    config.live(slowDiskSettings),
-  );
+  const slowDisks = new SlowDisks(diskSet, config.live(slowDiskSettings));
   return { diskSet, slowDisks, directories, failedDirectories };
 }

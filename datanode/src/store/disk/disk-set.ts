@@ -90,6 +90,11 @@ export class DiskSet {
     return this.diskOf(path).scheduler.state.averageServiceMs(ioClass, this.options.clock.monotonicMs());
   }
 
+  /** True if a request to the disk of `path` has been running for about a second or longer. */
+  hasStuckRequest(path: string): boolean {
+    return this.diskOf(path).scheduler.isStuck;
+  }
+
   /** Must be called when startup is complete. From then on, transfers fail if their disk stalls. */
   serve(): void {
     this.context.isServing = true;

@@ -12,13 +12,17 @@ function setUp(
   settings: Partial<SlowDiskSettings> = {},
   changes: object[] = [],
 ) {
-  const volumes = times.map(
-    (_, index) => ({ index, failure: null, storageType: 'DISK', availableBytes: 100, ...changes[index] }) as Volume,
-  );
-  const disks = new SlowDisks((volume, ioClass) => (ioClass === 'write' ? times[volume.index] : undefined), {
-    ...SETTINGS,
-    ...settings,
+  const volumes = times.map((_, index) => {
+    const usual = { index, directory: `${index}`, failure: null, storageType: 'DISK', availableBytes: 100 };
+    return { ...usual, isStuck: false, ...changes[index] } as Volume & { isStuck: boolean };
   });
+  const disks = new SlowDisks(
+    {
+      averageServiceMs: (directory, ioClass) => (ioClass === 'write' ? times[Number(directory)] : undefined),
+      hasStuckRequest: (directory) => volumes[Number(directory)]!.isStuck,
+    },
+    { ...SETTINGS, ...settings },
+  );
   const policy = disks.avoidedBy(new RoundRobinPolicy());
   return {
     slow: disks.among(volumes).map(({ volume }) => volume.index),
@@ -43,4 +47,9 @@ test('a disk is compared only with working disks of its type that have measureme
 test('a slow disk gets new replicas if no other has room, or if the setting forbids its exclusion', () => {
   assert.deepEqual(setUp([1, 90], {}, [{ availableBytes: 5 }]), { slow: [1], chosen: [1] });
   assert.deepEqual(setUp([1, 90], { maxExcluded: 0 }), { slow: [1], chosen: [0, 1] });
+});
+
+test('a disk with a stuck request is avoided but not reported, unless all have one', () => {
+  assert.deepEqual(setUp([1, 1], {}, [{ isStuck: true }]), { slow: [], chosen: [1] });
+  assert.deepEqual(setUp([1, 1], {}, [{ isStuck: true }, { isStuck: true }]).chosen, [0, 1]);
 });

@@ -1,3 +1,4 @@
+import type { DiskSet } from '../disk/disk-set.js';
 import { type IoClass, TRANSFER_CLASSES } from '../disk/scheduler/policy.js';
 import type { Volume } from './volume.js';
 import type { VolumeChoosingPolicy } from './volume-choice.js';
@@ -14,6 +15,9 @@ export interface SlowDiskSettings {
   readonly maxExcluded: number;
 }
 
+/** What the schedulers know about the disk of a data directory. */
+type DiskMeasurements = Pick<DiskSet, 'averageServiceMs' | 'hasStuckRequest'>;
+
 export interface SlowDisk {
   readonly volume: Volume;
   /** The class of requests in which the disk is slowest, and its service time in ms per seek or MiB. */
@@ -27,12 +31,11 @@ export interface SlowDisk {
  * The measurements of an avoided disk expire, and then it is tried again.
  */
 export class SlowDisks {
-  private readonly serviceMsOf: (volume: Volume, ioClass: IoClass) => number | undefined;
+  private readonly disks: DiskMeasurements;
   private readonly settings: SlowDiskSettings;
 
-  /** @param serviceMsOf the recent service time in ms per seek or MiB; undefined if it is unknown */
-  constructor(serviceMsOf: SlowDisks['serviceMsOf'], settings: SlowDiskSettings) {
-    this.serviceMsOf = serviceMsOf;
+  constructor(disks: DiskMeasurements, settings: SlowDiskSettings) {
+    this.disks = disks;
     this.settings = settings;
   }
 
@@ -45,12 +48,17 @@ export class SlowDisks {
       .filter(({ volume }, at) => outliers.findIndex((other) => other.volume === volume) === at);
   }
 
-  /** Restricts a policy to the volumes that are not slow, as long as one of them has room. */
+  /**
+   * Restricts a policy to the volumes that are not slow, as long as one of them has room. A disk with a stuck request is
+   * avoided too, because measuring it takes so long that all writers would meanwhile end up waiting for it.
+   */
   avoidedBy(policy: VolumeChoosingPolicy): VolumeChoosingPolicy {
     return {
       choose: (candidates, neededBytes) => {
-        const excluded = this.among(candidates).slice(0, this.settings.maxExcluded);
-        const others = candidates.filter((volume) => !excluded.some((slow) => slow.volume === volume));
+        const slow = this.among(candidates).map(({ volume }) => volume);
+        const stuck = candidates.filter(({ directory }) => this.disks.hasStuckRequest(directory));
+        const excluded = [...new Set([...slow, ...stuck])].slice(0, this.settings.maxExcluded);
+        const others = candidates.filter((volume) => !excluded.includes(volume));
         const haveRoom = others.some(({ availableBytes }) => availableBytes > neededBytes);
         return policy.choose(haveRoom ? others : candidates, neededBytes);
       },
@@ -60,7 +68,7 @@ export class SlowDisks {
   private outliers(volumes: readonly Volume[], ioClass: IoClass): SlowDisk[] {
     const { minServiceMs, minDisks } = this.settings;
     const measured = volumes.flatMap((volume) => {
-      const serviceMs = this.serviceMsOf(volume, ioClass);
+      const serviceMs = this.disks.averageServiceMs(volume.directory, ioClass);
       return serviceMs === undefined ? [] : [{ volume, ioClass, serviceMs }];
     });
     return measured.filter(({ volume, serviceMs }) => {
