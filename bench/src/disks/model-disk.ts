@@ -9,6 +9,8 @@ const MODEL = resolve(import.meta.dirname, '../../c/disk-model.c');
 const MODEL_POLL_MS = 50;
 const SECTOR_BYTES = 512;
 const MAX_EVICTIONS = 20;
+/** An idle kernel defers freeing the last packets of a sendfile, whose pages therefore stay. This is under 1 % of the data. */
+const MAX_CACHED_BYTES = 4 * 1024 * 1024;
 
 /** The parameters of bench/c/disk-model.c. A megabyte is 1,000,000 bytes. */
 export interface Speed {
@@ -113,13 +115,15 @@ export class ModelDisk {
     const forEachFile = (...action: string[]): string =>
       run('find', this.mountPoint, '-name', 'blk_*', '-exec', ...action);
     // Pages stay while they are being read ahead, or wait in a socket.
-    for (let attempt = 0; attempt < MAX_EVICTIONS; attempt++) {
+    let cachedBytes = Number.POSITIVE_INFINITY;
+    for (let attempt = 0; attempt < MAX_EVICTIONS && cachedBytes > 0; attempt++) {
       forEachFile('dd', 'if={}', 'iflag=nocache', 'count=0', 'status=none', ';');
       await sleep(MODEL_POLL_MS);
-      const cached = forEachFile('fincore', '--noheadings', '--output=PAGES', '{}', '+');
-      if (!/[1-9]/.test(cached)) return;
+      const sizes = forEachFile('fincore', '--bytes', '--noheadings', '--output=RES', '{}', '+').split('\n');
+      cachedBytes = sizes.reduce((sum, size) => sum + Number(size), 0);
     }
-    throw new Error(`the replicas in ${this.mountPoint} stay in the page cache`);
+    if (cachedBytes > MAX_CACHED_BYTES)
+      throw new Error(`${cachedBytes} bytes in ${this.mountPoint} stay in the page cache`);
   }
 
   /** Empties all caches of the disk, as a reboot does. No file may be open. */
