@@ -21,7 +21,7 @@ const TIMES = {
 const FIRST_PORT = 1001;
 const SPACE = { totalBytes: 2 ** 50, freeBytes: 2 ** 50, availableBytes: 2 ** 50 };
 const DISKS = new DiskSet({
-  ...{ thread: 0, threads: 64, workers: 0, clock: systemClock, syncsBehindWrites: false },
+  ...{ thread: 0, threads: 64, workers: 0, clock: systemClock },
   timeouts: { stallMs: 600_000, failureMs: 600_000 },
 });
 DISKS.add('');

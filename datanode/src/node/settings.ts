@@ -33,7 +33,7 @@ export function workerCount(config: Config, cores = usableCores()): number {
   );
 }
 
-export function diskSettings(config: Config): { timeouts: DiskTimeouts; syncsBehindWrites: boolean } {
+export function diskSettings(config: Config): { timeouts: DiskTimeouts; syncsBehindWrites: boolean | undefined } {
   return {
     // The stall timeout must be shorter than the client's timeout, or the client would blame a neighbouring datanode.
     timeouts: { stallMs: config.get(options.socketTimeoutMs) / 2, failureMs: config.get(options.diskTimeoutMs) },

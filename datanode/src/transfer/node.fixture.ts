@@ -134,7 +134,6 @@ export class TestNode {
       new DiskSet({
         clock: systemClock,
         timeouts: { stallMs: 600_000, failureMs: 600_000 },
-        syncsBehindWrites: true,
         threads: 64,
         workers: 1,
         thread,

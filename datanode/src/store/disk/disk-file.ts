@@ -41,7 +41,7 @@ export class DiskFile implements BlockFile {
     this.openedBytes = openedBytes;
     this.use = use;
     this.client = client;
-    const writesBehind = use !== 'read' && (disk.context.syncsBehindWrites || dropsBehind);
+    const writesBehind = use !== 'read' && (disk.context.syncsBehindWrites !== false || dropsBehind);
     this.writeBehind = writesBehind ? new WriteBehind(disk, descriptor, dropsBehind) : null;
   }
 

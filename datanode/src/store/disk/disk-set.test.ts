@@ -33,7 +33,7 @@ class Disks {
   private readonly jobs: { text: string; respond: (errno: number) => void }[] = [];
   readonly set: DiskSet;
 
-  constructor(syncsBehindWrites = true) {
+  constructor(syncsBehindWrites?: boolean) {
     this.set = new DiskSet({
       ...{ clock: this.clock, thread: 0, threads: 512, workers: 0, syncsBehindWrites },
       timeouts: { stallMs: 30_000, failureMs: 600_000 },
@@ -154,11 +154,13 @@ test('when no file descriptors are left, a request is repeated for a while', asy
   assert.equal(await never, 'EMFILE');
 });
 
-test('a lone writer is delayed only when it is far ahead of the writeback', async () => {
+test('writeback begins for a lone writer only at a larger limit', async () => {
   const disks = new Disks();
   const file = await disks.open('/a/f');
   const limit = LONE_BACKLOG_BYTES / WINDOW_BYTES;
-  for (let window = 0; window <= limit; window++) await disks.write(file, window);
+  for (let window = 0; window < limit - 1; window++) await disks.write(file, window);
+  assert.deepEqual(disks.running, []);
+  for (const window of [limit - 1, limit]) await disks.write(file, window);
   void write(file, limit + 1);
   assert.deepEqual(disks.running, ['flush 0-1']);
   await disks.respond('flush');
@@ -204,7 +206,7 @@ test('the error of a writeback fails the following writes and the close', async 
 });
 
 test('a close waits for a running writeback, and cancels a queued one', async () => {
-  const disks = new Disks();
+  const disks = new Disks(true);
   const closed: number[] = [];
   const files = [0, 1, 2].map((descriptor) => disks.set.borrow('/a', descriptor));
   for (const file of files) await disks.write(file, 0);

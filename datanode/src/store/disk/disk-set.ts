@@ -14,8 +14,7 @@ export interface DiskSetOptions extends IoSchedulerOptions {
   readonly threads: number;
   /** The number of worker threads. */
   readonly workers: number;
-  /** dfs.datanode.sync.behind.writes */
-  readonly syncsBehindWrites: boolean;
+  readonly syncsBehindWrites?: DiskContext['syncsBehindWrites'];
   /** The default is the native addon, or else the portable implementation. */
   readonly calls?: SystemCalls;
 }

@@ -7,8 +7,8 @@ export const DATANODE = '/datanode';
 /** What all disks of a thread have in common. */
 export interface DiskContext {
   readonly calls: SystemCalls;
-  /** dfs.datanode.sync.behind.writes */
-  readonly syncsBehindWrites: boolean;
+  /** dfs.datanode.sync.behind.writes. If it is undefined, it depends on the other users of a disk. */
+  readonly syncsBehindWrites: boolean | undefined;
   /** False during startup. Transfers then wait for a stalled disk, because no client waits for them. */
   isServing: boolean;
   endOfIteration(action: () => void): void;

@@ -6,7 +6,7 @@ import type { SystemCalls } from './system-calls.js';
 /** The whole file system of this machine as one disk, whose timers never fire. */
 export function filesWith(calls?: SystemCalls): FileSystem {
   const disks = new DiskSet({
-    ...{ thread: 0, threads: 64, workers: 0, clock: new VirtualClock(), syncsBehindWrites: true },
+    ...{ thread: 0, threads: 64, workers: 0, clock: new VirtualClock() },
     timeouts: { stallMs: 30_000, failureMs: 600_000 },
     ...(calls && { calls }),
   });

@@ -5,7 +5,7 @@ import { EVICT, type SystemStep, WRITEBACK } from './system-calls.js';
 
 /** Writeback covers whole windows of this size. Each of the several disk accesses of a sync may wait for one window. */
 export const WINDOW_BYTES = 4 * 1024 * 1024;
-/** A writer may be this far ahead of the writeback if no client waits for the disk. Memory then absorbs a burst. */
+/** By default, this much of a file may stay dirty while no client waits for the disk. Memory then absorbs a burst. */
 export const LONE_BACKLOG_BYTES = 64 * WINDOW_BYTES;
 /** A disk counts as shared for this long after a client has waited for a read or a sync. */
 const SHARED_MS = 30_000;
@@ -68,17 +68,23 @@ export class WriteBehind {
     );
   }
 
-  private get isTooFarAhead(): boolean {
+  /** True if the data whose writeback has not been requested has reached its limit. */
+  private get isAtLimit(): boolean {
     const backlogBytes = this.writtenBytes - this.requestedBytes;
-    if (this.state === 'idle' || backlogBytes < WINDOW_BYTES) return false;
-    const { state, clock } = this.disk.scheduler;
-    const isShared = clock.monotonicMs() - state.get('lastClientWaitMs') < SHARED_MS;
-    return isShared || this.dropsBehind || this.client === BACKGROUND || backlogBytes >= LONE_BACKLOG_BYTES;
+    if (backlogBytes < WINDOW_BYTES) return false;
+    const { scheduler, context } = this.disk;
+    const isShared = scheduler.clock.monotonicMs() - scheduler.state.get('lastClientWaitMs') < SHARED_MS;
+    const isStrict = context.syncsBehindWrites === true || this.dropsBehind || this.client === BACKGROUND;
+    return isShared || isStrict || backlogBytes >= LONE_BACKLOG_BYTES;
+  }
+
+  private get isTooFarAhead(): boolean {
+    return this.state !== 'idle' && this.isAtLimit;
   }
 
   private request(): void {
     const { disk, descriptor, client, requestedBytes: position } = this;
-    if (this.state !== 'idle' || this.failure !== null || this.writtenBytes - position < WINDOW_BYTES) return;
+    if (this.state !== 'idle' || this.failure !== null || !this.isAtLimit) return;
     const steps: SystemStep[] = [[WRITEBACK, descriptor, position, WINDOW_BYTES]];
     if (this.dropsBehind) steps.push([EVICT, descriptor, position, WINDOW_BYTES]);
     this.requestedBytes += WINDOW_BYTES;

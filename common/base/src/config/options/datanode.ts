@@ -365,11 +365,12 @@ export const datanodeOptions = {
     default: 'false',
     help: 'Whether each replica is synced to disk when it is finalized.',
   }),
-  syncBehindWrites: option({
+  syncBehindWrites: optional({
     key: 'dfs.datanode.sync.behind.writes',
     type: boolean(),
-    default: 'true',
-    help: "Whether data is written to disk soon after it arrives, so that a writer's dirty pages are bounded.",
+    help:
+      'Whether data is written to disk soon after it arrives. By default it is while clients read or sync that disk, ' +
+      'and otherwise once a replica has 256 MiB of dirty pages.',
   }),
   dropBehindWrites: option({
     key: 'dfs.datanode.drop.cache.behind.writes',
