@@ -4,7 +4,7 @@ import type { BlockId } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { HOT } from '../../namespace/index.js';
 import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
-import type { Storage } from '../datanodes/datanode.js';
+import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { rackLimit } from './default-placement.js';
 import { chooseToDelete } from './delete-choice.js';
 import type { PlacementRequest } from './index.js';
@@ -249,4 +249,30 @@ test('the hinted replica is deleted first, and only once', () => {
     deleted.map(({ datanode }) => indexOf(datanode)),
     [hinted, first].map(({ datanode }) => indexOf(datanode)),
   );
+});
+
+test('a copy waits for an unavailable datanode instead of using a worse rack, at a bounded cost', () => {
+  const cluster = new TestCluster().start(200, 2);
+  const chosen = cluster.blocks.datanodes.get(uuid(0))!.storages;
+  for (const striped of [false, true]) {
+    let calls = 0;
+    const isAvailable = (datanode: Datanode) => ++calls > 0 && datanode.rack.path === '/r0';
+    const copy = request(cluster, 0, { chosen, replicas: 2, newBlock: false, striped, isAvailable });
+    assert.deepEqual(cluster.blocks.chooseTargets(copy, cluster.nowMs), []);
+    assert.ok(calls <= 32);
+  }
+});
+
+test('a copy of a block on two racks stays in the rack of its source while a datanode there is available', () => {
+  const cluster = new TestCluster().start(20, 5);
+  for (const holders of [
+    [0, 1],
+    [0, 5, 1],
+  ]) {
+    const chosen = holders.flatMap((i) => cluster.blocks.datanodes.get(uuid(i))!.storages);
+    const copy = request(cluster, 1, { chosen, replicas: 1, newBlock: false });
+    assert.deepEqual(cluster.blocks.chooseTargets(copy, cluster.nowMs).map(rack), ['/r1']);
+    const isAvailable = (datanode: Datanode) => datanode.rack.path === '/r4';
+    assert.deepEqual(cluster.blocks.chooseTargets({ ...copy, isAvailable }, cluster.nowMs).map(rack), ['/r4']);
+  }
 });

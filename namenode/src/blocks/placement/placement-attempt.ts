@@ -13,8 +13,8 @@ export interface PlacementWorld {
   readonly exclusions: Exclusions;
 }
 
-/** The number of random draws before all candidates are listed. */
-const QUICK_DRAWS = 8;
+/** The number of unavailable datanodes after which the search for one replica gives up. */
+const MAX_UNAVAILABLE = 32;
 
 /**
  * One attempt to place the replicas of a block. It collects storages until there are enough, or until no more can be
@@ -30,6 +30,8 @@ export class PlacementAttempt {
   /** `request.chosen`, followed by the storages that this attempt adds. */
   protected readonly results: Storage[];
   protected types: StorageType[] = [];
+  /** The number of suitable but unavailable datanodes in the last search, if it failed. They rule out a fallback. */
+  protected awaited = 0;
   private avoidStale: boolean;
   /** True when a datanode was rejected because it is stale. */
   private refusedStale = false;
@@ -61,8 +63,9 @@ export class PlacementAttempt {
     if (request.striped === true) this.perRack = this.evenShare(wanted);
     this.chooseFavored(wanted);
     for (;;) {
+      this.awaited = 0;
       if (this.types.length > 0) this.fill(wanted);
-      if (this.results.length >= wanted) break;
+      if (this.results.length >= wanted || this.awaited > 0) break;
       this.readmit(base);
       if (this.avoidStale && this.refusedStale) {
         this.avoidStale = false;
@@ -124,17 +127,16 @@ export class PlacementAttempt {
   private inOrder(wanted: number): void {
     const results = this.results;
     if (results.length === 0 && !this.first()) return;
-    if (results.length >= wanted) return;
-    const dn0 = (results[0] as Storage).datanode;
-    if (results.length === 1 && !this.offRack(dn0.rack)) return;
-    if (results.length >= wanted) return;
-    const dn1 = (results[1] as Storage).datanode;
-    if (results.length === 2) {
-      const anchor = this.request.newBlock ? dn1 : (this.request.writer?.datanode ?? dn0);
-      const placed = dn0.rack === dn1.rack ? this.offRack(dn0.rack) : this.onRackOf(anchor);
-      if (!placed) return;
-    }
-    while (results.length < wanted && this.random(undefined, undefined));
+    while (results.length < wanted && this.next());
+  }
+
+  /** Chooses a replica after the first. Once the block is on two racks, a copy stays in the rack of its source. */
+  private next(): boolean {
+    const { results, request } = this;
+    const first = (results[0] as Storage).datanode;
+    if (results.every(({ datanode }) => datanode.rack === first.rack)) return this.offRack(first.rack);
+    if (!request.newBlock) return this.onRackOf(request.writer?.datanode ?? first);
+    return results.length === 2 ? this.onRackOf((results[1] as Storage).datanode) : this.random(undefined, undefined);
   }
 
   /**
@@ -144,7 +146,7 @@ export class PlacementAttempt {
     const { results } = this;
     const base = this.world.exclusions.length;
     const fillUpTo = (limit: number): void => {
-      for (this.perRack = 1; this.perRack <= limit; this.perRack++) {
+      for (this.perRack = 1; this.perRack <= limit && this.awaited === 0; this.perRack++) {
         while (results.length < wanted && this.random(undefined, undefined));
       }
     };
@@ -176,7 +178,7 @@ export class PlacementAttempt {
   }
 
   private offRack(rack: Rack): boolean {
-    return this.random(undefined, rack) || this.random(rack, undefined);
+    return this.random(undefined, rack) || (this.awaited === 0 && this.random(rack, undefined));
   }
 
   /** Chooses the anchor's rack, else the rack of another replica, else any datanode (chooseLocalRack). */
@@ -190,23 +192,16 @@ export class PlacementAttempt {
   /** Places one replica on a random good datanode that is in `inside` (or anywhere) but not in `outside`. */
   private random(inside: Rack | undefined, outside: Rack | undefined): boolean {
     const pool = inside?.datanodes ?? this.world.topology.datanodes;
-    if (pool.length === 0) return false;
+    this.awaited = 0;
     // PERF: in a cluster with one rack, no datanode is outside it.
     if (outside !== undefined && outside.datanodes.length === pool.length) return false;
-    for (let draw = 0; draw < QUICK_DRAWS; draw++) {
-      const datanode = pool[this.world.random.below(pool.length)] as Datanode;
-      if (!this.eligible(datanode, outside)) continue;
-      this.world.exclusions.add(datanode);
-      if (this.tryNode(datanode, true)) return true;
-    }
-    const left = pool.filter((datanode) => this.eligible(datanode, outside));
-    while (left.length > 0) {
-      const at = this.world.random.below(left.length);
-      const datanode = left[at] as Datanode;
-      left[at] = left[left.length - 1] as Datanode;
-      left.pop();
-      this.world.exclusions.add(datanode);
-      if (this.tryNode(datanode, true)) return true;
+    // A Fisher-Yates shuffle that records only the positions that it has changed.
+    const moved = new Map<number, Datanode>();
+    for (let left = pool.length; left > 0 && this.awaited < MAX_UNAVAILABLE; left--) {
+      const at = this.world.random.below(left);
+      const datanode = moved.get(at) ?? (pool[at] as Datanode);
+      if (this.eligible(datanode, outside) && this.tryNode(datanode, true)) return true;
+      moved.set(at, moved.get(left - 1) ?? (pool[left - 1] as Datanode));
     }
     return false;
   }
@@ -224,6 +219,12 @@ export class PlacementAttempt {
     for (let i = 0; i < this.types.length; i++) {
       const storage = this.roomOn(datanode, this.types[i] as StorageType);
       if (storage === undefined) continue;
+      if (this.request.isAvailable?.(datanode) === false) {
+        this.awaited++;
+        return false;
+      }
+      this.awaited = 0;
+      this.world.exclusions.add(datanode);
       this.results.push(storage);
       this.types.splice(i, 1);
       return true;

@@ -34,6 +34,12 @@ export interface PlacementRequest {
    * not form a pipeline.
    */
   readonly striped?: boolean;
+  /**
+   * False for a datanode that cannot take the replica now, but soon. It is not chosen, and no worse rack, storage type
+   * or ring position takes its place: the result is shorter instead. The search gives up after a fixed number of
+   * unavailable datanodes, so it can miss an available one in a large cluster.
+   */
+  readonly isAvailable?: (datanode: Datanode) => boolean;
 }
 
 /** The request fields for a placement without a writer, hints or existing replicas. */

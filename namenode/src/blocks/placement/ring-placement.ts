@@ -97,7 +97,7 @@ class RingAttempt extends PlacementAttempt {
   protected override fill(wanted: number): void {
     for (this.perRack = 1; this.perRack <= this.maxPerRack; this.perRack++) {
       for (const datanode of this.order) {
-        if (this.results.length >= wanted || this.types.length === 0) return;
+        if (this.results.length >= wanted || this.types.length === 0 || this.awaited > 0) return;
         if (!this.rackHasRoom(datanode) || !this.world.exclusions.add(datanode)) continue;
         if (!this.keep(datanode)) this.tryNode(datanode, false);
       }
