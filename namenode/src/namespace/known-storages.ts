@@ -4,8 +4,8 @@ import { KnownStorage, KnownStorageCounters, type UpdateKnownStoragesCommand } f
 import { Table, tableBounds } from './rows/keys.js';
 import { readRow } from './tokens/delegation-tokens.js';
 
-/** The table is always in memory. */
-export const MAX_KNOWN_STORAGES = 1 << 18;
+/** The table is always in memory. The limit must exceed that of the block map: see StorageRecorder. */
+export const MAX_KNOWN_STORAGES = 1 << 21;
 
 const COUNTERS_KEY = keyOf('');
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import type { BlockContext } from '../context.js';
 
 const CLONE = { ipAddr: '10.9.9.9' };
 
@@ -46,8 +47,14 @@ test('storages beyond the limits are refused, and the other datanodes continue',
   for (let i = 0; i < 257; i++) cluster.moreStorages.set(i, disks(i, 255));
   cluster.start(257);
   assert.equal(cluster.blocks.datanodes.liveCount, 257);
+  const { table } = (cluster.blocks as unknown as { context: BlockContext }).context;
+  while (table.available > 1) table.allocate();
+  cluster.register(258);
+  cluster.beat(258);
+  cluster.write(1, 4, 0, 256, 258);
+  assert.deepEqual(cluster.where(1), [0, 256, 258], 'the highest storage number is usable');
   cluster.register(257);
-  assert.match(refusalOf(cluster.beat(257).refusal), /65535 storages/);
+  assert.match(refusalOf(cluster.beat(257).refusal), /1048575 storages/);
   cluster.moreStorages.set(0, disks(0, 1025));
   assert.match(refusalOf(cluster.beat(0).refusal), /at most 1024 storages/);
   cluster.register(257);

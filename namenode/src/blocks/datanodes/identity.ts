@@ -1,11 +1,12 @@
 import { Failure } from '@rfs/base/failure';
 import { MAX_STORAGE_ID_LENGTH } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
+import { MAX_STORAGES } from '../map/block-map.js';
 import type { DatanodeRegistration, StorageDescription } from '../types.js';
 import type { Datanode } from './datanode.js';
 import type { DatanodeManager } from './datanode-manager.js';
 
-/** The maximum number of datanodes, live or dead. The number of storages has the same limit. */
+/** The maximum number of datanodes, live or dead. */
 const MAX_DATANODES = 65_535;
 const MAX_STORAGES_PER_DATANODE = 1024;
 
@@ -67,7 +68,9 @@ export function checkStorages(
     );
   }
   if (added + renumbered <= table.available) return undefined;
-  return refused('The cluster has reached its limit of 65535 storages. Remove datanodes or data directories.');
+  return refused(
+    `The cluster has reached its limit of ${MAX_STORAGES} storages. Remove datanodes or data directories.`,
+  );
 }
 
 function refused(message: string): Failure {

@@ -1,5 +1,5 @@
 import { assert } from '@rfs/base/assert';
-import { NO_STORAGE } from '../map/block-map.js';
+import { MAX_STORAGES } from '../map/block-map.js';
 import type { Datanode, Storage } from './datanode.js';
 
 /** Bits of StorageTable.bits. If the low bits of a storage are exactly ALIVE, its replicas count as live. */
@@ -17,25 +17,22 @@ export const STALE_CONTENTS = 32;
 
 /** The storages by index, with the attributes that hot loops need. */
 export class StorageTable {
-  readonly bits = new Uint8Array(NO_STORAGE);
+  readonly bits = new Uint8Array(MAX_STORAGES);
   /** Datanode.index by storage index. */
-  readonly owners = new Int32Array(NO_STORAGE).fill(-1);
+  readonly owners: number[] = [];
   private readonly storages: (Storage | undefined)[] = [];
   private readonly byId = new Map<string, Storage>();
   private readonly free: number[] = [];
 
-  /**
-   * The number of indexes that `allocate` can still return. The block map stores an index in 16 bits, so there are
-   * 65,535.
-   */
+  /** The number of indexes that `allocate` can still return. */
   get available(): number {
-    return NO_STORAGE - this.storages.length + this.free.length;
+    return MAX_STORAGES - this.storages.length + this.free.length;
   }
 
   /** Returns a free storage index. `available` must not be 0. */
   allocate(): number {
     const index = this.free.pop() ?? this.storages.length;
-    assert(index < NO_STORAGE, `more than ${NO_STORAGE} storages`);
+    assert(index < MAX_STORAGES, `more than ${MAX_STORAGES} storages`);
     if (index === this.storages.length) this.storages.push(undefined);
     return index;
   }

@@ -12,10 +12,10 @@ import {
 import type { BlockRef, BlockState } from '../types.js';
 import { IdIndex } from './id-index.js';
 import { NO_NODE, OverflowNodes } from './overflow.js';
-import { at8, at16, at64, INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
+import { at8, at16, at32, at64, INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
 
-/** Marks an empty inline cell. Not a valid storage index. */
-export const NO_STORAGE = 0xffff;
+/** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
+export const MAX_STORAGES = 0xfffff;
 
 /** Bits in the flags of a replica. The two lowest bits are the storage's report epoch (see FullReportProcessor). */
 export const EPOCH_MASK = 3;
@@ -51,7 +51,11 @@ export const CONFIRMED = 128;
 /** Added to a state in the index of `counts`. */
 const IMPORTED_COUNTS = 4;
 
+/** A replica is a cell of 32 bits. From the top, it has 20 for the storage, 4 for the internal block and 8 for flags. */
+const STORAGE_SHIFT = 12;
 const BLOCK_INDEX_SHIFT = 8;
+const BLOCK_INDEX_MASK = 15;
+const EMPTY_CELL = -1;
 const FLAGS_MASK = (1 << BLOCK_INDEX_SHIFT) - 1;
 
 /**
@@ -151,9 +155,7 @@ export class BlockMap {
       segment.replications[at16(slot)] = redundancy;
       segment.marks[at8(slot)] = state;
     }
-    segment.storages[at16(slot)] = NO_STORAGE;
-    segment.storages[at16(slot) + 1] = NO_STORAGE;
-    segment.storages[at16(slot) + 2] = NO_STORAGE;
+    for (let ref = 0; ref < INLINE; ref++) segment.cells[at32(slot) + ref] = EMPTY_CELL;
     this.index.add(id, slot);
     if (id > this.highestId) this.highestId = id;
     this.counts[state]!++;
@@ -292,13 +294,13 @@ export class BlockMap {
 
   /** The ref of the first replica, or -1. */
   first(slot: number): number {
-    return this.at(slot).storages[at16(slot)] === NO_STORAGE ? -1 : 0;
+    return this.at(slot).cells[at32(slot)] === EMPTY_CELL ? -1 : 0;
   }
 
   /** The ref of the replica after `ref`, or -1. */
   next(slot: number, ref: number): number {
     if (ref < INLINE - 1) {
-      return this.at(slot).storages[at16(slot) + ref + 1] === NO_STORAGE ? -1 : ref + 1;
+      return this.at(slot).cells[at32(slot) + ref + 1] === EMPTY_CELL ? -1 : ref + 1;
     }
     const node =
       ref === INLINE - 1 ? (this.at(slot).chains[slot & SLOT_MASK] as number) : this.overflow.next(ref - INLINE);
@@ -306,7 +308,7 @@ export class BlockMap {
   }
 
   storageAt(slot: number, ref: number): number {
-    return ref < INLINE ? (this.at(slot).storages[at16(slot) + ref] as number) : this.overflow.storage(ref - INLINE);
+    return this.cellAt(slot, ref) >>> STORAGE_SHIFT;
   }
 
   flagsAt(slot: number, ref: number): number {
@@ -315,7 +317,7 @@ export class BlockMap {
 
   /** The index of the internal block that the replica is a copy of. */
   blockIndexAt(slot: number, ref: number): number {
-    return this.cellAt(slot, ref) >>> BLOCK_INDEX_SHIFT;
+    return (this.cellAt(slot, ref) >>> BLOCK_INDEX_SHIFT) & BLOCK_INDEX_MASK;
   }
 
   /** The id that the replica has on its datanode. */
@@ -330,15 +332,15 @@ export class BlockMap {
   /** The ref of the replica of internal block `blockIndex` on `storage`, or -1. */
   find(slot: number, storage: number, blockIndex = 0): number {
     const segment = this.at(slot);
-    const base = at16(slot);
+    const base = at32(slot);
+    const wanted = cellOf(storage, blockIndex);
     for (let ref = 0; ref < INLINE; ref++) {
-      const found = segment.storages[base + ref];
-      if (found === NO_STORAGE) return -1;
-      if (found === storage && this.blockIndexAt(slot, ref) === blockIndex) return ref;
+      const found = segment.cells[base + ref] as number;
+      if (found === EMPTY_CELL) return -1;
+      if ((found & ~FLAGS_MASK) === wanted) return ref;
     }
     for (let node = segment.chains[slot & SLOT_MASK] as number; node !== NO_NODE; node = this.overflow.next(node)) {
-      if (this.overflow.storage(node) === storage && this.blockIndexAt(slot, node + INLINE) === blockIndex)
-        return node + INLINE;
+      if ((this.overflow.cell(node) & ~FLAGS_MASK) === wanted) return node + INLINE;
     }
     return -1;
   }
@@ -347,14 +349,13 @@ export class BlockMap {
   addReplica(slot: number, storage: number, flags: number, blockIndex = 0): number {
     const segment = this.at(slot);
     const i = slot & SLOT_MASK;
-    const cell = flags | (blockIndex << BLOCK_INDEX_SHIFT);
+    const cell = cellOf(storage, blockIndex) | flags;
     for (let k = 0; k < INLINE; k++) {
-      if (segment.storages[at16(slot) + k] !== NO_STORAGE) continue;
-      segment.storages[at16(slot) + k] = storage;
-      segment.flags[at16(slot) + k] = cell;
+      if (segment.cells[at32(slot) + k] !== EMPTY_CELL) continue;
+      segment.cells[at32(slot) + k] = cell;
       return k;
     }
-    const node = this.overflow.allocate(storage, cell, segment.chains[i] as number);
+    const node = this.overflow.allocate(cell, segment.chains[i] as number);
     segment.chains[i] = node;
     return node + INLINE;
   }
@@ -365,19 +366,15 @@ export class BlockMap {
     const i = slot & SLOT_MASK;
     const head = segment.chains[i] as number;
     if (head !== NO_NODE) {
-      if (ref !== head + INLINE) {
-        this.setStorageAt(slot, ref, this.overflow.storage(head));
-        this.setCellAt(slot, ref, this.overflow.flagsOf(head));
-      }
+      this.setCellAt(slot, ref, this.overflow.cell(head));
       segment.chains[i] = this.overflow.next(head);
       this.overflow.release(head);
       return;
     }
     let last = INLINE - 1;
-    while (segment.storages[at16(slot) + last] === NO_STORAGE) last--;
-    segment.storages[at16(slot) + ref] = segment.storages[at16(slot) + last] as number;
-    segment.flags[at16(slot) + ref] = segment.flags[at16(slot) + last] as number;
-    segment.storages[at16(slot) + last] = NO_STORAGE;
+    while (segment.cells[at32(slot) + last] === EMPTY_CELL) last--;
+    segment.cells[at32(slot) + ref] = segment.cells[at32(slot) + last] as number;
+    segment.cells[at32(slot) + last] = EMPTY_CELL;
   }
 
   /** The size of all arrays in bytes. */
@@ -389,24 +386,22 @@ export class BlockMap {
     this.counts[this.stateOf(slot) + (this.isImported(slot) ? IMPORTED_COUNTS : 0)]! += change;
   }
 
-  /** The flags of a replica together with its internal block. */
   private cellAt(slot: number, ref: number): number {
-    return ref < INLINE ? (this.at(slot).flags[at16(slot) + ref] as number) : this.overflow.flagsOf(ref - INLINE);
+    return ref < INLINE ? (this.at(slot).cells[at32(slot) + ref] as number) : this.overflow.cell(ref - INLINE);
   }
 
   private setCellAt(slot: number, ref: number, cell: number): void {
-    if (ref < INLINE) this.at(slot).flags[at16(slot) + ref] = cell;
-    else this.overflow.setFlags(ref - INLINE, cell);
-  }
-
-  private setStorageAt(slot: number, ref: number, storage: number): void {
-    if (ref < INLINE) this.at(slot).storages[at16(slot) + ref] = storage;
-    else this.overflow.setStorage(ref - INLINE, storage);
+    if (ref < INLINE) this.at(slot).cells[at32(slot) + ref] = cell;
+    else this.overflow.setCell(ref - INLINE, cell);
   }
 
   private at(slot: number): Segment {
     return this.segments[slot >>> SEGMENT_BITS] as Segment;
   }
+}
+
+function cellOf(storage: number, blockIndex: number): number {
+  return (storage << STORAGE_SHIFT) | (blockIndex << BLOCK_INDEX_SHIFT);
 }
 
 /** The internal block that the replica with this id is a copy of. */

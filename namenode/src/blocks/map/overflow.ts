@@ -5,31 +5,25 @@ const CHUNK_MASK = CHUNK - 1;
 /** The end of a chain. PERF: newly allocated memory already contains this value. */
 export const NO_NODE = 0;
 
-/**
- * The replicas that do not fit inline: nodes with storage, flags and the next node. They are in chunks that are never
- * moved.
- */
+/** The replicas that do not fit inline: nodes with a cell and the next node. They are in chunks that are never moved. */
 export class OverflowNodes {
-  private readonly storages: Uint16Array[] = [];
-  private readonly flags: Uint16Array[] = [];
+  private readonly cells: Int32Array[] = [];
   private readonly nexts: Int32Array[] = [];
   private free = NO_NODE;
   private high = NO_NODE + 1;
 
-  allocate(storage: number, flags: number, next: number): number {
+  allocate(cell: number, next: number): number {
     let node = this.free;
     if (node !== NO_NODE) {
       this.free = this.next(node);
     } else {
       node = this.high++;
-      if (node >>> CHUNK_BITS === this.storages.length) {
-        this.storages.push(new Uint16Array(CHUNK));
-        this.flags.push(new Uint16Array(CHUNK));
+      if (node >>> CHUNK_BITS === this.cells.length) {
+        this.cells.push(new Int32Array(CHUNK));
         this.nexts.push(new Int32Array(CHUNK));
       }
     }
-    this.setStorage(node, storage);
-    this.setFlags(node, flags);
+    this.setCell(node, cell);
     this.setNext(node, next);
     return node;
   }
@@ -43,27 +37,19 @@ export class OverflowNodes {
     return this.nexts[node >>> CHUNK_BITS]![node & CHUNK_MASK] as number;
   }
 
-  storage(node: number): number {
-    return this.storages[node >>> CHUNK_BITS]![node & CHUNK_MASK] as number;
-  }
-
-  flagsOf(node: number): number {
-    return this.flags[node >>> CHUNK_BITS]![node & CHUNK_MASK] as number;
+  cell(node: number): number {
+    return this.cells[node >>> CHUNK_BITS]![node & CHUNK_MASK] as number;
   }
 
   setNext(node: number, next: number): void {
     this.nexts[node >>> CHUNK_BITS]![node & CHUNK_MASK] = next;
   }
 
-  setStorage(node: number, storage: number): void {
-    this.storages[node >>> CHUNK_BITS]![node & CHUNK_MASK] = storage;
-  }
-
-  setFlags(node: number, flags: number): void {
-    this.flags[node >>> CHUNK_BITS]![node & CHUNK_MASK] = flags;
+  setCell(node: number, cell: number): void {
+    this.cells[node >>> CHUNK_BITS]![node & CHUNK_MASK] = cell;
   }
 
   byteLength(): number {
-    return this.storages.length * CHUNK * 8;
+    return this.cells.length * CHUNK * 8;
   }
 }

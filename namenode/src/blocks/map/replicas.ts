@@ -1,6 +1,5 @@
 import { assert } from '@rfs/base/assert';
 import type { GenerationStamp } from '@rfs/base/ids';
-import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import type { Storage } from '../datanodes/datanode.js';
 import type { StorageTable } from '../datanodes/storage-table.js';
 import type { Fingerprint } from '../types.js';
@@ -13,8 +12,6 @@ export interface MismatchedReplica {
   readonly lengthBytes: number;
 }
 
-const STORAGE_SPAN = 65536;
-
 /**
  * Changes replicas in the map, together with everything that depends on them: the counts by storage and epoch, and the
  * data about mismatched replicas.
@@ -24,8 +21,8 @@ export class Replicas {
   readonly table: StorageTable;
   /** The number of replicas with the flag EXCESS. */
   excessCount = 0;
-  private readonly odd = new Map<number, MismatchedReplica>();
-  private readonly others = new Map<number, Fingerprint>();
+  private readonly odd = new Map<string, MismatchedReplica>();
+  private readonly others = new Map<string, Fingerprint>();
 
   constructor(map: BlockMap, table: StorageTable) {
     this.map = map;
@@ -121,10 +118,8 @@ export class Replicas {
     return (this.map.flagsAt(slot, ref) & MISMATCHED) === 0 ? undefined : this.odd.get(this.keyOf(slot, ref));
   }
 
-  private keyOf(slot: number, ref: number): number {
-    return (
-      (slot * STORAGE_SPAN + this.map.storageAt(slot, ref)) * MAX_INTERNAL_BLOCKS + this.map.blockIndexAt(slot, ref)
-    );
+  private keyOf(slot: number, ref: number): string {
+    return `${slot} ${this.map.storageAt(slot, ref)} ${this.map.blockIndexAt(slot, ref)}`;
   }
 
   /** Updates everything else that depends on the flags of a replica. */

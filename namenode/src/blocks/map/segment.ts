@@ -20,6 +20,11 @@ export function at64(slot: number): number {
   return (slot & SLOT_MASK) * (RECORD_BYTES / 8);
 }
 
+/** The index of a slot in the arrays of the record's 32-bit fields. */
+export function at32(slot: number): number {
+  return (slot & SLOT_MASK) * (RECORD_BYTES / 4);
+}
+
 /** The index of a slot in the arrays of the record's 16-bit fields. */
 export function at16(slot: number): number {
   return (slot & SLOT_MASK) * (RECORD_BYTES / 2);
@@ -42,12 +47,10 @@ export class Segment {
   readonly ids = new Float64Array(this.memory, 0);
   readonly stamps = new Float64Array(this.memory, 8);
   readonly lengths = new Float64Array(this.memory, 16);
+  /** The cell of each inline replica: its storage, its internal block and its flags (see BlockMap). */
+  readonly cells = new Int32Array(this.memory, 24);
   /** The replication factor, or the id of a block group's policy. */
-  readonly replications = new Uint16Array(this.memory, 24);
-  /** The storage index of each inline replica. */
-  readonly storages = new Uint16Array(this.memory, 26);
-  /** For each inline replica, its flags in the low byte, and its internal block in the high byte. */
-  readonly flags = new Uint16Array(this.memory, 32);
+  readonly replications = new Uint16Array(this.memory, 36);
   readonly marks = new Uint8Array(this.memory, 38);
   /** The bits of the redundancy queues, see LowRedundancyBlocks. */
   readonly queues = new Uint8Array(this.memory, 39);

@@ -24,7 +24,7 @@ export interface ReplicaLocations {
   /** The replicas of block `i` are those from `starts[i]` to `starts[i + 1]`. */
   readonly starts: Uint32Array;
   /** For each replica, the number of its volume. */
-  readonly volumes: Uint16Array;
+  readonly volumes: Uint32Array;
   /** For each replica, the index of its state in REPLICA_STATES. */
   readonly states: Uint8Array;
   /** For each replica of a block group, its internal block. Otherwise 0. */
@@ -47,7 +47,7 @@ export class LocationScan {
   private readonly starts: Uint32Array;
   private readonly digests: Uint32Array;
   private readonly stamps: Float64Array;
-  private volumes = new Uint16Array(64);
+  private volumes = new Uint32Array(64);
   private states = new Uint8Array(64);
   private blockIndices = new Uint8Array(64);
   private readonly newVolumes = new Map<number, Volume>();
@@ -104,7 +104,7 @@ export class LocationScan {
 
   private add(index: number, storage: Storage, state: number, blockIndex: number): void {
     if (this.found === this.volumes.length) {
-      this.volumes = copied(this.volumes, new Uint16Array(this.found * 2));
+      this.volumes = copied(this.volumes, new Uint32Array(this.found * 2));
       this.states = copied(this.states, new Uint8Array(this.found * 2));
       this.blockIndices = copied(this.blockIndices, new Uint8Array(this.found * 2));
     }
@@ -119,7 +119,7 @@ export class LocationScan {
   }
 }
 
-function copied<T extends Uint8Array | Uint16Array>(from: T, to: T): T {
+function copied<T extends Uint8Array | Uint32Array>(from: T, to: T): T {
   to.set(from);
   return to;
 }

@@ -1,8 +1,7 @@
 import type { BlockContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
+import { MAX_STORAGES } from '../map/block-map.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
-
-const INDEXES = 65536;
 
 /**
  * Removes the replicas of lost storages from the map, incrementally. One pass over all blocks handles all storages that
@@ -14,7 +13,7 @@ export class LostStorageSweeper {
   private readonly redundancy: RedundancyMonitor;
   private waiting: number[] = [];
   private running: number[] = [];
-  private readonly lost = new Uint8Array(INDEXES);
+  private readonly lost = new Uint8Array(MAX_STORAGES);
   /** The datanodes that had the storages whose replicas are being removed. */
   private readonly owners = new Map<number, Datanode>();
   private slot = 0;

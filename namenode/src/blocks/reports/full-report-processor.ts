@@ -4,7 +4,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
-import { blockIndexOf, EPOCH_MASK, NO_STORAGE, RBW } from '../map/block-map.js';
+import { blockIndexOf, EPOCH_MASK, MAX_STORAGES, RBW } from '../map/block-map.js';
 import { MAX_LOOKUPS } from '../map/id-index.js';
 import { type DatanodeRegistration, type FullReport, ReplicaState } from '../types.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
@@ -58,7 +58,7 @@ export class FullReportProcessor {
   private readonly queue: Job[] = [];
   /** The reports that omit known replicas, by storage index. `isIncomplete` is 1 at the same indexes. */
   private readonly incomplete = new Map<number, Job>();
-  private readonly isIncomplete = new Uint8Array(NO_STORAGE);
+  private readonly isIncomplete = new Uint8Array(MAX_STORAGES);
   /** The number of entries that were processed while `incomplete` had reports. */
   private entriesWhileIncomplete = 0;
   /** The next slot of the pass; 0 while none runs. */

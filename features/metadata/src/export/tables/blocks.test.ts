@@ -27,7 +27,7 @@ test('a digest is exported only to those who may read the file, and only for the
       assert.deepEqual(job.asks, Float64Array.of(id), 'also when the column of the ids is not exported');
       const bytes = job.take({
         starts: Uint32Array.of(0, 1),
-        volumes: Uint16Array.of(0),
+        volumes: Uint32Array.of(0),
         states: Uint8Array.of(0),
         blockIndices: Uint8Array.of(0),
         digests: Uint32Array.of(1, 2),
@@ -69,7 +69,7 @@ test('a block group is exported with its name, its different internal blocks and
     assert.ok(!isFailure(job) && job.read());
     const bytes = job.take({
       starts: Uint32Array.of(0, 3),
-      volumes: new Uint16Array(3),
+      volumes: new Uint32Array(3),
       states: new Uint8Array(3),
       blockIndices: Uint8Array.of(1, 1, 8),
       digests: new Uint32Array(2),
