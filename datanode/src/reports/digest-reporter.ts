@@ -10,7 +10,7 @@ const FINGERPRINT_BYTES = 8;
 
 /**
  * Sends the digests of the datanode's replicas to one namenode, one batch per heartbeat, so that neither heartbeats nor
- * full reports are delayed. Restarts after each full report, because a namenode ignores the digests of unknown
+ * full reports are delayed. Restarts after a full report, because a namenode ignores the digests of unknown
  * replicas.
  */
 export class DigestReporter {
@@ -19,6 +19,7 @@ export class DigestReporter {
   private volume = 0;
   private subdir = 0;
   private active = false;
+  private hasBegun = false;
   /** True when another round must follow this one. */
   private again = false;
   private chunk: RfsReplicaDigestsProto[] = [];
@@ -30,7 +31,13 @@ export class DigestReporter {
     this.isWanted = isWanted;
   }
 
-  begin(): void {
+  /**
+   * @param hasDigests true if the namenode has a digest for each replica. The first round runs even then, because files
+   * may have been replaced while the datanode was stopped
+   */
+  begin(hasDigests: boolean): void {
+    if (hasDigests && this.hasBegun) return;
+    this.hasBegun = true;
     this.again = this.active;
     if (this.again) return;
     this.volume = 0;

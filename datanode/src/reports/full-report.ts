@@ -1,7 +1,9 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { BucketHashes, BucketSet, bucketOf, UNSETTLED_STAMPS } from '@rfs/protocol/block-reports';
 import {
   ReplicaStateProto,
+  type RfsDifferingBucketsProto,
   type StorageBlockReportProto,
   DatanodeStorageProto_StorageState as StorageState,
 } from '@rfs/protocol/messages';
@@ -9,7 +11,7 @@ import type { FoundReplica, OpenReplica, ReplicaState, ReplicaStore } from '../s
 import { storageTypeToProto } from '../transfer/index.js';
 import type { ReportedVolume } from './incremental.js';
 import type { ReplicaOwners } from './replica-owners.js';
-import { MAX_RECHECKS } from './report-scope.js';
+import { MAX_RECHECKS, type ReportScope } from './report-scope.js';
 
 const STATES: Readonly<Record<ReplicaState, ReplicaStateProto>> = {
   FINALIZED: ReplicaStateProto.FINALIZED,
@@ -24,20 +26,47 @@ export function stateToProto(state: ReplicaState): ReplicaStateProto {
   return STATES[state];
 }
 
+/** Determines what one step of a full report contains. */
+export interface ReportStep {
+  /** NamespaceInfoProto.rfsBucketRangeBits. If it is undefined, all replicas are listed. */
+  readonly rangeBits?: number | undefined;
+  /** The namenode's response to the hashes; undefined in the first step, which sends them. */
+  readonly differing?: RfsDifferingBucketsProto | undefined;
+}
+
 /**
- * The replicas of one volume in the format of BlockListAsLongs: the id in zigzag encoding, then varints of length,
- * generation stamp and state.
+ * The replicas of one volume in one step of a full report: either their bucket hashes, or a list in the format of
+ * BlockListAsLongs, with the id in zigzag encoding, then varints of length, generation stamp and state.
  */
 export class VolumeReport {
   readonly volume: ReportedVolume;
-  private readonly writer = new ByteWriter(64 * 1024);
+  private readonly rangeBits: number;
+  private readonly hashes: BucketHashes | undefined;
+  /** The buckets to list; undefined for all. */
+  private readonly buckets: BucketSet | undefined;
+  private readonly writer = new ByteWriter(1024);
   private count = 0;
 
-  constructor(volume: ReportedVolume) {
+  constructor(volume: ReportedVolume, { rangeBits, differing }: ReportStep = {}) {
+    const requested = differing?.storages.find(({ storageUuid }) => storageUuid === volume.storageId);
     this.volume = volume;
+    this.rangeBits = rangeBits ?? 0;
+    this.hashes = rangeBits !== undefined && differing === undefined ? new BucketHashes() : undefined;
+    this.buckets = requested && BucketSet.decode(requested.buckets);
   }
 
-  add(blockId: number, lengthBytes: number, generationStamp: number, state: ReplicaStateProto): void {
+  /**
+   * Must be called for all replicas of the volume, in each step.
+   * @param mustList true if a hash must not stand for this replica, even if it is finalized
+   */
+  add(blockId: number, lengthBytes: number, generationStamp: number, state: ReplicaStateProto, mustList = false): void {
+    const bucket = bucketOf(blockId, this.rangeBits);
+    if (this.hashes !== undefined) {
+      const isSettled = state === ReplicaStateProto.FINALIZED && !mustList;
+      this.hashes.add(bucket, blockId, isSettled ? generationStamp : UNSETTLED_STAMPS.datanode, lengthBytes);
+      return;
+    }
+    if (this.buckets?.has(bucket) === false) return;
     this.writer.zigzagId(blockId);
     this.writer.varint64(lengthBytes);
     this.writer.varint64(generationStamp);
@@ -56,6 +85,8 @@ export class VolumeReport {
       blocks: [],
       numberOfBlocks: this.count,
       blocksBuffers: [this.writer.take(0)],
+      ...(this.hashes && { rfsHashes: this.hashes.encode() }),
+      ...(this.buckets && { rfsBuckets: this.buckets.bytes }),
       ...(isUnverified && { rfsUnverified: true }),
     };
   }
@@ -65,27 +96,30 @@ export class VolumeReport {
 export type ReplicaTest = (blockId: BlockId, generationStamp: GenerationStamp) => boolean;
 
 /**
- * Builds a full block report, with one storage report per volume. The replicas are collected in time slices. A
+ * Builds one step of a full report, with one storage report per volume. The replicas are collected in time slices. A
  * concurrent change may be missing from the report, so its incremental report must be sent afterwards.
  * @param isPendingDeletion returns true for finalized replicas to omit
- * @param isWanted returns true for the replicas that are reported to the namenode
  * @param isUnverified marks all storage reports as unverified
  * @param pause yields to the event loop
  */
 export async function fullReport(
   store: ReplicaStore,
   isPendingDeletion: ReplicaTest,
-  isWanted: ReplicaTest,
+  scope: ReportScope,
+  step: ReportStep,
   isUnverified: boolean,
   pause: () => Promise<void>,
 ): Promise<StorageBlockReportProto[]> {
   const reports = new Map<number, VolumeReport>();
-  for (const volume of store.volumes) if (volume.failure === null) reports.set(volume.index, new VolumeReport(volume));
+  for (const volume of store.volumes)
+    if (volume.failure === null) reports.set(volume.index, new VolumeReport(volume, step));
   for (const replica of store.openReplicas())
-    if (isWanted(replica.blockId, replica.generationStamp)) addOpen(reports, replica);
+    if (scope.hasInFullReport(replica.blockId, replica.generationStamp)) addOpen(reports, replica);
   const visit = ({ volume, blockId, lengthBytes, generationStamp }: FoundReplica): void => {
-    if (!isWanted(blockId, generationStamp) || isPendingDeletion(blockId, generationStamp)) return;
-    reports.get(volume)?.add(blockId, lengthBytes, generationStamp, ReplicaStateProto.FINALIZED);
+    if (!scope.hasInFullReport(blockId, generationStamp) || isPendingDeletion(blockId, generationStamp)) return;
+    reports
+      .get(volume)
+      ?.add(blockId, lengthBytes, generationStamp, ReplicaStateProto.FINALIZED, scope.isUnclaimed(blockId));
   };
   for (let shard = 0; shard < store.finalizedShardCount; shard++) {
     store.walkFinalized(shard, visit);
@@ -115,5 +149,5 @@ export async function repeatUnowned(
 /** A replica under recovery is reported with its state before the recovery. */
 function addOpen(reports: ReadonlyMap<number, VolumeReport>, replica: OpenReplica): void {
   const { blockId, onDiskBytes, generationStamp, volume, contentState } = replica;
-  reports.get(volume.index)?.add(blockId, onDiskBytes, generationStamp, stateToProto(contentState));
+  reports.get(volume.index)?.add(blockId, onDiskBytes, generationStamp, stateToProto(contentState), true);
 }

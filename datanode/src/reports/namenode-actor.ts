@@ -19,6 +19,7 @@ import { type BadBlock, BadBlockQueue } from './bad-block-queue.js';
 import type { Actor, BlockPoolService, NamenodeContact } from './block-pool-service.js';
 import { DigestReporter } from './digest-reporter.js';
 import { fullReport, repeatUnowned } from './full-report.js';
+import { sendFullReport } from './full-report-calls.js';
 import { heartbeatRequest } from './heartbeat.js';
 import { IncrementalReports, incrementalProto } from './incremental.js';
 import { callNamenode, NamenodeUnreachable } from './namenode-call.js';
@@ -64,6 +65,7 @@ export class NamenodeActor implements Actor {
   private spare = false;
   /** True for an rfs namenode, which compares digests. */
   private comparesDigests = false;
+  private bucketRangeBits: number | undefined;
   /** True if the last full report was unverified, so that another must follow the verification. */
   private hasReportedUnverified = false;
   private registration: DatanodeRegistrationProto | null = null;
@@ -305,6 +307,7 @@ export class NamenodeActor implements Actor {
     }
     const registration = await this.service.accept(this, info);
     this.comparesDigests = info.rfsDigests === true;
+    this.bucketRangeBits = info.rfsBucketRangeBits;
     this.service.registered((await callNamenode(this.caller, 'registerDatanode', { registration })).registration);
     this.registration = registration;
     this.registered = true;
@@ -412,25 +415,22 @@ export class NamenodeActor implements Actor {
     if (others.length > 0 && !(await this.settleSoon(others))) return;
     // Events before the full report are sent before it. Events that happen while it is collected are sent after it.
     if (!this.reports.isEmpty) await this.incremental();
-    const store = this.service.store!;
-    const reports = await fullReport(
-      store,
-      this.service.isPendingDeletion,
-      (id, stamp) => this.scope.hasInFullReport(id, stamp),
-      isUnverified,
-      this.pause,
-    );
-    const leaseId = this.leaseId;
+    const { service, scope, leaseId } = this;
     this.leaseId = 0n;
-    const id = BigInt(random.uint32()) * 0x100000n + BigInt(random.below(0x100000)) + 1n;
-    const messages = store.finalizedCount < times.splitThreshold ? [reports] : reports.map((report) => [report]);
-    for (const [curRpc, message] of messages.entries()) {
-      const context = { totalRpcs: messages.length, curRpc, id, leaseId };
-      const request = { registration: this.registration!, blockPoolId: this.service.poolId, reports: message, context };
-      const { cmd, rfsOwnership } = await callNamenode(this.caller, 'blockReport', request);
-      if (cmd !== undefined) this.processCommands([cmd]);
-      if (rfsOwnership !== undefined) await this.learn(rfsOwnership);
-    }
+    const { listedCount, hasDigests } = await sendFullReport({
+      leaseId,
+      random,
+      rangeBits: this.bucketRangeBits,
+      splitThreshold: times.splitThreshold,
+      collect: (step) => fullReport(service.store!, service.isPendingDeletion, scope, step, isUnverified, this.pause),
+      call: async (content) => {
+        const request = { registration: this.registration!, blockPoolId: service.poolId, ...content };
+        const response = await callNamenode(this.caller, 'blockReport', request);
+        if (response.cmd !== undefined) this.processCommands([response.cmd]);
+        if (response.rfsOwnership !== undefined) await this.learn(response.rfsOwnership);
+        return response;
+      },
+    });
     this.scope.reportedAll();
     this.service.repeatBadBlocks(this);
     this.reportAtMs = startedMs;
@@ -438,10 +438,10 @@ export class NamenodeActor implements Actor {
     this.fullReportDueMs = startedMs + times.fullReportMs;
     this.hasReportedUnverified = isUnverified;
     // The digests are in all directories of a volume, which the verification is about to bring into the cache.
-    if (this.comparesDigests && !isUnverified) this.digests.begin();
+    if (this.comparesDigests && !isUnverified) this.digests.begin(hasDigests);
     log.info('sent a full block report', {
       namenode: this.name,
-      replicas: reports.reduce((sum, { numberOfBlocks = 0 }) => sum + numberOfBlocks, 0),
+      listedReplicas: listedCount,
       ...(isUnverified && { isUnverified }),
       tookMs: Math.round(clock.monotonicMs() - startedMs),
     });

@@ -72,6 +72,11 @@ export class ReportScope implements Recipient {
     return stamp > scope.lastStamp && issuerOf(stamp, scope.floorStamp) === scope.nameservice;
   }
 
+  /** True in a federation unless this nameservice is the known owner. A leader claims only replicas that are listed. */
+  isUnclaimed(id: BlockId): boolean {
+    return this.scope !== undefined && this.owners.of(id) !== this.scope.nameservice;
+  }
+
   /** Resets the state when the datanode registers. A full report follows. */
   reset(): void {
     this.scope = undefined;

@@ -120,6 +120,11 @@ export class Fixture {
     return this;
   }
 
+  /** Resolves when the first actor has processed the response to its first full report. */
+  async reportFinished(): Promise<void> {
+    while (this.service.namenodes[0]?.contact.reportMs === undefined) await new Promise(setImmediate);
+  }
+
   get volume(): Volume {
     return this.service.store!.volumes[0]!;
   }

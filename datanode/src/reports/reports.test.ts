@@ -17,6 +17,7 @@ test('registers, requests a lease with the first heartbeat, and uses it to repor
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   assert.deepEqual(namenode.calls, ['versionRequest', 'registerDatanode', 'sendHeartbeat', 'blockReport']);
+  await fixture.reportFinished();
   const [heartbeat] = namenode.heartbeats;
   const { connected, heartbeatMs, reportMs } = fixture.service.namenodes[0]!.contact;
   assert.deepEqual([connected, heartbeatMs, reportMs], [true, 0, 0]);
@@ -394,7 +395,7 @@ test('a namenode that compares digests gets all of them after the full report, a
     if (index > 0) namenode.state = HaState.OBSERVER;
   });
   const [namenode, other] = fixture.namenodes as [FakeNamenode, FakeNamenode];
-  await namenode.until(() => namenode.reports.length === 1);
+  await fixture.reportFinished();
   const { volume } = fixture;
   for (const id of [...replicas, 99]) {
     const record = { ...block(id, 1001, id), digest: Buffer.alloc(32, id) };

@@ -135,8 +135,7 @@ export class BlockMapUpdater implements NamespaceEvents {
       const reported = storage === undefined ? undefined : construction.of(storage, map.blockIndexAt(slot, ref));
       return reported?.finalized === true && reported.stamp >= stamp;
     });
-    map.setContent(slot, stamp, lengthBytes);
-    map.setState(slot, BlockState.UNDER_CONSTRUCTION);
+    this.context.replicas.setBlock(slot, stamp, lengthBytes, BlockState.UNDER_CONSTRUCTION);
     pending.remove(slot);
     this.redundancy.refresh(slot);
     this.reportProcessor.reprocess(block);
@@ -175,7 +174,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     if (slot < 0) return;
     if (map.stateOf(slot) === BlockState.COMPLETE) return;
     this.commit(slot, stamp, lengthBytes);
-    map.setState(slot, BlockState.COMPLETE);
+    this.context.replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMPLETE);
     const construction = open.get(slot);
     open.delete(slot);
     if (construction !== undefined) this.expectRest(slot, construction);
@@ -310,9 +309,8 @@ export class BlockMapUpdater implements NamespaceEvents {
 
   /** Checks each replica against the stamp and length that the client committed (BlockManager.commitBlock). */
   private commit(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
-    const { map, open } = this.context;
-    map.setContent(slot, stamp, lengthBytes);
-    map.setState(slot, BlockState.COMMITTED);
+    const { replicas, open } = this.context;
+    replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMMITTED);
     const construction = open.get(slot);
     if (construction === undefined) return;
     for (const reported of [...construction.reported]) {

@@ -78,6 +78,8 @@ export interface BlockManagerConfig {
    * dropped, and their storage is marked stale.
    */
   readonly pendingMessageLimit: number;
+  /** Ranges of 2^this block ids share a bucket in block reports. */
+  readonly bucketRangeBits: number;
 }
 
 /** HDFS's defaults (DFSConfigKeys of 3.4.1). */
@@ -114,6 +116,7 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   safeModeMinDatanodes: 0,
   safeModeExtensionMs: 0,
   pendingMessageLimit: 1_000_000,
+  bucketRangeBits: 10,
 };
 
 /** A datanode without a heartbeat for this long is dead (DatanodeManager.setHeartbeatInterval). */

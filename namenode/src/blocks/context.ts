@@ -40,16 +40,16 @@ export class BlockContext {
   readonly topology = new Topology();
   readonly table = new StorageTable();
   readonly map = new BlockMap();
-  readonly replicas = new Replicas(this.map, this.table);
+  readonly replicas: Replicas;
   /** The blocks that are not complete, by slot. */
   readonly open = new Map<number, UnderConstruction>();
-  readonly digests = new Digests(this.replicas);
+  readonly digests: Digests;
   readonly parity = new ParityMismatches(this.map);
   /** The complete block groups that would not survive the loss of one rack. */
   readonly rackDependent = new SlotSet();
   /** The blocks of the files that fsck is deleting or replacing. */
   readonly trashedOnRemoval = new SlotSet();
-  readonly suspects = new SuspectReplicas(this.replicas);
+  readonly suspects: SuspectReplicas;
   readonly history = new IncidentHistory();
   readonly low = new LowRedundancyBlocks(this.map);
   readonly pending = new PendingReconstruction();
@@ -96,6 +96,9 @@ export class BlockContext {
     this.config = config;
     this.random = random;
     this.policyOf = policyOf;
+    this.replicas = new Replicas(this.map, this.table, config.bucketRangeBits);
+    this.digests = new Digests(this.replicas);
+    this.suspects = new SuspectReplicas(this.replicas);
     const forPlacement = random.fork('placement');
     const make = (name: BlockManagerConfig['placementPolicy']): PlacementPolicy =>
       placement ?? new PLACEMENT_POLICIES[name](this.topology, forPlacement, config);

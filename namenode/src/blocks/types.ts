@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { BucketHashes, BucketSet } from '@rfs/protocol/block-reports';
 import { BlockState as StoredState } from '../namespace/index.js';
 import type { SlowTimes } from './datanodes/slow-peer-tracker.js';
 
@@ -162,10 +163,18 @@ export interface FullReport {
   readonly buffers: readonly Uint8Array[];
   /** Used when `buffers` is empty: [finalized, under construction, triplets, delimiter, quadruplets]. */
   readonly longs: readonly number[];
+  /** The buckets whose replicas are listed, after a comparison of hashes; undefined for all. */
+  readonly buckets?: BucketSet | undefined;
   /** True if the replicas come from a saved replica map, so that some may not be on the disk. */
   readonly isUnverified?: boolean | undefined;
   /** Called for each replica when it is processed. */
   readonly onReplica?: ((id: BlockId) => void) | undefined;
+}
+
+/** The first step of an rfs datanode's full report of one storage. */
+export interface HashReport {
+  readonly storage: StorageDescription;
+  readonly hashes: BucketHashes;
 }
 
 /** BlockReportContextProto. */

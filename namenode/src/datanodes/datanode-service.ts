@@ -25,14 +25,7 @@ import {
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
 import type { ReplySink } from '@rfs/protocol/service';
-import type {
-  BlockManager,
-  Datanode,
-  DatanodeRegistration,
-  Fingerprint,
-  FullReport,
-  IncrementalEntry,
-} from '../blocks/index.js';
+import type { BlockManager, Datanode, DatanodeRegistration, Fingerprint, IncrementalEntry } from '../blocks/index.js';
 import {
   type BlockTokens,
   type ClockOffset,
@@ -45,6 +38,7 @@ import {
 } from '../clients/index.js';
 import type { DatanodesOfReleaseProto } from '../generated/raft.js';
 import { type IdentityRow, type StateMachine, trialOf } from '../namespace/index.js';
+import { submitBlockReport } from './block-report.js';
 import { commandMessage } from './commands.js';
 import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
@@ -139,6 +133,7 @@ export class DatanodeService {
       state: undefined,
       rfsDigests: true,
       rfsAcceptsUnverified: true,
+      rfsBucketRangeBits: this.blocks.datanodeHandler.bucketRangeBits,
       rfsMember: this.leadership.self || undefined,
       rfsNameservice: nameserviceOf(this.machine.federation),
     };
@@ -258,41 +253,19 @@ export class DatanodeService {
     };
   }
 
-  /** Responds once all storages of the report have been processed, which happens in slices. */
+  /** Responds once all storages of the report have been processed, which happens in slices, or once hashes differ. */
   blockReport(request: BlockReportRequestProto, address: string, sink: ReplySink<BlockReportResponseProto>): void {
     if (!this.isRegistered(request.registration, address)) {
       sink.reply({ cmd: { cmdType: CommandType.RegisterCommand, registerCmd: {} } });
       return;
     }
-    const ownership = this.blocks.pool.ownership();
-    const reports: FullReport[] = request.reports.map((report) => ({
-      storage: storageDescription(report.storage),
-      entryCount: report.numberOfBlocks ?? 0,
-      buffers: report.blocksBuffers,
-      longs: report.blocks,
-      isUnverified: report.rfsUnverified,
-      onReplica: ownership && ((id) => ownership.add(id, false)),
-    }));
-    const context = request.context;
-    let waiting = reports.length;
-    const done = (): void => {
-      if (--waiting === 0) sink.reply({ ...this.finalizeCommand(), rfsOwnership: ownership?.message() });
-    };
-    const refused = this.blocks.datanodeHandler.fullReport(
-      request.registration.datanodeID.datanodeUuid,
-      reports,
-      {
-        leaseId: Number(context?.leaseId ?? 0n),
-        totalRpcs: context?.totalRpcs ?? 1,
-        currentRpc: context?.curRpc ?? 0,
-      },
-      this.clock.monotonicMs(),
-      done,
-    );
+    const refused = submitBlockReport(this.blocks, request, this.clock.monotonicMs(), (response) => {
+      const isProcessed = request.reports.length > 0 && response.rfsDiffering === undefined;
+      sink.reply({ ...response, ...(isProcessed && this.finalizeCommand()) });
+    });
     if (refused?.code === 'INVALID_REPORT_LEASE')
       sink.fail(failure('InvalidBlockReportLeaseException', refused.message));
     else if (refused !== undefined) sink.fail(this.refuse(refused, request.registration, address));
-    else if (reports.length === 0) sink.reply({ cmd: undefined });
     else this.wake();
   }
 

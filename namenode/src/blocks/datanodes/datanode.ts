@@ -13,6 +13,7 @@ import type {
 import { DatanodeCache } from './datanode-cache.js';
 import { InvalidateBlocks } from './invalidate-blocks.js';
 import { SlowPeerTracker } from './slow-peer-tracker.js';
+import type { StorageBuckets } from './storage-buckets.js';
 import { Traffic } from './traffic.js';
 
 /** A block, and the storages that one datanode must copy it to. */
@@ -285,6 +286,10 @@ export class Storage {
   epoch = 0;
   /** The number of replicas by epoch. */
   readonly epochCounts = new Int32Array(4);
+  /** Undefined until the storage has a replica. */
+  buckets: StorageBuckets | undefined = undefined;
+  /** True if a queued message contradicts the block map. Only a listed replica supersedes such a message. */
+  needsList = false;
   /**
    * Blocks that incremental reports deleted while a full report waits to be processed. The full report's entries for
    * these blocks are outdated.
@@ -312,6 +317,7 @@ export class Storage {
     this.replicaCount = 0;
     this.epoch = 0;
     this.epochCounts.fill(0);
+    this.buckets = undefined;
     this.deletedSinceMark = undefined;
   }
 }

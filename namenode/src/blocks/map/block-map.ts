@@ -17,7 +17,7 @@ import { at8, at16, at32, at64, INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SL
 /** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
 export const MAX_STORAGES = 0xfffff;
 
-/** Bits in the flags of a replica. The two lowest bits are the storage's report epoch (see FullReportProcessor). */
+/** Bits in the flags of a replica. The two lowest bits determine its report epoch (see Replicas.epochAt). */
 export const EPOCH_MASK = 3;
 export const CORRUPT = 4;
 /** The replica is being written. It is known, but not finalized. */

@@ -1,10 +1,12 @@
 import { assert } from '@rfs/base/assert';
 import type { GenerationStamp } from '@rfs/base/ids';
+import { BUCKET_COUNT, type BucketSet, bucketOf, UNSETTLED_STAMPS } from '@rfs/protocol/block-reports';
 import type { Storage } from '../datanodes/datanode.js';
+import { StorageBuckets } from '../datanodes/storage-buckets.js';
 import type { StorageTable } from '../datanodes/storage-table.js';
-import type { Fingerprint } from '../types.js';
+import { BlockState, type Fingerprint } from '../types.js';
 import type { BlockMap } from './block-map.js';
-import { EPOCH_MASK, EXCESS, MISMATCHED, OTHER_DIGEST } from './block-map.js';
+import { EPOCH_MASK, EXCESS, MISMATCHED, NOT_GOOD, OTHER_DIGEST, SAME_DIGEST } from './block-map.js';
 
 /** The actual stamp and length of a replica that differs from its block. */
 export interface MismatchedReplica {
@@ -13,18 +15,21 @@ export interface MismatchedReplica {
 }
 
 /**
- * Changes replicas in the map, together with everything that depends on them: the counts by storage and epoch, and the
- * data about mismatched replicas.
+ * Changes replicas in the map, together with everything that depends on them: the counts by storage and epoch, the
+ * bucket hashes, and the data about mismatched replicas.
  */
 export class Replicas {
   readonly map: BlockMap;
   readonly table: StorageTable;
+  /** See `bucketOf`. */
+  readonly rangeBits: number;
   /** The number of replicas with the flag EXCESS. */
   excessCount = 0;
   private readonly odd = new Map<string, MismatchedReplica>();
   private readonly others = new Map<string, Fingerprint>();
 
-  constructor(map: BlockMap, table: StorageTable) {
+  constructor(map: BlockMap, table: StorageTable, rangeBits: number) {
+    this.rangeBits = rangeBits;
     this.map = map;
     this.table = table;
   }
@@ -44,7 +49,10 @@ export class Replicas {
       added = false;
       break;
     }
-    this.map.addReplica(slot, storage.index, (flags & ~EPOCH_MASK) | epoch, blockIndex);
+    storage.buckets ??= new StorageBuckets();
+    const ref = this.map.addReplica(slot, storage.index, flags, blockIndex);
+    this.setEpoch(slot, ref, storage, epoch);
+    this.tally(slot, ref, 1);
     storage.replicaCount++;
     count(storage, epoch, 1);
     return added;
@@ -58,7 +66,8 @@ export class Replicas {
     if (storage !== undefined) {
       assert(storage.replicaCount > 0, 'a storage loses more replicas than it has');
       storage.replicaCount--;
-      count(storage, flags & EPOCH_MASK, -1);
+      count(storage, this.epochAt(slot, ref, storage), -1);
+      this.tally(slot, ref, -1);
     }
     if ((flags & MISMATCHED) !== 0) this.odd.delete(this.keyOf(slot, ref));
     if ((flags & OTHER_DIGEST) !== 0) this.others.delete(this.keyOf(slot, ref));
@@ -71,21 +80,54 @@ export class Replicas {
    * of the full report that lists the replica.
    */
   touch(slot: number, ref: number, storage: Storage, flags: number, epoch = storage.epoch): void {
-    const before = this.map.flagsAt(slot, ref);
-    const beforeEpoch = before & EPOCH_MASK;
-    if (beforeEpoch !== epoch) {
-      count(storage, beforeEpoch, -1);
-      count(storage, epoch, 1);
+    count(storage, this.epochAt(slot, ref, storage), -1);
+    count(storage, epoch, 1);
+    this.setEpoch(slot, ref, storage, epoch);
+    this.setFlags(slot, ref, flags);
+  }
+
+  /** Gives the storage's newest epoch to the replicas outside the `listed` buckets, which must have the epoch before. */
+  touchUnlisted(storage: Storage, listed: BucketSet): void {
+    const { buckets, epoch } = storage;
+    if (buckets === undefined) return;
+    let touched = 0;
+    for (let bucket = 0; bucket < BUCKET_COUNT; bucket++) {
+      if (listed.has(bucket)) continue;
+      buckets.epochOffsets[bucket]!++;
+      touched += buckets.counts[bucket]!;
     }
-    if ((before & ~EPOCH_MASK) !== (flags & ~EPOCH_MASK)) this.settle(slot, ref, before, flags);
-    this.map.setFlagsAt(slot, ref, (flags & ~EPOCH_MASK) | epoch);
+    count(storage, (epoch - 1) & EPOCH_MASK, -touched);
+    count(storage, epoch, touched);
+  }
+
+  /** The epoch of the last report about a replica of `storage`. */
+  epochAt(slot: number, ref: number, storage: Storage): number {
+    return (this.map.flagsAt(slot, ref) + this.epochOffset(slot, ref, storage)) & EPOCH_MASK;
   }
 
   /** Changes the flags of a replica that was not reported. */
   setFlags(slot: number, ref: number, flags: number): void {
     const before = this.map.flagsAt(slot, ref);
-    this.settle(slot, ref, before, flags);
-    this.map.setFlagsAt(slot, ref, (flags & ~EPOCH_MASK) | (before & EPOCH_MASK));
+    const after = (flags & ~EPOCH_MASK) | (before & EPOCH_MASK);
+    if (after === before) return;
+    this.settle(slot, ref, before, after);
+    this.tally(slot, ref, -1);
+    this.map.setFlagsAt(slot, ref, after);
+    this.tally(slot, ref, 1);
+  }
+
+  /** Changes the fields of a block on which the hashes of its replicas depend. */
+  setBlock(slot: number, stamp: GenerationStamp, lengthBytes: number, state: BlockState): void {
+    const { map } = this;
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) this.tally(slot, ref, -1);
+    map.setContent(slot, stamp, lengthBytes);
+    map.setState(slot, state);
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) this.tally(slot, ref, 1);
+  }
+
+  /** True for a good replica of a complete block. Reporting such a replica again changes nothing. */
+  isSettled(slot: number, ref: number): boolean {
+    return this.map.stateOf(slot) === BlockState.COMPLETE && (this.map.flagsAt(slot, ref) & NOT_GOOD) === 0;
   }
 
   /** Records the actual stamp and length of a MISMATCHED replica. */
@@ -116,6 +158,32 @@ export class Replicas {
   /** The actual stamp and length of a replica; undefined if they match the block's. */
   mismatchAt(slot: number, ref: number): MismatchedReplica | undefined {
     return (this.map.flagsAt(slot, ref) & MISMATCHED) === 0 ? undefined : this.odd.get(this.keyOf(slot, ref));
+  }
+
+  private epochOffset(slot: number, ref: number, { buckets }: Storage): number {
+    return buckets!.epochOffsets[bucketOf(this.map.replicaIdAt(slot, ref), this.rangeBits)]!;
+  }
+
+  private setEpoch(slot: number, ref: number, storage: Storage, epoch: number): void {
+    const bits = (epoch - this.epochOffset(slot, ref, storage)) & EPOCH_MASK;
+    this.map.setFlagsAt(slot, ref, (this.map.flagsAt(slot, ref) & ~EPOCH_MASK) | bits);
+  }
+
+  /** Adds a replica to the buckets of its storage, or removes it. */
+  private tally(slot: number, ref: number, sign: 1 | -1): void {
+    const { map } = this;
+    const buckets = this.table.get(map.storageAt(slot, ref))?.buckets;
+    if (buckets === undefined) return;
+    const id = map.replicaIdAt(slot, ref);
+    const bucket = bucketOf(id, this.rangeBits);
+    buckets.counts[bucket]! += sign;
+    if (!this.isSettled(slot, ref)) {
+      buckets.hashes.add(bucket, id, UNSETTLED_STAMPS.namenode, 0, sign);
+      return;
+    }
+    buckets.hashes.add(bucket, id, map.stampOf(slot), map.internalLength(slot, map.blockIndexAt(slot, ref)), sign);
+    if ((map.flagsAt(slot, ref) & (SAME_DIGEST | OTHER_DIGEST)) === 0 && !map.isGroup(slot))
+      buckets.missingDigestCount += sign;
   }
 
   private keyOf(slot: number, ref: number): string {

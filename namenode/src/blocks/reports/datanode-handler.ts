@@ -1,6 +1,7 @@
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
-import { Failure } from '@rfs/base/failure';
+import { Failure, isFailure } from '@rfs/base/failure';
 import { isId } from '@rfs/base/ids';
+import type { BucketSet } from '@rfs/protocol/block-reports';
 import type { BlockContext } from '../context.js';
 import type { HeartbeatResult } from '../datanodes/commands.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
@@ -14,6 +15,7 @@ import type { SafeMode } from '../safe-mode.js';
 import type {
   DatanodeRegistration,
   FullReport,
+  HashReport,
   HeartbeatReport,
   IncrementalEntry,
   ReplicaDigests,
@@ -112,8 +114,8 @@ export class DatanodeHandler {
 
   /**
    * Queues the storage reports of one RPC call. `tick` processes them. `done` is called once for each of them. Refuses
-   * an unregistered sender (UNREGISTERED: respond with a register command), an expired lease (INVALID_REPORT_LEASE) and
-   * storages that cannot be accepted (REFUSED).
+   * an unregistered sender (UNREGISTERED: respond with a register command), an expired lease or a list of buckets
+   * without its comparison (INVALID_REPORT_LEASE), and storages that cannot be accepted (REFUSED).
    */
   fullReport(
     uuid: string,
@@ -122,6 +124,46 @@ export class DatanodeHandler {
     nowMs: number,
     done: ReportDone,
   ): Failure | undefined {
+    const datanode = this.admitReport(uuid, reports, context, nowMs);
+    if (isFailure(datanode)) return datanode;
+    const storages = reports.map(({ storage }) => this.datanodes.updateStorage(datanode, storage));
+    for (const [at, { buckets, storage }] of reports.entries()) {
+      if (buckets !== undefined && !this.reports.comparisons.isCompletedBy(storages[at]!, buckets, context.leaseId))
+        return new Failure('INVALID_REPORT_LEASE', `the listed buckets of storage ${storage.id} were not requested`);
+    }
+    for (const [at, report] of reports.entries()) this.reports.submit(storages[at]!, report, done);
+    if (context.currentRpc + 1 === context.totalRpcs) this.leases.release(datanode);
+    return undefined;
+  }
+
+  /** The parameter of `bucketOf` that datanodes must use for their hashes. */
+  get bucketRangeBits(): number {
+    return this.context.replicas.rangeBits;
+  }
+
+  /**
+   * Compares bucket hashes with the block map. Returns for each storage the buckets that `fullReport` must list under
+   * the same lease, or undefined for all. Fails like `fullReport`.
+   */
+  compareHashes(
+    uuid: string,
+    reports: readonly HashReport[],
+    context: ReportContext,
+    nowMs: number,
+  ): (BucketSet | undefined)[] | Failure {
+    const datanode = this.admitReport(uuid, reports, context, nowMs);
+    if (isFailure(datanode)) return datanode;
+    return reports.map(({ storage, hashes }) =>
+      this.reports.comparisons.compare(this.datanodes.updateStorage(datanode, storage), hashes, context.leaseId),
+    );
+  }
+
+  private admitReport(
+    uuid: string,
+    reports: readonly (FullReport | HashReport)[],
+    context: ReportContext,
+    nowMs: number,
+  ): Datanode | Failure {
     this.context.nowMs = nowMs;
     const datanode = this.datanodes.get(uuid);
     if (datanode?.alive !== true) return new Failure('UNREGISTERED', `datanode ${uuid} is not registered`);
@@ -133,12 +175,7 @@ export class DatanodeHandler {
       datanode,
       reports.map(({ storage }) => storage),
     );
-    if (refused !== undefined) return refused;
-    for (const report of reports) {
-      this.reports.submit(this.datanodes.updateStorage(datanode, report.storage), report, done);
-    }
-    if (context.currentRpc + 1 === context.totalRpcs) this.leases.release(datanode);
-    return undefined;
+    return refused ?? datanode;
   }
 
   /**

@@ -1,4 +1,5 @@
 import { MalformedBytes } from '@rfs/base/bytes';
+import { RingBuffer } from '@rfs/base/collections';
 import { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
@@ -7,6 +8,7 @@ import type { Storage } from '../datanodes/datanode.js';
 import { blockIndexOf, EPOCH_MASK, MAX_STORAGES, RBW } from '../map/block-map.js';
 import { MAX_LOOKUPS } from '../map/id-index.js';
 import { type DatanodeRegistration, type FullReport, ReplicaState } from '../types.js';
+import { HashComparisons } from './hash-comparisons.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
 import type { ReportProcessor } from './report-processor.js';
 
@@ -37,6 +39,7 @@ interface Job {
   /** The datanode's registration when the report arrived. After another one, the report may be of an earlier process. */
   registration: DatanodeRegistration;
   isUnverified: boolean;
+  /** True once the report has had an effect, so that a newer one cannot replace it. */
   started: boolean;
 }
 
@@ -49,13 +52,18 @@ interface Job {
  * not reported, and are removed from the map. For each storage, at most one report is being processed and one is
  * waiting. So the two newest epochs are never mistaken for old ones.
  *
+ * A report may list only the buckets whose hashes have differed. The other replicas get its epoch when it arrives.
+ *
  * Finding the replicas that were not reported takes a pass over the whole map, so several reports share one pass. The
  * pass begins when no other report waits, or when the other reports have taken as long as the pass will.
  */
 export class FullReportProcessor {
+  readonly comparisons: HashComparisons;
   private readonly context: BlockContext;
   private readonly reportProcessor: ReportProcessor;
-  private readonly queue: Job[] = [];
+  private readonly queue = new RingBuffer<Job>();
+  /** The newest unfinished report of each storage. */
+  private readonly newest = new Map<Storage, Job>();
   /** The reports that omit known replicas, by storage index. `isIncomplete` is 1 at the same indexes. */
   private readonly incomplete = new Map<number, Job>();
   private readonly isIncomplete = new Uint8Array(MAX_STORAGES);
@@ -73,6 +81,7 @@ export class FullReportProcessor {
 
   constructor(context: BlockContext, reportProcessor: ReportProcessor) {
     this.context = context;
+    this.comparisons = new HashComparisons(context);
     this.reportProcessor = reportProcessor;
   }
 
@@ -89,20 +98,26 @@ export class FullReportProcessor {
     return this.heldBytes >= MAX_HELD_BYTES;
   }
 
-  /** Queues the report of a storage. The buffers must not change until `done`. */
+  /**
+   * Queues the report of a storage. The buffers must not change until `done`. A list of buckets must complete a
+   * comparison.
+   */
   submit(storage: Storage, report: FullReport, done: ReportDone): void {
+    const { buckets } = report;
+    const comparison = this.comparisons.take(storage);
+    if (buckets === undefined) storage.needsList = false;
     const received = {
       cursor: new ReportCursor(report),
       onReplica: report.onReplica,
       sizeBytes: report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length),
       done,
-      fresh: storage.heartbeatSinceTakeover,
+      fresh: buckets === undefined ? storage.heartbeatSinceTakeover : comparison!.isFresh,
       registration: storage.datanode.registration,
       isUnverified: report.isUnverified === true,
     };
     this.heldBytes += received.sizeBytes;
-    const waiting = this.queue.find((job) => job.storage === storage && !job.started && job.index === storage.index);
-    if (waiting !== undefined) {
+    const waiting = this.newest.get(storage);
+    if (waiting?.started === false && waiting.index === storage.index) {
       waiting.done(undefined);
       this.heldBytes -= waiting.sizeBytes;
       Object.assign(waiting, received);
@@ -111,19 +126,24 @@ export class FullReportProcessor {
     storage.epoch = (storage.epoch + 1) & EPOCH_MASK;
     storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
-    this.queue.push({ storage, index, epoch, ...received, started: false });
+    const job = { storage, index, epoch, ...received, started: buckets !== undefined };
+    if (buckets !== undefined) this.context.replicas.touchUnlisted(storage, buckets);
+    this.queue.push(job);
+    this.newest.set(storage, job);
   }
 
   /** Marks the reports received so far as outdated, so that they do not clear the stale flag of their storages. */
   outdate(): void {
-    for (const job of [...this.queue, ...this.incomplete.values()]) job.fresh = false;
+    this.comparisons.outdate();
+    for (let at = 0; at < this.queue.length; at++) this.queue.at(at)!.fresh = false;
+    for (const job of this.incomplete.values()) job.fresh = false;
   }
 
   /** Processes up to `budget` entries. Returns the remaining budget. Does nothing while the map is being rebuilt. */
   step(budget: number): number {
     let left = budget;
     while (left > 0 && this.waiting > 0 && !this.context.rebuilding) {
-      const job = this.queue[0];
+      const job = this.queue.peek();
       const isPassDue = this.sweep > 0 || this.entriesWhileIncomplete > SCAN_COST * this.context.map.highSlot;
       if (job === undefined || isPassDue || this.incomplete.has(job.index)) left = this.sweepUnreported(left);
       else if (this.isOutdated(job)) this.finish(job, undefined);
@@ -156,7 +176,7 @@ export class FullReportProcessor {
       this.incomplete.set(job.index, job);
       this.isIncomplete[job.index] = 1;
     }
-    return budget;
+    return Math.max(budget - 1, 0);
   }
 
   private findSlots(count: number): void {
@@ -172,7 +192,7 @@ export class FullReportProcessor {
     const lengthBytes = lengths[at] as number;
     const state = states[at] as ReplicaState;
     const { storage, epoch } = job;
-    const { map, leader } = this.context;
+    const { map, replicas, leader } = this.context;
     if (Number.isNaN(id)) return;
     const slot = this.slots[at] as number;
     const deleted = storage.deletedSinceMark;
@@ -182,7 +202,7 @@ export class FullReportProcessor {
     if (slot < 0 && storage.reportCount === 0 && leader && !this.context.isUnissued(stamp)) return;
     if (slot >= 0) {
       const ref = map.find(slot, storage.index, blockIndexOf(id));
-      const isNewer = ref >= 0 && isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch);
+      const isNewer = ref >= 0 && isRecent(replicas.epochAt(slot, ref, storage), epoch);
       if (isNewer && !this.isFinished(storage, slot, ref, stamp, state)) return;
     }
     this.reportProcessor.processReplica(slot, storage, id, stamp, lengthBytes, state, epoch);
@@ -229,7 +249,7 @@ export class FullReportProcessor {
       const index = map.storageAt(slot, ref);
       if (this.isIncomplete[index] === 0) continue;
       const job = this.incomplete.get(index) as Job;
-      if (isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, job.epoch) || this.isOutdated(job)) continue;
+      if (this.isOutdated(job) || isRecent(this.context.replicas.epochAt(slot, ref, job.storage), job.epoch)) continue;
       this.dropUnreported(slot, ref, job);
       if (unreported(job) === 0) this.succeed(job);
       return true;
@@ -269,7 +289,10 @@ export class FullReportProcessor {
     if (this.incomplete.delete(job.index)) this.isIncomplete[job.index] = 0;
     else this.queue.shift();
     this.heldBytes -= job.sizeBytes;
-    if (!this.queue.some((other) => other.storage === job.storage)) job.storage.deletedSinceMark = undefined;
+    if (this.newest.get(job.storage) === job) {
+      this.newest.delete(job.storage);
+      job.storage.deletedSinceMark = undefined;
+    }
     job.done(failure);
   }
 }

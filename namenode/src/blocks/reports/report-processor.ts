@@ -81,6 +81,7 @@ export class ReportProcessor {
       case 'corrupt':
       case 'unfinalized':
         if (!this.context.leader) {
+          storage.needsList ||= ref >= 0 && replicas.isSettled(slot, ref);
           if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
           this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
           return;

@@ -93,6 +93,7 @@ export const BLOCKS: BlockManagerConfig = {
   decommissionIntervalMs: 2000,
   pendingTimeoutMs: 8000,
   maxReportLeases: 2,
+  bucketRangeBits: 1,
   reportLeaseMs: 5000,
   considerLoadFactor: 0,
 };

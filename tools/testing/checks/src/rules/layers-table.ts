@@ -82,6 +82,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/base/losses',
   '@rfs/base/store',
   '@rfs/protocol/attributes',
+  '@rfs/protocol/block-reports',
   '@rfs/protocol/erasure-coding',
   '@rfs/protocol/layouts',
   '@rfs/protocol/exceptions',

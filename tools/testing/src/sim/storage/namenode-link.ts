@@ -5,12 +5,14 @@ import { IncrementalReports, incrementalProto, type Recheck, ReportScope } from 
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockReceivedAndDeletedResponseProto,
+  BlockReportRequestProto,
   BlockReportResponseProto,
   DatanodeCommandProto,
   DatanodeRegistrationProto,
   HeartbeatResponseProto,
   NamespaceInfoProto,
   ReceivedDeletedBlockInfoProto,
+  RfsDifferingBucketsProto,
   RfsOwnershipProto,
 } from '@rfs/protocol/messages';
 import {
@@ -32,6 +34,13 @@ const WAIT_MS = 20;
 const FIRST_REPORT_MS = 1000;
 /** The default of dfs.blockreport.intervalMsec. Runs are shorter, so nothing may depend on the regular reports. */
 const FULL_REPORT_MS = 21_600_000;
+
+/** The first step of a full report, and the namenode's response. */
+interface SentHashes {
+  readonly differing: RfsDifferingBucketsProto;
+  readonly finalized: ReadonlyMap<number, number>;
+  readonly isUnverified: boolean;
+}
 
 /**
  * Communicates with one namenode, one call after the other. It does the same as the real NamenodeActor, which is based
@@ -58,6 +67,7 @@ export class NamenodeLink {
   private heartbeatDueMs = 0;
   private fullReportDueMs = 0;
   private leaseId = 0n;
+  private rangeBits: number | undefined;
   /** The ids in the last cache report, as text; undefined if it is not known whether it has arrived. */
   private toldCache: string | undefined = '';
   private timer: Timer | undefined;
@@ -168,6 +178,7 @@ export class NamenodeLink {
       (server, back) => back(server.services.datanodes.versionRequest()),
       (info) => {
         const registration = this.datanode.registrationFor(info);
+        this.rangeBits = info.rfsBucketRangeBits;
         this.ask<SimServer>(
           (server, back) => {
             const accepted = server.services.datanodes.register(registration, this.datanode.ip);
@@ -271,23 +282,37 @@ export class NamenodeLink {
       this.sleep(WAIT_MS);
       return;
     }
-    const { leaseId, random } = this;
+    this.reportStep(nowMs, this.leaseId);
     this.leaseId = 0n;
-    const { report, finalized } = this.datanode.fullReport(this.scope);
+  }
+
+  /** Sends the hashes, or the buckets in which `hashed` differs. */
+  private reportStep(nowMs: number, leaseId: bigint, hashed?: SentHashes): void {
+    const { random, rangeBits } = this;
+    const { report, finalized } = this.datanode.fullReport(this.scope, { rangeBits, differing: hashed?.differing });
+    if (hashed !== undefined) {
+      report.rfsUnverified = hashed.isUnverified;
+      for (const [id, stamp] of finalized) if (hashed.finalized.get(id) !== stamp) finalized.delete(id);
+    }
     // The report leaves out replicas that are being deleted, so the namenode forgets them.
     for (const id of this.told.keys()) if (!finalized.has(id)) this.told.delete(id);
     const context = { totalRpcs: 1, curRpc: 0, id: BigInt(1 + random.below(1 << 30)), leaseId };
     const request = { registration: this.registration!, blockPoolId: '', reports: [report], context };
+    if (random.below(4) === 0) this.repeatLater(request);
     this.ask<BlockReportResponseProto & { term: number }>(
       (server, back) =>
         server.services.datanodes.blockReport(request, this.datanode.ip, {
           reply: (response) => {
-            if (report.rfsUnverified !== true) server.reported(this.datanode);
+            if (report.rfsUnverified !== true && response.rfsDiffering === undefined) server.reported(this.datanode);
             back({ ...response, term: server.term });
           },
           fail: (refused) => back(refused),
         }),
-      ({ cmd, rfsOwnership, term }) => {
+      ({ cmd, rfsOwnership, rfsDiffering: differing, term }) => {
+        if (differing !== undefined) {
+          this.reportStep(nowMs, leaseId, { differing, finalized, isUnverified: report.rfsUnverified === true });
+          return;
+        }
         this.fullReportDueMs = nowMs + FULL_REPORT_MS;
         this.hasReportedUnverified = report.rfsUnverified === true;
         this.told.clear();
@@ -297,6 +322,22 @@ export class NamenodeLink {
         this.learn(rfsOwnership);
         this.scope.reportedAll();
       },
+    );
+  }
+
+  /** Delivers a copy of a report later, when its lease may have ended. The response is lost. */
+  private repeatLater(request: BlockReportRequestProto): void {
+    const { member, datanode } = this;
+    this.process.setTimer(this.random.below(this.random.below(2) === 0 ? WAIT_MS : 2 * TIMEOUT_MS), () =>
+      this.world.network.carry(datanode.endpoint, member.endpoint, () => {
+        const { server, process } = member.running ?? {};
+        const reply = ({ rfsDiffering }: BlockReportResponseProto): void => {
+          if (request.reports[0]!.rfsUnverified !== true && rfsDiffering === undefined) server?.reported(datanode);
+        };
+        process?.receive(datanode.endpoint, () =>
+          server?.services.datanodes.blockReport(request, datanode.ip, { reply, fail: () => {} }),
+        );
+      }),
     );
   }
 

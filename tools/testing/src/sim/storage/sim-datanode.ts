@@ -5,6 +5,7 @@ import {
   ReplicaOwners,
   type ReportedVolume,
   type ReportScope,
+  type ReportStep,
   stateToProto,
   VolumeReport,
 } from '@rfs/datanode/reports';
@@ -231,14 +232,17 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     return { volume: this.volume, info: replicaInfo(id, replica.stamp, replica.text.length, status) };
   }
 
-  fullReport(scope: ReportScope): { report: StorageBlockReportProto; finalized: Map<number, number> } {
-    const report = new VolumeReport(this.volume);
+  fullReport(
+    scope: ReportScope,
+    step: ReportStep,
+  ): { report: StorageBlockReportProto; finalized: Map<number, number> } {
+    const report = new VolumeReport(this.volume, step);
     const finalized = new Map<number, number>();
     for (const [id, replica] of new Map([...(this.phantoms ?? []), ...this.replicas])) {
       const state = settledState(replica);
       if (state === 'TEMPORARY' || this.isGoing(id, replica)) continue;
       if (!scope.hasInFullReport(id as BlockId, replica.stamp)) continue;
-      report.add(id, replica.text.length, replica.stamp, stateToProto(state));
+      report.add(id, replica.text.length, replica.stamp, stateToProto(state), scope.isUnclaimed(id as BlockId));
       if (state === 'FINALIZED') finalized.set(id, replica.stamp);
     }
     return { report: report.proto(this.isUnverified), finalized };

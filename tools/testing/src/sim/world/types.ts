@@ -2,7 +2,7 @@
 
 import type { SimulatedDisk } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
-import type { ReplicaOwners, ReportedVolume, ReportScope } from '@rfs/datanode/reports';
+import type { ReplicaOwners, ReportedVolume, ReportScope, ReportStep } from '@rfs/datanode/reports';
 import type { BlockManager } from '@rfs/namenode/blocks';
 import type { IntegrityMonitor } from '@rfs/namenode/consensus/integrity';
 import type { MembershipManager } from '@rfs/namenode/consensus/peers';
@@ -235,7 +235,10 @@ export interface SimDatanode {
   /** The present state of a replica; undefined if there is none, or if it is about to be deleted. */
   find(id: number): { volume: ReportedVolume; info: ReceivedDeletedBlockInfoProto } | undefined;
   /** The replicas in the scope that are not about to be deleted, and the stamps of the finalized ones. */
-  fullReport(scope: ReportScope): {
+  fullReport(
+    scope: ReportScope,
+    step: ReportStep,
+  ): {
     report: StorageBlockReportProto;
     finalized: Map<number, number>;
   };

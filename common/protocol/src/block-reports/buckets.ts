@@ -1,0 +1,97 @@
+/**
+ * The hashes by which an rfs datanode and a namenode compare the replicas of a storage
+ * (docs/explanation/block-manager.md#bucket-hashes). Everything here is part of the wire format.
+ */
+
+/** The number of buckets of a storage. */
+export const BUCKET_COUNT = 64;
+
+/**
+ * Each side hashes a replica that must be listed with its stamp from this table. No replica has these stamps, so the
+ * bucket cannot match.
+ */
+export const UNSETTLED_STAMPS = { datanode: -1, namenode: -2 } as const;
+
+const TWO_32 = 2 ** 32;
+const HASH_BYTES = 8;
+
+/** The bucket of a replica. Ranges of 2^`rangeBits` ids share a bucket, so that recent blocks fall into few buckets. */
+export function bucketOf(id: number, rangeBits: number): number {
+  return (id >>> rangeBits) & (BUCKET_COUNT - 1);
+}
+
+/** A set of buckets, with one bit for each. */
+export class BucketSet {
+  readonly bytes = new Uint8Array(BUCKET_COUNT / 8);
+
+  /** Returns undefined if `bytes` has the wrong length. */
+  static decode(bytes: Uint8Array): BucketSet | undefined {
+    const set = new BucketSet();
+    if (bytes.length !== set.bytes.length) return undefined;
+    set.bytes.set(bytes);
+    return set;
+  }
+
+  get isEmpty(): boolean {
+    return this.bytes.every((byte) => byte === 0);
+  }
+
+  has(bucket: number): boolean {
+    return (this.bytes[bucket >>> 3]! & (1 << (bucket & 7))) !== 0;
+  }
+
+  add(bucket: number): void {
+    this.bytes[bucket >>> 3]! |= 1 << (bucket & 7);
+  }
+
+  includes(other: BucketSet): boolean {
+    return other.bytes.every((byte, at) => (byte & ~this.bytes[at]!) === 0);
+  }
+}
+
+/** For each bucket, two independent 32-bit sums of the hashes of its replicas. The order of changes does not matter. */
+export class BucketHashes {
+  private readonly sums = new Int32Array(2 * BUCKET_COUNT);
+
+  /** Adds a replica to its bucket, or removes it if `sign` is -1. */
+  add(bucket: number, id: number, stamp: number, lengthBytes: number, sign: 1 | -1 = 1): void {
+    const { sums } = this;
+    sums[2 * bucket] = (sums[2 * bucket]! + Math.imul(sign, hashOf(0x9e3779b1 | 0, id, stamp, lengthBytes))) | 0;
+    sums[2 * bucket + 1] = (sums[2 * bucket + 1]! + Math.imul(sign, hashOf(0x27d4eb2f, id, stamp, lengthBytes))) | 0;
+  }
+
+  /** The sums in big-endian order. */
+  encode(): Uint8Array {
+    const view = new DataView(new ArrayBuffer(BUCKET_COUNT * HASH_BYTES));
+    for (let at = 0; at < this.sums.length; at++) view.setInt32(4 * at, this.sums[at]!);
+    return new Uint8Array(view.buffer);
+  }
+
+  /** Returns undefined if `bytes` has the wrong length. */
+  static decode(bytes: Uint8Array): BucketHashes | undefined {
+    if (bytes.length !== BUCKET_COUNT * HASH_BYTES) return undefined;
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    const hashes = new BucketHashes();
+    for (let at = 0; at < hashes.sums.length; at++) hashes.sums[at] = view.getInt32(4 * at);
+    return hashes;
+  }
+
+  /** The buckets that have another hash in `other`. */
+  differences(other: BucketHashes): BucketSet {
+    const differing = new BucketSet();
+    for (let at = 0; at < this.sums.length; at++) if (this.sums[at] !== other.sums[at]) differing.add(at >>> 1);
+    return differing;
+  }
+}
+
+function hashOf(seed: number, id: number, stamp: number, lengthBytes: number): number {
+  return absorb(absorb(absorb(seed, seed, id), seed, stamp), seed, lengthBytes);
+}
+
+/** Mixes both halves of an integer into `state`, with the finalizer of MurmurHash3. */
+function absorb(state: number, seed: number, value: number): number {
+  let hash = (state + (value | 0) + Math.imul(Math.floor(value / TWO_32), seed)) | 0;
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return hash ^ (hash >>> 16);
+}

@@ -1,0 +1,74 @@
+import { BucketHashes, type BucketSet } from '@rfs/protocol/block-reports';
+import type { BlockContext } from '../context.js';
+import type { Storage } from '../datanodes/datanode.js';
+import type { DatanodeRegistration } from '../types.js';
+
+const EMPTY = new BucketHashes();
+
+/** The result of comparing the hashes of a storage, and the conditions under which it holds. */
+interface Comparison {
+  readonly differing: BucketSet;
+  readonly leaseId: number;
+  readonly registration: DatanodeRegistration;
+  readonly index: number;
+  /** Undefined unless the hashes postdate the last call of `outdate`. */
+  readonly freshIn: number | undefined;
+}
+
+/**
+ * Compares the bucket hashes of storages with the block map, and keeps the results until the differing buckets are
+ * listed. A hash matches only if processing the bucket's list at that moment would have changed nothing.
+ */
+export class HashComparisons {
+  private readonly context: BlockContext;
+  private readonly byStorage = new WeakMap<Storage, Comparison>();
+  /** The number of calls of `outdate`. */
+  private period = 0;
+
+  constructor(context: BlockContext) {
+    this.context = context;
+  }
+
+  /** Returns the buckets that the storage must list; undefined for all. */
+  compare(storage: Storage, hashes: BucketHashes, leaseId: number): BucketSet | undefined {
+    if (!this.isComparable(storage)) return undefined;
+    const differing = hashes.differences(storage.buckets?.hashes ?? EMPTY);
+    const freshIn = storage.heartbeatSinceTakeover ? this.period : undefined;
+    const { index, datanode } = storage;
+    this.byStorage.set(storage, { differing, leaseId, registration: datanode.registration, index, freshIn });
+    return differing;
+  }
+
+  /** True if a list of these buckets completes the storage's last comparison. */
+  isCompletedBy(storage: Storage, listed: BucketSet, leaseId: number): boolean {
+    const comparison = this.byStorage.get(storage);
+    return (
+      comparison?.leaseId === leaseId &&
+      comparison.registration === storage.datanode.registration &&
+      comparison.index === storage.index &&
+      listed.includes(comparison.differing)
+    );
+  }
+
+  /** Ends the storage's comparison, because a report has arrived. Undefined if there is none. */
+  take(storage: Storage): { readonly isFresh: boolean } | undefined {
+    const comparison = this.byStorage.get(storage);
+    this.byStorage.delete(storage);
+    return comparison && { isFresh: comparison.freshIn === this.period };
+  }
+
+  /** Keeps the comparisons so far from clearing the stale flag of their storages. */
+  outdate(): void {
+    this.period++;
+  }
+
+  private isComparable(storage: Storage): boolean {
+    const { map, federation } = this.context;
+    // An earlier report is still queued, or was malformed.
+    if (storage.deletedSinceMark !== undefined || storage.epochCounts[storage.epoch] !== storage.replicaCount)
+      return false;
+    // The response must disown the replicas of blocks that are in the map, but belong to another nameservice.
+    if (federation !== undefined && (federation.isEvicting || map.importedCount > 0)) return false;
+    return !storage.needsList;
+  }
+}
