@@ -39,6 +39,7 @@ import {
 import type { DatanodesOfReleaseProto } from '../generated/raft.js';
 import { type IdentityRow, type StateMachine, trialOf } from '../namespace/index.js';
 import { submitBlockReport } from './block-report.js';
+import { CallOrder } from './call-order.js';
 import { commandMessage } from './commands.js';
 import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
@@ -88,6 +89,7 @@ const RETRY_LATER = 'The namenode has not loaded its file system yet';
 export class DatanodeService {
   /** A datanode that has named its cluster while this namenode had no file system. */
   formerCluster: { readonly clusterId: string; readonly address: string } | undefined;
+  readonly callOrder: CallOrder;
   private readonly blocks: BlockManager;
   private readonly blockTokens: BlockTokens;
   private readonly hosts: HostManager;
@@ -107,6 +109,7 @@ export class DatanodeService {
     const { blocks, blockTokens, hosts, machine, clock, logger, wakeBlocks } = deps;
     this.blockTokens = blockTokens;
     this.blocks = blocks;
+    this.callOrder = new CallOrder(blocks.datanodes);
     this.hosts = hosts;
     this.storageRecorder = deps.storageRecorder;
     this.leadership = leadership;

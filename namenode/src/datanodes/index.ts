@@ -4,6 +4,7 @@ export { AppliedFederation } from './applied-federation.js';
 export { BlockChanges } from './block-changes.js';
 export { BlockMapLoader, LOADER_STEP_ROWS, type LoaderPace } from './block-map-loader.js';
 export { BlockTicker } from './block-ticker.js';
+export type { CallOrigin } from './call-order.js';
 export { CatchUp } from './catch-up.js';
 export { blockMessage } from './commands.js';
 export { DatanodeService, type Leadership } from './datanode-service.js';

@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { freeMemory } from '@rfs/base/system';
-import type { BlockReportRequestProto } from '@rfs/protocol/messages';
+import type { BlockReportRequestProto, DatanodeRegistrationProto } from '@rfs/protocol/messages';
 import { guarded, type Handlers, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
 import type { BlockChanges, ClusterTopology, DatanodeService } from '../../datanodes/index.js';
@@ -20,21 +20,31 @@ export function addDatanodeProtocol(
   racks: ClusterTopology,
   gate: ServicePolicy,
 ): void {
+  const inOrder =
+    <Request extends { registration: DatanodeRegistrationProto }, Response>(
+      handle: (call: RpcCall<Response>, request: Request) => void,
+    ) =>
+    (call: RpcCall<Response>, request: Request): void => {
+      const refused = service.callOrder.admit(request.registration, call);
+      if (refused === undefined) handle(call, request);
+      else call.fail(refused);
+    };
   const handlers: Handlers<typeof protocols.datanode.methods> = {
     versionRequest: (call, { rfsClusterId }) =>
       finish(call, service.versionRequest(rfsClusterId, call.clientAddress), (info) => ({ info })),
     registerDatanode: (call, request) => {
       // The rack must be known first, because registration puts the datanode into it.
       racks.resolve(call.clientAddress, () => {
-        const result = service.register(request.registration, call.clientAddress);
+        const register = () => service.register(request.registration, call.clientAddress);
+        const result = service.callOrder.register(request.registration, call, register);
         finish(call, result, (registration) => ({ registration }));
       });
     },
-    sendHeartbeat: (call, request) => {
+    sendHeartbeat: inOrder((call, request) => {
       racks.retryIfUnknown(call.clientAddress);
       finish(call, service.heartbeat(request, call.clientAddress), (reply) => reply);
-    },
-    blockReport: (call, request) =>
+    }),
+    blockReport: inOrder((call, request) =>
       service.blockReport(request, call.clientAddress, {
         reply: (response) => {
           call.reply(response);
@@ -42,9 +52,13 @@ export function addDatanodeProtocol(
         },
         fail: (failure) => call.fail(failure),
       }),
-    blockReceivedAndDeleted: (call, request) =>
+    ),
+    blockReceivedAndDeleted: inOrder((call, request) =>
       finish(call, service.incrementalReport(request, call.clientAddress), (response) => response),
-    cacheReport: (call, request) => finish(call, service.cacheReport(request, call.clientAddress), () => NOTHING),
+    ),
+    cacheReport: inOrder((call, request) =>
+      finish(call, service.cacheReport(request, call.clientAddress), () => NOTHING),
+    ),
     errorReport: (call) => call.reply(NOTHING),
     reportBadBlocks: (call, request) => changes.reportBadBlocks(request.blocks, call),
     commitBlockSynchronization: (call, request) => changes.commitBlockSynchronization(request, call),

@@ -14,6 +14,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --faults MS  between two faults, on average; 0 for none [as the seed says]
   --think MS   between two wishes of a client, on average [as the seed says]
   --datanodes N  0 for files without blocks [as the seed says]
+  --racks N    the datanodes are spread over so many racks [as the seed says]
   --nameservices N  a federation of so many groups, whose subtrees move [1]
   --upgrades   the members are upgraded one by one; then there are no snapshots
   --zones      clients make encryption zones [as the seed says]
@@ -36,6 +37,7 @@ const { values } = parseArgs({
     faults: { type: 'string' },
     think: { type: 'string' },
     datanodes: { type: 'string' },
+    racks: { type: 'string' },
     nameservices: { type: 'string' },
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
@@ -64,12 +66,13 @@ else if (values.bug === undefined) simulateAll();
 else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) tryAll(bug);
 
 function simulateAll(): void {
-  const { faults, think, datanodes, nameservices } = values;
+  const { faults, think, datanodes, racks, nameservices } = values;
   const options = {
     events: Number(values.events),
     ...(faults !== undefined && { faultMs: Number(faults) }),
     ...(think !== undefined && { thinkMs: Number(think) }),
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
+    ...(racks !== undefined && { racks: Number(racks) }),
     ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
     ...(values.upgrades && UPGRADES),
     ...(values.groups && { groups: true }),
@@ -103,7 +106,7 @@ async function simulateAllVolumes(starts: number): Promise<void> {
 
 /** The command that repeats this run. */
 function again(seed: number): string {
-  const given = (['events', 'faults', 'think', 'datanodes', 'nameservices'] as const).filter(
+  const given = (['events', 'faults', 'think', 'datanodes', 'racks', 'nameservices'] as const).filter(
     (name) => values[name] !== undefined,
   );
   return [

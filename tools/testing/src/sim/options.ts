@@ -18,6 +18,8 @@ export interface SimOptions {
   readonly losesDisks?: boolean;
   /** Without datanodes, files stay empty. */
   readonly datanodes?: number;
+  /** The number of racks that the datanodes are spread over. */
+  readonly racks?: number;
   /** Clients make snapshots. Then they set no quotas in bytes, except in runs without datanodes. */
   readonly snapshots?: boolean;
   /** Clients make encryption zones. */

@@ -22,6 +22,7 @@ export function findPlantedBug({ events, options, bugHooks }: PlantedBug, seed: 
       seed,
       events,
       snapshots: options.datanodes === 0,
+      racks: 1,
       unsatisfiable: false,
       zones: false,
       caches: false,

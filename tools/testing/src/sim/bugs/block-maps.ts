@@ -1,3 +1,4 @@
+import type { IncrementalEntry } from '@rfs/namenode/blocks';
 import {
   adminManagerOf,
   earlyReportsOf,
@@ -78,4 +79,19 @@ export function neverFinalize({ running }: SimMember): void {
 export function forgetAbsentStorages({ running }: SimMember): void {
   const knownStorages = running?.server?.services.clients.knownStorages;
   if (knownStorages !== undefined) knownStorages.all = () => [];
+}
+
+/** Processes a report that later ones have overtaken, as HDFS does. */
+export function admitLateCalls({ running }: SimMember): void {
+  const callOrder = running?.server?.services.datanodes.callOrder;
+  if (callOrder !== undefined) callOrder.admit = () => undefined;
+}
+
+/** A follower ignores the reports of deleted replicas. */
+export function keepDeleted({ running }: SimMember): void {
+  const handler = running?.server?.blocks.datanodeHandler;
+  if (handler === undefined) return;
+  const take = handler.incrementalReport.bind(handler);
+  const isHeard = ({ status }: IncrementalEntry): boolean => status !== 'DELETED' || running!.replicator.leading;
+  handler.incrementalReport = (uuid, storage, entries, nowMs) => take(uuid, storage, entries.filter(isHeard), nowMs);
 }

@@ -2,9 +2,11 @@ import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
 import { countInternalBlockTwice, deleteAnyInternalBlock, leaveOutSource, swapDecodedBlocks } from './block-groups.js';
 import {
+  admitLateCalls,
   dropEarlyReports,
   forgetAbsentStorages,
   keepCached,
+  keepDeleted,
   needGoodReplica,
   neverFinalize,
   spareNothing,
@@ -40,6 +42,7 @@ import {
 } from './federations.js';
 import { ignoreLostWrite, neverWithdraw, skipComparison, trustRows } from './integrity.js';
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
+import { RACK_BUGS } from './racks.js';
 import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
 import {
   askBlockMap,
@@ -386,6 +389,19 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 60_000,
     options: GROUP_FAULTS,
     bugHooks: { inside: deleteAnyInternalBlock },
+  },
+  ...RACK_BUGS,
+  {
+    name: 'a follower keeps a deleted replica in its map',
+    events: 30_000,
+    options: { journalNodes: 0, datanodes: 6, snapshots: true, faultMs: 5000, focus: ['crash a datanode'] },
+    bugHooks: { inside: keepDeleted },
+  },
+  {
+    name: 'a late report is processed after newer ones',
+    events: 100_000,
+    options: { voters: 3, journalNodes: 0, clients: 12, snapshots: true, faultMs: 3000, focus: ['cut off a datanode'] },
+    bugHooks: { inside: admitLateCalls },
   },
   {
     name: 'renames are missing in the events',

@@ -8,6 +8,7 @@ import { isWhole, type SimReplica, settledState } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { Running, SimDatanode, SimServer, World } from '../world/types.js';
 import type { GroupChecker } from './group-checker.js';
+import { rackDisorder } from './rack-checker.js';
 
 /** A disk may be lost only if each of its replicas has this many good copies on other datanodes. */
 const SPARE_REPLICAS = 2;
@@ -250,7 +251,7 @@ export class BlockChecker {
     );
   }
 
-  /** Describes a block that is not complete, or does not have exactly its number of good replicas or internal blocks. */
+  /** Describes a block that is not complete, does not have exactly its number of good replicas, or lacks a rack. */
   misreplicated(): string | undefined {
     const { serving } = this;
     for (const block of this.replicated) {
@@ -259,9 +260,11 @@ export class BlockChecker {
       const damaged = serving.find(({ pulls }) => pulls.damagedRange(block.id) !== undefined);
       if (damaged !== undefined) return `${damaged.id.datanodeUuid} keeps a damaged replica of ${blockText(block)}`;
       const wanted = Math.min(block.file.replication, serving.length);
-      const right = serving.filter((node) => this.isRightAt(block, node)).length;
-      if (right !== wanted)
-        return `${blockText(block)} has ${right} replicas, not ${wanted}: ${this.locationsOf(block.id)}`;
+      const holders = serving.filter((node) => this.isRightAt(block, node));
+      if (holders.length !== wanted)
+        return `${blockText(block)} has ${holders.length} replicas, not ${wanted}: ${this.locationsOf(block.id)}`;
+      const misplaced = rackDisorder(block, holders, serving);
+      if (misplaced !== undefined) return misplaced;
     }
     return this.groups.disorder(serving);
   }

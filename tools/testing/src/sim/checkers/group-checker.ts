@@ -5,6 +5,7 @@ import { internalBlocksOf, internalBlockText, type ModelInternalBlock, SIM_POLIC
 import { isWhole } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { SimDatanode, SimServer, World } from '../world/types.js';
+import { rackDisorder } from './rack-checker.js';
 
 /** Compares the block groups in the log with the internal blocks on the disks, whatever the namenodes assume. */
 export class GroupChecker {
@@ -114,6 +115,8 @@ export class GroupChecker {
       const holders = this.holdersOf(group).filter((node) => serving.includes(node));
       const counts = [validInternalBlocks(group, serving).length, holders.length, new Set(holders).size];
       if (group.state !== 'complete' || counts.some((count) => count !== wanted)) return this.describe(group);
+      const misplaced = rackDisorder(group, holders, serving);
+      if (misplaced !== undefined) return misplaced;
     }
     return undefined;
   }

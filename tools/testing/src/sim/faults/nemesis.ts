@@ -20,6 +20,7 @@ import {
 const UNPROVEN_BYTES = 6 << 10;
 const SEGMENT_HEADER_BYTES = 4096;
 const HANG_MS = 180_000;
+const RACK_OUTAGE_MS = 40_000;
 const SAFE_MS = 8000;
 /** The longest time for which clients do nothing. */
 const IDLE_MS = 240_000;
@@ -83,6 +84,8 @@ export class Nemesis {
       { name: 'pause a datanode', weight: 6, strike: () => this.pauseDatanode(this.pickDatanode()) },
       { name: 'cut off a datanode', weight: 8, strike: () => this.cutDatanode(this.pickDatanode()) },
       { name: "lose a datanode's disk", weight: 6, strike: () => this.loseReplicas(this.pickDatanode()) },
+      { name: 'lose a rack', weight: 3, strike: () => this.loseRack(this.pickRack()) },
+      { name: 'cut off a rack', weight: 2, strike: () => this.cutRack(this.pickRack()) },
       { name: 'empty a datanode', weight: 4, strike: () => this.emptyDatanode(this.pickDatanode()) },
       { name: 'blame a good replica', weight: 8, strike: () => this.blame(this.pickDatanode()) },
       { name: 'damage replicas', weight: 6, strike: () => this.damage(this.pickDatanode()) },
@@ -182,7 +185,7 @@ export class Nemesis {
   private restartDatanode(node: SimDatanode | undefined): void {
     const { world, random } = this;
     if (node?.isOn !== true) return;
-    const mayLose = world.losesDisks && !world.isEnding && world.blockChecker.mayLose(node);
+    const mayLose = this.mayLose(node);
     // A namenode counts on a stopped datanode, so a block may lose only one replica in this way.
     const isFirstLoss = (id: number): boolean => world.datanodes.every(({ vanished }) => !vanished.has(id));
     const lost = [...node.replicas.keys()].filter(
@@ -223,10 +226,40 @@ export class Nemesis {
   }
 
   private loseReplicas(node: SimDatanode | undefined): void {
-    const { world } = this;
-    if (node === undefined || !world.losesDisks || world.isEnding || !world.blockChecker.mayLose(node)) return;
+    if (node === undefined || !this.mayLose(node)) return;
     node.loseDisk();
-    world.crashDatanode(node, 20 + this.random.below(this.outageMs()));
+    this.world.crashDatanode(node, 20 + this.random.below(this.outageMs()));
+  }
+
+  private mayLose(node: SimDatanode): boolean {
+    const { losesDisks, isEnding, blockChecker } = this.world;
+    return losesDisks && !isEnding && blockChecker.mayLose(node);
+  }
+
+  /** The datanodes of a random rack. */
+  private pickRack(): SimDatanode[] {
+    const chosen = this.pickDatanode();
+    return this.world.datanodes.filter(({ rack }) => rack === chosen?.rack);
+  }
+
+  /** All datanodes of the rack stop at once, and lose as many disks as the fault budget allows. */
+  private loseRack(rack: readonly SimDatanode[]): void {
+    const outageMs = 20 + this.random.below(RACK_OUTAGE_MS);
+    for (const node of rack) {
+      if (this.mayLose(node)) node.loseDisk();
+      this.world.crashDatanode(node, outageMs);
+    }
+  }
+
+  /** The switch of the rack fails. */
+  private cutRack(rack: readonly SimDatanode[]): void {
+    const { everyMember, datanodes, network } = this.world;
+    const others = [...everyMember, ...datanodes.filter((node) => !rack.includes(node))];
+    network.divide(
+      rack.map(({ endpoint }) => endpoint),
+      others.map(({ endpoint }) => endpoint),
+    );
+    this.healLater();
   }
 
   /** A reader with a bad memory reports a good replica as damaged. */

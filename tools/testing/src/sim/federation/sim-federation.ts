@@ -9,6 +9,7 @@ import { DatanodeAdmin } from '../storage/datanode-admin.js';
 import { SimCluster } from '../world/cluster.js';
 import { must } from '../world/failure.js';
 import { SimNetwork } from '../world/network.js';
+import { drawRacks } from '../world/racks.js';
 import { Scheduler } from '../world/scheduler.js';
 import type { BugHooks, SimMember } from '../world/types.js';
 import { FederatedClient } from './client.js';
@@ -80,6 +81,7 @@ export class SimFederation {
     );
     for (const { links } of root.datanodes) for (const link of links) link.reportSoon();
     root.waitUntilHealthy(() => blockChecker.strays() ?? this.misdirected(true) ?? this.unfinished());
+    root.waitUntilMapsMatch(ledger.added.map(({ number }) => this.groups[number]!));
     this.check();
     const kept = ledger.added.reduce((sum, shadow) => sum + checkRows(shadow), 0);
     const wanted = ledger.model.blocks.kept.size;
@@ -101,6 +103,7 @@ export class SimFederation {
     return new SimCluster({ ...options, ...own, ...(!isRoot && { datanodes: 0, policies: false }) }, bugHooks, {
       joinsAs: isRoot ? undefined : shadow.name,
       firstEndpoint: shadow.number * VOTERS,
+      racks: drawRacks(options),
       scheduler,
       network,
       history: ledger.historyOf(shadow),

@@ -1,5 +1,5 @@
-import type { LogIndex, Term } from '@rfs/base/ids';
-import type { BlockManager, Datanode } from '@rfs/namenode/blocks';
+import type { BlockId, LogIndex, Term } from '@rfs/base/ids';
+import type { BlockManager, Datanode, Storage } from '@rfs/namenode/blocks';
 import type { Journal } from '@rfs/namenode/consensus/journal';
 import type { LogEntry, Membership, PeerId, RaftCore } from '@rfs/namenode/consensus/raft';
 import type { Replicator } from '@rfs/namenode/consensus/replicator';
@@ -65,6 +65,29 @@ interface InnerWork {
 /** The part of a block manager that keeps reports about blocks that are not in its log yet. */
 export function earlyReportsOf(blocks: BlockManager): { add: () => boolean } {
   return (blocks as unknown as { reportProcessor: { messages: { add: () => boolean } } }).reportProcessor.messages;
+}
+
+/** Calls `listener` whenever the block manager has chosen a replica for deletion. */
+export function onMarkedExcess(blocks: BlockManager, listener: (datanode: Datanode, id: BlockId) => void): void {
+  const { replicas, map, table } = (blocks as unknown as { context: InnerContext }).context;
+  const setFlags = replicas.setFlags.bind(replicas);
+  replicas.setFlags = (slot, ref, flags) => {
+    const before = replicas.excessCount;
+    setFlags(slot, ref, flags);
+    if (replicas.excessCount > before)
+      listener(table.get(map.storageAt(slot, ref)).datanode, map.replicaIdAt(slot, ref));
+  };
+}
+
+interface InnerContext {
+  readonly replicas: { readonly excessCount: number; setFlags(slot: number, ref: number, flags: number): void };
+  readonly map: { storageAt(slot: number, ref: number): number; replicaIdAt(slot: number, ref: number): BlockId };
+  readonly table: { get(index: number): Storage };
+}
+
+/** The placement policy of a block manager. */
+export function placementOf(blocks: BlockManager): { missingRacks: () => number } {
+  return (blocks as unknown as { context: { placement: ReturnType<typeof placementOf> } }).context.placement;
 }
 
 /** The part of a state machine that records the changes for those who follow them. */

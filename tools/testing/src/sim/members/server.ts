@@ -16,6 +16,7 @@ import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { ClusterSecret, protocols } from '@rfs/protocol/rpc';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
 import { GroupMapping } from '@rfs/protocol/users';
+import { checkRacksAtDeletion } from '../checkers/rack-checker.js';
 import { ALL_GROUPS, SUPERUSER } from '../clients/calls.js';
 import { callerAddress, callIdOf, clientIdOf } from '../model/commands.js';
 import { SERVICE } from '../settings.js';
@@ -23,6 +24,7 @@ import { must } from '../world/failure.js';
 import type { SimProcess } from '../world/process.js';
 import type { Call, ForwardedCall, SimDatanode, SimMember, SimServer, World } from '../world/types.js';
 import { SimForwarder } from './forwarder.js';
+import { onMarkedExcess } from './inside.js';
 import { slowReader } from './slow-reader.js';
 
 const OPERATOR: CallContext = {
@@ -73,6 +75,8 @@ export class NamenodeProcess implements SimServer {
     this.forwarder = new SimForwarder(world, member, process);
     const groups = new GroupMapping(ALL_GROUPS, (_user, done) => done([]), process, 1000);
     this.hosts = new HostManager(blocks, process, async () => failure('IOException', 'there are no lists'));
+    blocks.topology.setTable(world.racks);
+    onMarkedExcess(blocks, (datanode, id) => checkRacksAtDeletion(world, this, datanode, id));
     world.leaving.read(this);
     world.leaving.watch(member, this);
     const group = new GroupView(replicator);

@@ -2,6 +2,7 @@ import type { Random, Timer } from '@rfs/base/env';
 import { Failure, isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { IncrementalReports, incrementalProto, type Recheck, ReportScope } from '@rfs/datanode/reports';
+import type { CallOrigin } from '@rfs/namenode/datanodes';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockReceivedAndDeletedResponseProto,
@@ -20,6 +21,7 @@ import {
   DatanodeCommandProto_Type as CommandType,
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
+import { ClientIdentity } from '@rfs/protocol/rpc';
 import { HEARTBEAT_MS } from '../settings.js';
 import type { SimProcess } from '../world/process.js';
 import type { SimDatanode, SimMember, SimServer, World } from '../world/types.js';
@@ -57,6 +59,7 @@ export class NamenodeLink {
   private readonly datanode: SimDatanode;
   private readonly process: SimProcess;
   private readonly random: Random;
+  private readonly identity: ClientIdentity;
   private readonly reports = new IncrementalReports();
   /** The running recheck, and the links whose heartbeats it still waits for. */
   private recheck: { readonly of: Recheck; readonly awaited: Set<NamenodeLink> } | undefined;
@@ -84,6 +87,7 @@ export class NamenodeLink {
     this.process = process;
     this.member = member;
     this.random = random;
+    this.identity = new ClientIdentity(random);
     this.scope = new ReportScope(datanode.owners, this);
   }
 
@@ -180,8 +184,10 @@ export class NamenodeLink {
         const registration = this.datanode.registrationFor(info);
         this.rangeBits = info.rfsBucketRangeBits;
         this.ask<SimServer>(
-          (server, back) => {
-            const accepted = server.services.datanodes.register(registration, this.datanode.ip);
+          (server, back, origin) => {
+            const service = server.services.datanodes;
+            const register = () => service.register(registration, origin.clientAddress);
+            const accepted = service.callOrder.register(registration, origin, register);
             back(isFailure(accepted) ? accepted : server);
           },
           (server) => {
@@ -356,22 +362,29 @@ export class NamenodeLink {
 
   /** Makes a call to the namenode. When the namenode refuses it, the datanode registers again. */
   private ask<T>(
-    work: (server: SimServer, back: (result: T | Failure) => void) => void,
+    work: (server: SimServer, back: (result: T | Failure) => void, origin: CallOrigin) => void,
     done: (result: T) => void,
     failed: () => void = () => {},
   ): void {
     this.busy = true;
     this.timer?.cancel();
-    const { world, member, process } = this;
+    const { world, member, process, identity } = this;
+    const origin = { clientId: identity.clientId, callId: identity.nextCallId(), clientAddress: this.datanode.ip };
+    const registration = this.registered ? this.registration : undefined;
+    const serve = (server: SimServer, back: (result: T | Failure) => void): void => {
+      const refused = registration && server.services.datanodes.callOrder.admit(registration, origin);
+      if (refused === undefined) work(server, back, origin);
+      else back(refused);
+    };
     call<T | Failure>(
       world,
-      { endpoint: this.datanode.endpoint, process },
+      { endpoint: this.datanode.endpoint, process, retransmits: true },
       member.endpoint,
       TIMEOUT_MS,
       (back) => {
         const { running } = member;
         if (running?.server === undefined) back(failure('ConnectException', 'nobody is there'));
-        else running.process.receive(this.datanode.endpoint, () => work(running.server!, back));
+        else running.process.receive(this.datanode.endpoint, () => serve(running.server!, back));
       },
       (result) => {
         this.isBeating = false;

@@ -4,11 +4,11 @@ import type { World } from '../world/types.js';
 /**
  * A call over its own connection. `deliver` carries it out at the other end and sends the answer back. `done` gets
  * undefined when the other end is down or does not answer in time. In that case the call may have been carried out or
- * not.
+ * not. With `from.retransmits`, it may even be carried out afterwards.
  */
 export function call<T>(
   world: World,
-  from: { readonly endpoint: number; readonly process: SimProcess },
+  from: { readonly endpoint: number; readonly process: SimProcess; readonly retransmits?: boolean },
   to: number,
   timeoutMs: number,
   deliver: (back: (result: T | undefined) => void) => void,
@@ -24,8 +24,8 @@ export function call<T>(
     done(result);
   };
   const late = process.setTimer(timeoutMs, () => end(undefined));
-  network.carry(endpoint, to, () => {
-    if (!open || process.hasEnded) return;
+  const arrive = (): void =>
     deliver((result) => network.carry(to, endpoint, () => process.receive(to, () => end(result))));
-  });
+  if (from.retransmits) network.carryOrRetransmit(endpoint, to, arrive);
+  else network.carry(endpoint, to, () => open && !process.hasEnded && arrive());
 }

@@ -24,6 +24,7 @@ import {
 } from '@rfs/protocol/messages';
 import { must, Violation } from '../world/failure.js';
 import { type ClockFaults, drawWallMs, SimProcess } from '../world/process.js';
+import { hostNameOf } from '../world/racks.js';
 import type { HeartbeatStatus, SimDatanode, World } from '../world/types.js';
 import { SimBlockRecovery } from './block-recovery.js';
 import { decodeInternalBlocks } from './group-reconstruction.js';
@@ -59,6 +60,7 @@ interface Nameservice {
 export class DatanodeMachine implements SimDatanode, ReplicaListener {
   readonly endpoint: number;
   ip: string;
+  readonly rack: string;
   private readonly hostName: string;
   readonly replicas = new Map<number, SimReplica>();
   readonly work: ReplicaWork;
@@ -84,7 +86,8 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.world = world;
     this.endpoint = endpoint;
     this.ip = `10.0.0.${number + 1}`;
-    this.hostName = `host${number}`;
+    this.hostName = hostNameOf(number);
+    this.rack = world.racks.get(this.hostName)!;
     this.uuid = `dn${number}`;
     this.random = world.random.fork(`datanode ${number}`);
     this.clock = {
@@ -188,6 +191,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       keys,
       softwareVersion: '3.4.1',
       rfsPulls: this.pulls.isEnabled,
+      rfsRelease: 'simulated',
       rfsFederates: true,
       rfsGuardsGroups: true,
     };

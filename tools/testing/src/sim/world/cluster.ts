@@ -11,6 +11,7 @@ import { GroupChecker } from '../checkers/group-checker.js';
 import { History } from '../checkers/history.js';
 import { integrityDisorder } from '../checkers/integrity-checker.js';
 import { LeaseChecker } from '../checkers/lease-checker.js';
+import { mapDifference } from '../checkers/map-checker.js';
 import { RaftChecker } from '../checkers/raft-checker.js';
 import { SimClient } from '../clients/client.js';
 import { type Bounds, RecentFiles } from '../clients/workload.js';
@@ -24,6 +25,7 @@ import { DatanodeAdmin, DatanodeMachine } from '../storage/index.js';
 import { must } from './failure.js';
 import { SimKms } from './kms.js';
 import { FAIR, SimNetwork } from './network.js';
+import { drawRacks } from './racks.js';
 import { SimRemoteStore } from './remote-store.js';
 import { Scheduler } from './scheduler.js';
 import type {
@@ -65,6 +67,7 @@ export class SimCluster implements World {
   readonly place: Place | undefined;
   readonly leases = new LeaseChecker(this.members);
   readonly datanodes: SimDatanode[] = [];
+  readonly racks: World['racks'];
   readonly clients: SimClient[] = [];
   readonly blockChecker: BlockChecker;
   readonly groupChecker = new GroupChecker(this);
@@ -97,6 +100,7 @@ export class SimCluster implements World {
     this.leaving = place?.leaving ?? new DatanodeAdmin(() => this);
     this.everyMember = place?.everyMember ?? [];
     this.random = seededRandom(options.seed);
+    this.racks = place?.racks ?? drawRacks(options);
     this.bugHooks = bugHooks;
     this.thinkMs = options.thinkMs ?? 100;
     this.ring = options.ring === true;
@@ -208,8 +212,16 @@ export class SimCluster implements World {
     this.waitUntilHealthy(() => blockChecker.disorder());
     for (const { links } of this.datanodes) for (const link of links) link.reportSoon();
     this.waitUntilHealthy(() => blockChecker.strays());
+    this.waitUntilMapsMatch([this]);
     if (this.bounds.caches) this.waitUntilHealthy(() => cacheDisorder(this), 'caching');
     blockChecker.check();
+  }
+
+  /** Runs until the block maps of all remaining namenodes of `groups` equal the disks of this cluster's datanodes. */
+  waitUntilMapsMatch(groups: readonly SimCluster[]): void {
+    const left = groups.flatMap(({ members, gone }) => members.filter((member) => !gone.has(member)));
+    const differenceAt = ({ running }: SimMember) => running?.server && mapDifference(this, running.server);
+    this.waitUntilHealthy(() => left.map(differenceAt).find(Boolean), 'block map');
   }
 
   /** Runs until `inspect` finds nothing wrong. */

@@ -11,6 +11,8 @@ export interface LinkFaults {
   delayMs: number;
 }
 
+const RETRANSMIT_MS = 20_000;
+
 export const FAIR: LinkFaults = { lossOneIn: 0, repeatOneIn: 0, delayMs: 1 };
 
 /**
@@ -39,12 +41,17 @@ export class SimNetwork {
     if (repeatOneIn > 0 && this.random.below(repeatOneIn) === 0) this.scheduler.after(this.delay() * 4, deliver);
   }
 
-  /** Sends something over a connection. It arrives once or not at all. */
-  carry(from: number, to: number, deliver: () => void): void {
-    if (this.isCut(from, to)) return;
+  /** Sends something over a connection. It arrives once, or is `lost`. */
+  carry(from: number, to: number, deliver: () => void, lost?: () => void): void {
     const { lossOneIn } = this.linkFaults;
-    if (lossOneIn > 0 && this.random.below(lossOneIn) === 0) return;
-    this.scheduler.after(this.delay(), deliver);
+    if (this.isCut(from, to) || (lossOneIn > 0 && this.random.below(lossOneIn) === 0)) lost?.();
+    else this.scheduler.after(this.delay(), deliver);
+  }
+
+  /** Like {@link carry}, but what is lost is retransmitted once, perhaps long after its sender has given up or exited. */
+  carryOrRetransmit(from: number, to: number, deliver: () => void): void {
+    const retransmit = (): void => this.carry(from, to, deliver);
+    this.carry(from, to, deliver, () => this.scheduler.after(this.random.below(RETRANSMIT_MS), retransmit));
   }
 
   /** From now on, nothing gets from the first place to the second. */

@@ -54,6 +54,8 @@ export interface World {
   readonly place: Place | undefined;
   readonly leases: LeaseCheckerView;
   readonly datanodes: SimDatanode[];
+  /** The rack path of each host name. */
+  readonly racks: ReadonlyMap<string, string>;
   readonly blockChecker: BlockCheckerView;
   readonly groupChecker: GroupCheckerView;
   readonly operator: OperatorView;
@@ -114,6 +116,7 @@ export interface Place {
   /** The name of its nameservice; undefined for the root group. */
   readonly joinsAs: string | undefined;
   readonly firstEndpoint: number;
+  readonly racks: World['racks'];
   readonly scheduler: Scheduler;
   readonly network: SimNetwork;
   readonly history: History;
@@ -201,6 +204,7 @@ export interface SimServer {
 export interface SimDatanode {
   readonly endpoint: number;
   readonly ip: string;
+  readonly rack: string;
   readonly replicas: Map<number, SimReplica>;
   readonly work: ReplicaWork;
   readonly pulls: PullsView;
