@@ -8,6 +8,7 @@ import type { BlockOperation } from '@rfs/protocol/tokens';
 import type { BlockRef } from '../../blocks/index.js';
 import {
   type AllocatedBlock,
+  BlockState,
   type Caller,
   CommandKind,
   type CommandMessage,
@@ -128,8 +129,12 @@ export const blockWrites = {
       const arrivedMs = deps.clock.monotonicMs();
       const allocate = (): void => {
         const file = fileForWriting(deps, caller, src, fileId);
+        // A retry gets its block again, even if no datanode could take a new one (FSDirWriteFileOp.validateAddBlock).
+        const isRetry = file?.last?.state === BlockState.UNDER_CONSTRUCTION && file.last.id !== previous?.blockId;
         const chosen =
-          file === undefined ? [] : chooseForNewBlock(deps, src, file, deps.blockIds.next(file.redundancy), request);
+          file === undefined || isRetry
+            ? []
+            : chooseForNewBlock(deps, src, file, deps.blockIds.next(file.redundancy), request);
         // A node that no longer leads must not refuse the call itself: the log sends it to the new leader.
         const refused = isFailure(chosen) && deps.proposer.leading ? chosen : undefined;
         if (refused !== undefined) {
@@ -144,7 +149,7 @@ export const blockWrites = {
           fileId,
           clientName,
           previous: previous === undefined ? undefined : loggedBlock(blockRef(previous)),
-          targets: targets.map(loggedStorage),
+          targets: isRetry ? [...file.expected] : targets.map(loggedStorage),
           minimal: deps.waits.minimal(candidates).map(loggedBlock),
         };
         const respond = (block: AllocatedBlock) => ({ block: allocatedMessage(deps, context, block) });

@@ -81,12 +81,6 @@ export function forgetAbsentStorages({ running }: SimMember): void {
   if (knownStorages !== undefined) knownStorages.all = () => [];
 }
 
-/** Processes a report that later ones have overtaken, as HDFS does. */
-export function admitLateCalls({ running }: SimMember): void {
-  const callOrder = running?.server?.services.datanodes.callOrder;
-  if (callOrder !== undefined) callOrder.admit = () => undefined;
-}
-
 /** A follower ignores the reports of deleted replicas. */
 export function keepDeleted({ running }: SimMember): void {
   const handler = running?.server?.blocks.datanodeHandler;

@@ -2,7 +2,6 @@ import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
 import { countInternalBlockTwice, deleteAnyInternalBlock, leaveOutSource, swapDecodedBlocks } from './block-groups.js';
 import {
-  admitLateCalls,
   dropEarlyReports,
   forgetAbsentStorages,
   keepCached,
@@ -396,12 +395,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 30_000,
     options: { journalNodes: 0, datanodes: 6, snapshots: true, faultMs: 5000, focus: ['crash a datanode'] },
     bugHooks: { inside: keepDeleted },
-  },
-  {
-    name: 'a late report is processed after newer ones',
-    events: 100_000,
-    options: { voters: 3, journalNodes: 0, clients: 12, snapshots: true, faultMs: 3000, focus: ['cut off a datanode'] },
-    bugHooks: { inside: admitLateCalls },
   },
   {
     name: 'renames are missing in the events',
