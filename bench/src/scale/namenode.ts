@@ -38,7 +38,6 @@ export function commonSettings(directory: string): string[] {
     'dfs.namenode.heartbeat.recheck-interval=1000',
     // With the default, the safe mode may end when a tenth of the datanodes is still to report, and their replicas are copied.
     'dfs.namenode.safemode.threshold-pct=1',
-    'ipc.server.listen.queue.size=4096',
     // Each fake datanode keeps a second connection for its reports, which has nothing to do for a long time.
     'ipc.client.connection.maxidletime=3600000',
   ];

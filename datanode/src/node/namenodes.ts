@@ -2,7 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { ClientIdentity, type LivenessProbe, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 
-import { type FailedDirectory, NamenodeActor } from '../reports/index.js';
+import { type FailedDirectory, NamenodeActor, SchedulingDelay } from '../reports/index.js';
 import { callingAddress, namenodeAddresses } from './addresses.js';
 import type { DatanodeBase } from './base.js';
 import type { DataLayer } from './data-layer.js';
@@ -36,6 +36,7 @@ export function reportToNamenodes(
   const { clock, random, log, defer, user } = env;
   const { namenodes: pool, counters, cache } = data;
   const times = config.live(actorTimes);
+  const schedulingDelay = new SchedulingDelay(clock, random.fork('scheduling delay'));
   const stallMs = config.get(options.rpcSilenceMs);
   const connectTimeoutMs = Math.min(config.get(options.rpcConnectTimeoutMs), CONNECT_TIMEOUT_FACTOR * stallMs);
   // After a network failure, a connection can stay silent for a long time although the network works again.
@@ -88,6 +89,7 @@ export function reportToNamenodes(
         writtenBytes: counters.bytesWritten,
         parity: data.pool?.reconstructions.parity.message,
         slowPeers: data.peers.slow(clock.monotonicMs()),
+        schedulingDelayMs: config.get(options.findsSlowPeers) ? schedulingDelay.medianMs : 0,
         slowDisks: data.slowDisks,
       }),
       cache,
@@ -130,6 +132,7 @@ export function reportToNamenodes(
     },
     async stop() {
       stopping = true;
+      schedulingDelay.close();
       await Promise.all([...leaves.values()].map((leave) => leave()));
     },
   };

@@ -23,6 +23,8 @@ export interface DatanodeLoad {
   readonly writtenBytes: number;
   /** Other datanodes that receive data much more slowly than their peers. */
   readonly slowPeers: SlowPeerReportProto[];
+  /** See `SchedulingDelay`. */
+  readonly schedulingDelayMs?: number;
   readonly slowDisks?: readonly SlowDisk[];
   readonly parity?: RfsParityFindingsProto | undefined;
 }
@@ -67,6 +69,7 @@ export function heartbeatRequest(
     rfsDigests: digests,
     ...(shuttingDown ? { rfsShuttingDown: true } : {}),
     ...(load.parity && { rfsParity: load.parity }),
+    ...(load.schedulingDelayMs ? { rfsSchedulingDelayMs: load.schedulingDelayMs } : {}),
     rfsReadBytes: load.readBytes,
     rfsWrittenBytes: load.writtenBytes,
   };

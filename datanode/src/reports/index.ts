@@ -12,3 +12,4 @@ export { IncrementalReports, incrementalProto, type ReportedVolume } from './inc
 export { NamenodeActor } from './namenode-actor.js';
 export { ReplicaOwners } from './replica-owners.js';
 export { type Recheck, ReportScope } from './report-scope.js';
+export { SchedulingDelay } from './scheduling-delay.js';

@@ -300,7 +300,9 @@ test('locations are sorted for the reader: its host, its rack, the rest', () => 
   const cluster = new TestCluster().start(6, 2).lead();
   cluster.write(B, 3, 1, 2, 4);
   const order = (ip: string) =>
-    cluster.blocks.locations(B, cluster.blocks.locate(ip, ''))?.storages.map((storage) => storage.datanode.uuid);
+    cluster.blocks
+      .locations(B, cluster.blocks.clients.locate(ip, 'read'))
+      ?.storages.map((storage) => storage.datanode.uuid);
   assert.deepEqual(order('10.0.0.1')?.[0], 'dn1');
   assert.deepEqual(order('10.0.0.3')?.[0], 'dn1');
   assert.deepEqual(order('10.0.0.4')?.slice(0, 2), ['dn4', 'dn2']);
@@ -312,7 +314,7 @@ test('if configured, silent datanodes are read last, even by a reader on their h
   cluster.nowMs += 40_000;
   for (const i of [1, 2]) cluster.heartbeat(i);
   cluster.settle();
-  const found = cluster.blocks.locations(B, cluster.blocks.locate('10.0.0.0', ''))?.storages;
+  const found = cluster.blocks.locations(B, cluster.blocks.clients.locate('10.0.0.0', 'read'))?.storages;
   assert.equal(found?.at(-1)?.datanode.uuid, 'dn0');
 });
 

@@ -7,6 +7,7 @@ import { BlockMapUpdater } from './block-map-updater.js';
 import type { BlockManagerConfig } from './config.js';
 import type { PolicyOf } from './context.js';
 import { BlockContext } from './context.js';
+import { ClientLocator } from './datanodes/client-locator.js';
 import type { Datanode, InternalBlockLocation, Storage } from './datanodes/datanode.js';
 import { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReaderLocation, Topology } from './datanodes/topology.js';
@@ -59,6 +60,7 @@ export class BlockManager {
   readonly safeMode: SafeMode;
   readonly watchers = new Watchers();
   readonly datanodes: DatanodeManager;
+  readonly clients: ClientLocator;
   /** Receives the messages of datanodes. */
   readonly datanodeHandler: DatanodeHandler;
   readonly pool: SharedPool;
@@ -103,6 +105,7 @@ export class BlockManager {
       },
     });
     this.recovery = new BlockRecovery(context, this.datanodes);
+    this.clients = new ClientLocator(this.context, this.datanodes);
     this.located = new Locations(context, this.recovery);
     const { redundancy, sweeper, work, reports, reportProcessor, safeMode, recovery, datanodes } = this;
     const hints = new LocationHints(context, { datanodes, redundancy, reports, reportProcessor });
@@ -283,11 +286,6 @@ export class BlockManager {
   chooseTargets(request: PlacementRequest, nowMs: number): Storage[] {
     this.context.nowMs = nowMs;
     return this.placement.chooseTargets(request, nowMs);
-  }
-
-  /** The location of a reader or writer: a datanode on its host if there is one, and its rack. */
-  locate(ip: string, hostName: string): ReaderLocation {
-    return this.datanodes.locate(ip, hostName);
   }
 
   /** Returns the locations of a block; undefined if the block is not in the map. */

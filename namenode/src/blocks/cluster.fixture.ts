@@ -58,6 +58,8 @@ export class TestCluster {
   readonly parity = new Map<number, ParityFindings>();
   /** The datanodes that register as guarding block groups, which Apache's do not. */
   readonly guarding = new Set<number>();
+  /** The scheduling delays that datanodes report. */
+  readonly delaysMs = new Map<number, number>();
 
   constructor(config: Partial<BlockManagerConfig> = {}, seed = 1) {
     this.blocks = new BlockManager({ ...DEFAULT_BLOCK_MANAGER_CONFIG, ...config }, testRandom(seed), () => this.policy);
@@ -245,7 +247,13 @@ export class TestCluster {
       blockPoolUsedBytes: 0,
       nonDfsUsedBytes: 0,
     }));
-    const heartbeat = { reports, xceiverCount, xmitsInProgress: 0, failedVolumes: this.failedVolumes };
+    const heartbeat = {
+      reports,
+      xceiverCount,
+      schedulingDelayMs: this.delaysMs.get(i),
+      xmitsInProgress: 0,
+      failedVolumes: this.failedVolumes,
+    };
     const rest = { cacheCapacityBytes: 0, cacheUsedBytes: 0, requestFullReportLease, shuttingDown };
     const failedPulls = this.failedPulls.splice(0);
     return this.blocks.datanodeHandler.heartbeat(

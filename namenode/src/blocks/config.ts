@@ -63,6 +63,8 @@ export interface BlockManagerConfig {
   readonly considerLoadFactor: number;
   /** rfs.namenode.placement.policy */
   readonly placementPolicy: 'default' | 'ring';
+  /** dfs.block.replicator.classname: true if the replicas of a block belong on as many racks as possible. */
+  readonly rackFaultTolerant: boolean;
   /** dfs.namenode.block-placement-policy.default.prefer-local-node */
   readonly preferLocalNode: boolean;
   /** dfs.namenode.block-placement.min-blocks-for.write */
@@ -110,6 +112,7 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   reportLeaseMs: 300_000,
   considerLoadFactor: 2,
   placementPolicy: 'default',
+  rackFaultTolerant: false,
   preferLocalNode: true,
   minBlocksForWrite: 1,
   safeModeThreshold: 0.999,

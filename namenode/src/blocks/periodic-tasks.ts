@@ -68,13 +68,17 @@ export class PeriodicTasks {
   }
 
   facts(): SafeModeFacts {
+    const { context, datanodes } = this;
     const { safeBlocks } = this.redundancy;
     const completeBlocks = this.context.map.count(BlockState.COMPLETE);
     return {
       safeBlocks,
       completeBlocks,
       liveDatanodes: this.datanodes.liveCount,
-      mayTakeOver: !this.context.leader && safeBlocks >= completeBlocks && this.datanodes.haveReported(),
+      // PERF: this visits all storages, and the message of a refused call does not need it.
+      get mayTakeOver() {
+        return !context.leader && safeBlocks >= completeBlocks && datanodes.haveReported();
+      },
     };
   }
 
@@ -166,6 +170,7 @@ export class PeriodicTasks {
     // An additional datanode may take internal blocks from a rack that has too many.
     if (arrivals !== this.scanned.arrivals && this.context.rackDependent.size > 0) return true;
     const before = this.scanned.rackCount;
+    if (this.context.config.rackFaultTolerant) return rackCount !== before;
     if (this.context.map.groupCount === 0) return rackCount > 1 !== before > 1;
     // Ideally, each internal block of a block group is on its own rack.
     return Math.min(rackCount, MAX_INTERNAL_BLOCKS) !== Math.min(before, MAX_INTERNAL_BLOCKS);

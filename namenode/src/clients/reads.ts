@@ -88,7 +88,7 @@ function locationSource(deps: ReadDeps, context: CallContext, tokens = NO_TOKENS
     poolId: deps.poolId(),
     clock: { wallMinusMonotonicMs: deps.clock.nowMs() - deps.clock.monotonicMs() },
     tokens,
-    reader: deps.blocks.locate(context.clientAddress, context.clientAddress),
+    reader: deps.blocks.clients.locate(context.clientAddress, 'read'),
     leads: deps.proposer.leading,
     mayWait,
   };

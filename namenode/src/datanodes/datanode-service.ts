@@ -217,6 +217,7 @@ export class DatanodeService {
         compressionSavedBytes: request.rfsCompressionSavedBytes,
         sharingSavedBytes: request.rfsSharingSavedBytes,
         slowPeers: slowPeers(request.slowPeers),
+        schedulingDelayMs: request.rfsSchedulingDelayMs,
         slowDisks: slowDisks(request.slowDisks),
         failedPulls: request.rfsFailedPulls.map(({ blockId }) => blockId as BlockId).filter(isId),
         parity: request.rfsParity,

@@ -208,6 +208,7 @@ export function blockManagerConfig(config: Config, startedMs: number): BlockMana
     reportLeaseMs: config.get(options.fullReportLeaseMs),
     considerLoadFactor: config.get(options.considerLoad) ? config.get(options.considerLoadFactor) : 0,
     placementPolicy: config.get(options.placementPolicy),
+    rackFaultTolerant: config.get(options.placementClass).includes('RackFaultTolerant'),
     minBlocksForWrite: config.get(options.minBlocksForWrite),
     preferLocalNode: config.get(options.preferLocalNode),
     safeModeThreshold: config.get(options.safemodeThreshold),

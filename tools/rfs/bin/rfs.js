@@ -38,6 +38,9 @@ const command = (process.argv[2] ?? '').toLowerCase();
 if (command === 'datanode') process.env.UV_THREADPOOL_SIZE ??= availableParallelism() > 2 ? '512' : '128';
 // A name directory that hangs holds up to five threads. Metrics, logins and the lookup of host names need free ones.
 if (command === 'namenode' || command === 'journalnode') process.env.UV_THREADPOOL_SIZE ??= '32';
+// The reports look up the names of many datanodes at once.
+if (command === 'dfsadmin' && process.argv.some((word) => /^-(report|printTopology)$/.test(word)))
+  process.env.UV_THREADPOOL_SIZE ??= '64';
 
 runBundle();
 

@@ -19,7 +19,7 @@ before(async () => {
         stateId: 1,
         call: (_method, _request, _context, sink) => sink.fail(failure('FileNotFoundException', 'nothing here')),
       },
-      datanodes: { live: () => [] },
+      datanodes: { choose: () => undefined },
       rpcAddress: () => 'nn:8020',
       random: seededRandom(1),
       logger: { error: (text: string, facts: unknown) => assert.fail(`${text} ${JSON.stringify(facts)}`) } as never,

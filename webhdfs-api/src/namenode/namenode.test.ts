@@ -46,7 +46,7 @@ async function startEndpoint(
   await app.register(async (scope) =>
     namenodeWebHdfs({
       service,
-      datanodes: { live: () => [] },
+      datanodes: directoryOf([]),
       rpcAddress: () => 'nn:8020',
       random: seededRandom(1),
       logger: { error: (text: string, facts: unknown) => assert.fail(`${text} ${JSON.stringify(facts)}`) } as never,
@@ -75,6 +75,10 @@ const longFile: Responder = (method) =>
     ? { fs: file(1000) }
     : { locations: { blocks: [{ locs: [{ id: { datanodeUuid: 'gone' } }, { id: { datanodeUuid: 'far' } }] }] } };
 
+function directoryOf(nodes: readonly WebDatanode[]): NamenodeWebOptions['datanodes'] {
+  return { choose: (_address, _holders, accepts) => nodes.find(accepts) };
+}
+
 test('JSON answers have a type, except for Java clients, which may lack the library to read it', async () => {
   const { get } = await startEndpoint(() => ({ fs: file(1) }));
   assert.equal((await get('/f?op=GETFILESTATUS')).type, 'application/json');
@@ -85,7 +89,7 @@ test('JSON answers have a type, except for Java clients, which may lack the libr
 });
 
 test('all answers have the headers for browsers and caches, also refusals and redirects', async () => {
-  const { get } = await startEndpoint(longFile, { datanodes: { live: () => [node('far', '10.0.0.9')] } });
+  const { get } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
   for (const question of ['/?op=GETHOMEDIRECTORY', '/d?op=NOPE', '/f?op=OPEN']) {
     const { headers } = await get(question);
     const said = ['cache-control', 'pragma', 'x-content-type-options', 'x-frame-options', 'x-xss-protection'];
@@ -97,7 +101,7 @@ test('all answers have the headers for browsers and caches, also refusals and re
 });
 
 test('every answer has the id of its state, and a client may request a state', async () => {
-  const { get, heard } = await startEndpoint(longFile, { datanodes: { live: () => [node('far', '10.0.0.9')] } });
+  const { get, heard } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
   for (const path of ['/?op=GETHOMEDIRECTORY', '/f?op=NOPE', '/f?op=OPEN']) {
     assert.equal((await get(path)).headers['x-rfs-state-id'], '7');
   }
@@ -117,11 +121,9 @@ test('an answer of the leader has its state id, and later calls of the request a
         else sink.reply({ locations: undefined } as never);
       },
     },
-    datanodes: {
-      live: () => [
-        { uuid: 'u', hostName: 'dn', ipAddress: '10.0.0.1', transferPort: 9866, infoPort: 9864, infoSecurePort: 0 },
-      ],
-    },
+    datanodes: directoryOf([
+      { uuid: 'u', hostName: 'dn', ipAddress: '10.0.0.1', transferPort: 9866, infoPort: 9864, infoSecurePort: 0 },
+    ]),
   });
   const asked = await get('/f?op=GETFILESTATUS');
   assert.equal(asked.headers['x-rfs-state-id'], '90');
@@ -133,17 +135,17 @@ test('an answer of the leader has its state id, and later calls of the request a
   );
 });
 
-test("a redirect goes to the datanode on the client's host, whatever the offset is", async () => {
-  const live = () => [node('near', '127.0.0.1'), node('far', '10.0.0.9')];
-  const { get } = await startEndpoint(longFile, { datanodes: { live } });
+test("the datanode of a redirect is chosen by the client's address and the locations of the block", async () => {
+  const choose = (address: string, holders: readonly string[]) => node(`${holders.at(-1)}-${address}`, '10.0.0.9');
+  const { get } = await startEndpoint(longFile, { datanodes: { choose }, alwaysByHostName: true });
   for (const query of ['op=OPEN', 'op=OPEN&offset=999', 'op=GETFILECHECKSUM']) {
-    assert.match((await get(`/f?${query}`)).location!, /^http:\/\/127\.0\.0\.1:9864|^http:\/\/host:7/);
+    assert.equal(new URL((await get(`/f?${query}`)).location!).hostname, 'far-127.0.0.1.example');
   }
 });
 
-test('otherwise the redirect goes to the nearest live datanode with the block that is not excluded', async () => {
-  const live = () => [node('far', '10.0.0.9'), node('other', '10.0.0.8')];
-  const { get } = await startEndpoint(longFile, { datanodes: { live } });
+test('a redirect goes to the best datanode that is not excluded', async () => {
+  const live = [node('far', '10.0.0.9'), node('other', '10.0.0.8')];
+  const { get } = await startEndpoint(longFile, { datanodes: directoryOf(live) });
   const host = async (query: string) => new URL((await get(`/f?op=OPEN&${query}`)).location!).host;
   assert.equal(await host(''), '10.0.0.9:9864');
   for (const excluded of ['far.example', '10.0.0.9', 'a:1,far.example:9866', '10.0.0.9:9864']) {
@@ -155,8 +157,8 @@ test('otherwise the redirect goes to the nearest live datanode with the block th
 
 test('a redirect names a host that the client can reach', async () => {
   const host = async (ip: string, header: string, hostNameConfigured = false, alwaysByHostName = false) => {
-    const live = () => [{ ...node('far', ip), hostNameConfigured }];
-    const { get } = await startEndpoint(longFile, { datanodes: { live }, alwaysByHostName });
+    const live = [{ ...node('far', ip), hostNameConfigured }];
+    const { get } = await startEndpoint(longFile, { datanodes: directoryOf(live), alwaysByHostName });
     return new URL((await get('/f?op=OPEN', { Host: header })).location!.replace('host:7', 'loopback:7')).hostname;
   };
   assert.equal(await host('10.0.0.9', 'namenode:9870'), 'far.example');
@@ -169,13 +171,13 @@ test('a redirect names a host that the client can reach', async () => {
 });
 
 test('the redirect of a browser proves to the datanode that it comes from a namenode', async () => {
-  const { get } = await startEndpoint(longFile, { datanodes: { live: () => [node('far', '10.0.0.9')] } });
+  const { get } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
   assert.match((await get('/f?op=OPEN', { 'User-Agent': 'Mozilla/5.0' })).location!, /&datanodeuuid=far$/);
   assert.doesNotMatch((await get('/f?op=OPEN')).location!, /datanodeuuid/);
 });
 
 test('a client that sent Expect is redirected without sending its body', async () => {
-  const { port } = await startEndpoint(longFile, { datanodes: { live: () => [node('far', '10.0.0.9')] } });
+  const { port } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
   const answer = await new Promise<string>((resolve, reject) => {
     const socket = connect(port, '127.0.0.1');
     let text = '';

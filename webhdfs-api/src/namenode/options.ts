@@ -22,8 +22,15 @@ export interface WebDatanode {
 
 /** The datanodes that the namenode's block manager knows. */
 export interface DatanodeDirectory {
-  /** All datanodes that are alive and in service, in any order. Called once for each redirect. */
-  live(): Iterable<WebDatanode>;
+  /**
+   * The best datanode for a client, among those in service for which `accepts` is true.
+   * @param holders the uuids of the datanodes with the first block that the client needs, the nearest first
+   */
+  choose(
+    clientAddress: string,
+    holders: readonly string[],
+    accepts: (node: WebDatanode) => boolean,
+  ): WebDatanode | undefined;
 }
 
 export interface NamenodeWebOptions {

@@ -9,7 +9,7 @@ import { encodePath, isValidName, PREFIX, type Query } from '../http/index.js';
 import type { DataOperation, Question } from '../operations/index.js';
 import { parameters } from '../parameters/index.js';
 import type { Caller } from './caller.js';
-import { anyOf, candidates, holderOf, onHost } from './nearest.js';
+import { nearest } from './nearest.js';
 import type { NamenodeWebOptions, WebDatanode } from './options.js';
 
 /**
@@ -29,9 +29,7 @@ export async function redirect(
   if (isFailure(blocks)) return blocks;
   const excluded = query.get(parameters.excludeDatanodes);
   const [scheme, port] = question.isOverTls ? (['https', 'infoSecurePort'] as const) : (['http', 'infoPort'] as const);
-  const nodes = candidates(options.datanodes.live(), excluded, port);
-  const local = onHost(nodes, caller.login.identity.clientAddress, options.random);
-  const node = local ?? holderOf(nodes, blocks) ?? anyOf(nodes, options.random);
+  const node = nearest(options.datanodes, caller.login.identity.clientAddress, blocks, excluded, port);
   if (node === undefined) {
     const text = `Failed to find datanode, suggest to check cluster health. excludeDatanodes=${excluded ?? 'null'}`;
     return failure('IOException', text);

@@ -69,16 +69,14 @@ before(async () => {
     namenodeWebHdfs({
       service,
       datanodes: {
-        live: () => [
-          {
-            uuid: 'uuid',
-            hostName: 'localhost',
-            ipAddress: '127.0.0.1',
-            transferPort: 7,
-            infoPort: 7,
-            infoSecurePort: 0,
-          },
-        ],
+        choose: () => ({
+          uuid: 'uuid',
+          hostName: 'localhost',
+          ipAddress: '127.0.0.1',
+          transferPort: 7,
+          infoPort: 7,
+          infoSecurePort: 0,
+        }),
       },
       rpcAddress: () => 'host:7',
       random: seededRandom(1),

@@ -1,13 +1,17 @@
 // All uses of `_handle`, the private libuv handle of Node.js's sockets and servers. `node:cluster` uses it in the same
 // ways (docs/explanation/decisions/datanodes/data-path.md).
 import { once } from 'node:events';
+import { closeSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type OnReadOpts, type Server, Socket } from 'node:net';
 import { StartRefused } from '../failure/index.js';
+import { systemTcp } from '../system/index.js';
 
 interface TcpHandle {
   readonly fd: number;
   onconnection(errno: number, accepted: TcpHandle): void;
   setNoDelay(enable: boolean): void;
+  /** Adopts a descriptor. Returns 0, or a negative error number. */
+  open(descriptor: number): number;
   close(): void;
 }
 
@@ -17,6 +21,10 @@ interface HandleOwner {
 }
 
 const CHECK_TIMEOUT_MS = 5000;
+/** The maximum number of connections that a port accepts in one event-loop iteration. */
+const ACCEPT_BATCH = 256;
+/** The constructor argument of a handle for a connection, as opposed to a server. */
+const CONNECTION_HANDLE = 0;
 
 /** The file descriptor of a socket, or -1 if it has none: before it connects, after it has closed, and on Windows. */
 export function descriptorOf(socket: Socket): number {
@@ -54,6 +62,37 @@ export function acceptDescriptors(server: Server, onDescriptor: (descriptor: num
 }
 
 /**
+ * Makes a listening server accept many waiting connections at once. libuv accepts one in each event-loop iteration, so
+ * the listen queue would overflow while each iteration also runs a slice of background work. Linux only. Must be called
+ * after {@link acceptDescriptors}.
+ */
+export function acceptInBatches(server: Server): void {
+  const tcp = systemTcp();
+  if (tcp === undefined) return;
+  const handle = (server as HandleOwner)._handle!;
+  const deliver = handle.onconnection;
+  handle.onconnection = (errno, first) => {
+    deliver.call(handle, errno, first);
+    for (let count = 1; errno === 0 && count < ACCEPT_BATCH && server.listening; count++) {
+      // libuv handles a lasting error, such as EMFILE, in the next iteration.
+      const descriptor = tcp.accept(handle.fd);
+      if (descriptor < 0) return;
+      const accepted = handleLike(first);
+      if (accepted.open(descriptor) === 0) deliver.call(handle, 0, accepted);
+      else {
+        accepted.close();
+        closeSync(descriptor);
+      }
+    }
+  };
+}
+
+/** An unopened handle of the same kind: TCP or UNIX domain. */
+function handleLike(other: TcpHandle): TcpHandle {
+  return Reflect.construct(other.constructor, [CONNECTION_HANDLE]);
+}
+
+/**
  * Tries the functions of this module on two loopback connections, for the startup of a daemon.
  * @returns undefined if they work, or the error of the loopback interface that has prevented the check
  * @throws StartRefused if this version of Node.js does not support one of them
@@ -76,6 +115,10 @@ export async function checkSocketHandles(): Promise<Error | undefined> {
     const [accepted] = (await once(server, 'connection', { signal })) as [Socket];
     const descriptor = descriptorOf(accepted);
     if (descriptor < 0) throw new Error('a socket has no file descriptor');
+
+    const unopened = handleLike((accepted as HandleOwner)._handle!);
+    unopened.close();
+    if (typeof unopened.open !== 'function') throw new Error('a socket cannot adopt a descriptor');
 
     const buffer = new Uint8Array(1);
     const taken = takeOverSocket(accepted, { onread: { buffer, callback: () => true } });

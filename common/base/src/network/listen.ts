@@ -1,8 +1,11 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type ServerOpts } from 'node:net';
 import type { Address } from '../address/index.js';
-import { acceptDescriptors } from './handles.js';
+import { acceptDescriptors, acceptInBatches } from './handles.js';
 import { resolveUncached } from './resolver.js';
+
+/** The default length of a listen queue, and the default of Linux's upper limit for it, net.core.somaxconn. */
+export const LISTEN_BACKLOG = 4096;
 
 export interface ListenOptions extends Address {
   /** The maximum number of connections that may wait to be accepted. */
@@ -31,7 +34,7 @@ const NOT_LOCAL = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
  */
 export async function listenOn(
   server: Server,
-  { host, port, backlog, onDescriptor }: ListenOptions,
+  { host, port, backlog = LISTEN_BACKLOG, onDescriptor }: ListenOptions,
 ): Promise<OpenPort> {
   // Without a host, Node.js listens on :: for both families, or on 0.0.0.0 if the machine has no IPv6.
   const addresses = host === '0.0.0.0' ? [undefined] : await resolveUncached(host);
@@ -47,6 +50,7 @@ export async function listenOn(
       await once(next.listen({ host: address, port: first?.port ?? port, backlog }), 'listening');
       listening.push(next);
       if (onDescriptor !== undefined) acceptDescriptors(next, onDescriptor);
+      acceptInBatches(next);
       first ??= next.address() as AddressInfo;
     } catch (error) {
       notLocal ??= error;

@@ -8,14 +8,17 @@ export interface TcpState {
   readonly unanswered: number;
 }
 
-/** The TCP socket options that Node.js does not expose (tcp(7)). */
+/** The socket calls and TCP options that Node.js does not expose (tcp(7)). */
 export interface SystemTcp {
+  /** The descriptor of a waiting connection of a non-blocking listening socket. -1 if there is none, or on an error. */
+  accept(listening: number): number;
   /** Undefined if the descriptor is not an open TCP socket. */
   stateOf(descriptor: number): TcpState | undefined;
   /** Sets the number of keep-alive probes, and the longest retransmission timeout. Linux before 6.15 ignores the latter. */
   tune(descriptor: number, keepAliveProbes: number, maxBackoffMs: number): void;
 }
 
+const SOCK_NONBLOCK_CLOEXEC = 0x800 | 0x80000;
 const IPPROTO_TCP = 6;
 const TCP_KEEPCNT = 6;
 const TCP_INFO = 11;
@@ -31,9 +34,11 @@ function bind(): SystemTcp {
   const libc = loadKoffi().load(null);
   const getsockopt = libc.func('int getsockopt(int, int, int, void *, void *)');
   const setsockopt = libc.func('int setsockopt(int, int, int, const void *, uint32_t)');
+  const accept4 = libc.func('int accept4(int, void *, void *, int)');
   const bytes = new Uint8Array(INFO_BYTES);
   const words = new Uint32Array(bytes.buffer);
   return {
+    accept: (listening) => accept4(listening, null, null, SOCK_NONBLOCK_CLOEXEC),
     stateOf(descriptor) {
       if (getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, bytes, Uint32Array.of(INFO_BYTES)) !== 0) return undefined;
       const silentMs = Math.min(words[LAST_DATA_RECEIVED / 4]!, words[LAST_ACK_RECEIVED / 4]!);

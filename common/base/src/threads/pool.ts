@@ -46,7 +46,6 @@ const CLOSE_TIMEOUT_MS = 5000;
 const RESTART_DELAY_MS = 1000;
 /** After this long, a worker's previous metrics are shown, and a thread that does not exit is abandoned. */
 const RESPONSE_TIMEOUT_MS = 1000;
-const BACKLOG = 1024;
 
 /** Threads that all run one program, and serve the connections that the main thread accepts. */
 export class WorkerPool<MainCalls extends object, WorkerCalls> {
@@ -140,7 +139,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   async listen({ host, port }: Address, kind: string): Promise<OpenPort> {
     const server = createServer();
     const onDescriptor = (descriptor: number) => this.handOverDescriptor(descriptor, kind, this.choose());
-    const opened = await listenOn(server, { host, port, backlog: BACKLOG, onDescriptor });
+    const opened = await listenOn(server, { host, port, onDescriptor });
     server.on('error', (error) => this.options.log.warn('a connection could not be accepted', { kind, error }));
     return opened;
   }

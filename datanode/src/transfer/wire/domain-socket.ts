@@ -2,6 +2,7 @@ import { lstat, unlink } from 'node:fs/promises';
 import net from 'node:net';
 import { socketPathProblem, unlessAbsent } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
+import { acceptInBatches, LISTEN_BACKLOG } from '@rfs/base/network';
 import { peerUserId, sendDescriptors } from '@rfs/base/system';
 import type { HandedConnection } from '@rfs/base/threads';
 import { ConnectionLost } from './connection-lost.js';
@@ -34,11 +35,12 @@ export async function listenOnDomainSocket(
       // This handler also absorbs later accept errors. Pending connections are accepted when descriptors are free
       // again.
       server.on('error', reject);
-      server.listen({ path, backlog: 1024, readableAll: true, writableAll: true }, resolve);
+      server.listen({ path, backlog: LISTEN_BACKLOG, readableAll: true, writableAll: true }, resolve);
     });
   } catch (error) {
     throw new StartRefused(`dfs.domain.socket.path ${path} cannot be used: ${(error as Error).message}`);
   }
+  acceptInBatches(server);
   return { close: () => server.close() };
 }
 

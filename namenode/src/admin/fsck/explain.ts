@@ -131,7 +131,7 @@ function tooFew(deps: ExplainDeps, waitAdvice: AffectedFile): Explanation {
   const { blocks } = deps;
   const { block } = waitAdvice;
   const { redundancy, total, wanted } = waitAdvice.health;
-  const able = blocks.datanodeReport('LIVE').filter((datanode) => datanode.inService).length;
+  const able = blocks.topology.inServiceCount;
   const dead = names(blocks.datanodeReport('DEAD'));
   const corruptReplicas = block?.replicas.filter(({ corrupt }) => corrupt) ?? [];
   const happened =

@@ -11,12 +11,15 @@ import type {
   StorageDescription,
 } from '../types.js';
 import { Datanode, DEFAULT_RACK, type Rack, Storage } from './datanode.js';
-import type { ReaderLocation } from './topology.js';
+import { addTo, removeFrom } from './lists.js';
 
 /**
  * All running datanodes are expected to register within this many heartbeat intervals after this node starts listening.
  */
 const EXPECTED_HEARTBEATS = 3;
+/** A datanode is slow if its scheduling delay exceeds both this value, and this multiple of the others' mean. */
+const SLOW_DELAY_MS = 25;
+const SLOW_DELAY_FACTOR = 3;
 
 /** Notified when the replicas of a storage are lost. The replicas are removed from the block map incrementally. */
 export interface LossListener {
@@ -41,9 +44,14 @@ export class DatanodeManager {
   /** The datanode that has registered last under each host name and port. */
   private readonly byHostName = new Map<string, Datanode>();
   private readonly byIp = new Map<string, Datanode[]>();
+  private readonly byReportedHost = new Map<string, Datanode[]>();
+  /** Includes the datanodes that have just registered or announced a shutdown. */
+  private readonly restarting = new Set<Datanode>();
+  private readonly dead = new Set<Datanode>();
+  /** The datanodes, dead or alive, whose registration lacks `guardsGroups`. */
+  readonly unguarded = new Set<Datanode>();
   private readonly freeIndexes: number[] = [];
   private nextIndex = 0;
-  liveCount = 0;
 
   constructor(context: BlockContext, losses: LossListener) {
     this.context = context;
@@ -68,22 +76,9 @@ export class DatanodeManager {
       ?.find(({ registration }) => (registration.infoSecurePort || registration.infoPort) === port);
   }
 
-  /** A live datanode on the host. If there are several, a random one of them. */
-  onHost(ip: string): Datanode | undefined {
-    const all = this.byIp.get(ip);
-    if (all === undefined) return undefined;
-    const drawn = this.anyOf(all);
-    return drawn?.alive === true ? drawn : this.anyOf(all.filter((datanode) => datanode.alive));
-  }
-
-  private anyOf(datanodes: readonly Datanode[]): Datanode | undefined {
-    return datanodes[datanodes.length > 1 ? this.context.random.below(datanodes.length) : 0];
-  }
-
-  /** The location of a reader or writer: a datanode on its host if there is one, and its rack. */
-  locate(ip: string, hostName: string): ReaderLocation {
-    const datanode = this.onHost(ip);
-    return { datanode, rackPath: datanode?.rack.path ?? this.context.topology.resolve(ip, hostName) };
+  /** The datanodes, dead or alive, with this IP address, or else those that have reported this host name. */
+  onHost(host: string): readonly Datanode[] {
+    return this.byIp.get(host) ?? this.byReportedHost.get(host) ?? [];
   }
 
   storage(uuid: string, storageId: string): Storage | undefined {
@@ -92,6 +87,10 @@ export class DatanodeManager {
 
   get size(): number {
     return this.byUuid.size;
+  }
+
+  get liveCount(): number {
+    return this.size - this.dead.size;
   }
 
   all(): IterableIterator<Datanode> {
@@ -112,7 +111,6 @@ export class DatanodeManager {
     if (datanode === undefined) {
       datanode = new Datanode(this.freeIndexes.pop() ?? this.nextIndex++, registration, rack, nowMs);
       this.byUuid.set(registration.uuid, datanode);
-      this.liveCount++;
     } else {
       this.unplace(datanode);
       datanode.registration = registration;
@@ -126,7 +124,7 @@ export class DatanodeManager {
       datanode.cache.dropCommands();
       // Files may have disappeared while the datanode was stopped.
       for (const storage of datanode.storages) storage.expectReport();
-      if (!datanode.alive) this.liveCount++;
+      this.dead.delete(datanode);
       datanode.alive = true;
       this.refreshStorages(datanode);
     }
@@ -134,9 +132,10 @@ export class DatanodeManager {
     this.byHostName.set(datanode.hostAndPort, datanode);
     if (predecessor !== undefined && this.isReplaced(predecessor)) this.expel(predecessor);
     this.byAddress.set(key, datanode);
-    const host = this.byIp.get(registration.ipAddr);
-    if (host === undefined) this.byIp.set(registration.ipAddr, [datanode]);
-    else host.push(datanode);
+    addTo(this.byIp, registration.ipAddr, datanode);
+    addTo(this.byReportedHost, registration.hostName, datanode);
+    this.restarting.add(datanode);
+    if (registration.guardsGroups !== true) this.unguarded.add(datanode);
     this.context.topology.add(datanode);
     return datanode;
   }
@@ -189,11 +188,26 @@ export class DatanodeManager {
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
     const stoppedBefore = datanode.isShuttingDown;
-    this.context.topology.setLoad(datanode, report.xceiverCount, report.shuttingDown === true);
+    this.context.topology.setLoad(datanode, report);
+    if (datanode.isShuttingDown) this.restarting.add(datanode);
+    else this.restarting.delete(datanode);
     if (datanode.isShuttingDown !== stoppedBefore) this.refreshStorages(datanode);
     datanode.rollScheduled(nowMs);
     if (report.reports.length !== datanode.storages.length) this.removeUnlisted(datanode, report, hasLost);
+    this.context.topology.storagesChanged(datanode);
+    this.recordSlowness(datanode, report, nowMs);
+  }
+
+  /** Records the peers that a datanode reports as slow, and the datanode itself if its process is often stalled. */
+  private recordSlowness(datanode: Datanode, report: HeartbeatReport, nowMs: number): void {
     const { ipAddr, ipcPort } = datanode.registration;
+    const averageMs = datanode.schedulingDelayMs;
+    const medianMs = this.context.topology.usualDelayMs(datanode) ?? averageMs;
+    const limitMs = Math.max(SLOW_DELAY_MS, SLOW_DELAY_FACTOR * medianMs);
+    if (averageMs > limitMs) {
+      const times = { averageMs, medianMs, madMs: 0, limitMs, isOwn: true };
+      datanode.slowPeers.record(`${ipAddr}:${ipcPort}`, times, nowMs + this.config.staleIntervalMs);
+    }
     for (const { name, times } of report.slowPeers ?? []) {
       this.atHttpAddress(name)?.slowPeers.record(`${ipAddr}:${ipcPort}`, times, nowMs + this.config.slowReportMs);
     }
@@ -218,6 +232,7 @@ export class DatanodeManager {
       storage.type = description.type;
       storage.health = health;
       if (lost) this.lose(storage);
+      this.context.topology.storagesChanged(datanode);
       this.context.table.refresh(storage);
     }
     return storage;
@@ -251,8 +266,9 @@ export class DatanodeManager {
   expectsMore(nowMs: number): boolean {
     const timeoutMs = EXPECTED_HEARTBEATS * this.config.heartbeatIntervalMs;
     if (nowMs - this.context.listeningSinceMs < timeoutMs) return true;
-    for (const { alive, heartbeatSinceRegistration, isShuttingDown: stops, lastUpdateMs } of this.byUuid.values()) {
-      if (alive && (stops || !heartbeatSinceRegistration) && nowMs - lastUpdateMs < timeoutMs) return true;
+    for (const datanode of this.restarting) {
+      if (datanode.alive && nowMs - datanode.lastUpdateMs < timeoutMs) return true;
+      this.restarting.delete(datanode);
     }
     return false;
   }
@@ -284,7 +300,7 @@ export class DatanodeManager {
 
   /** The datanodes that belong in a report of this kind (DatanodeManager.getDatanodeListForReport). */
   report(kind: DatanodeReportKind): Datanode[] {
-    return [...this.byUuid.values()].filter((datanode) => matches(datanode, kind));
+    return [...(kind === 'DEAD' ? this.dead : this.all())].filter((datanode) => matches(datanode, kind));
   }
 
   staleCount(nowMs: number): number {
@@ -380,7 +396,7 @@ export class DatanodeManager {
    */
   private markDead(datanode: Datanode): void {
     datanode.alive = false;
-    this.liveCount--;
+    this.dead.add(datanode);
     this.context.topology.remove(datanode);
     if (datanode.underMaintenance) this.refreshStorages(datanode);
     else this.loseStorages(datanode);
@@ -393,20 +409,20 @@ export class DatanodeManager {
     this.expel(datanode);
     this.unplace(datanode);
     this.byUuid.delete(datanode.uuid);
+    this.dead.delete(datanode);
     this.freeIndexes.push(datanode.index);
   }
 
   private unplace(datanode: Datanode): void {
     this.context.topology.remove(datanode);
-    const { ipAddr, xferPort } = datanode.registration;
+    const { ipAddr, hostName, xferPort } = datanode.registration;
     if (this.byAddress.get(addressKey(ipAddr, xferPort)) === datanode)
       this.byAddress.delete(addressKey(ipAddr, xferPort));
     if (this.byHostName.get(datanode.hostAndPort) === datanode) this.byHostName.delete(datanode.hostAndPort);
-    const host = this.byIp.get(ipAddr);
-    if (host === undefined) return;
-    const at = host.indexOf(datanode);
-    if (at >= 0) host.splice(at, 1);
-    if (host.length === 0) this.byIp.delete(ipAddr);
+    removeFrom(this.byIp, ipAddr, datanode);
+    removeFrom(this.byReportedHost, hostName, datanode);
+    this.restarting.delete(datanode);
+    this.unguarded.delete(datanode);
   }
 }
 

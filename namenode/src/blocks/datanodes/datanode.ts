@@ -96,6 +96,8 @@ export class Datanode {
   cacheUsedBytes = 0;
   readonly cache = new DatanodeCache();
   xceiverCount = 0;
+  /** How long work waits until the datanode's process runs, in ms. 0 if the datanode does not measure it. */
+  schedulingDelayMs = 0;
   readonly traffic = new Traffic();
   readonly slowPeers = new SlowPeerTracker();
   slowDisks: readonly SlowDisk[] = [];
@@ -191,11 +193,6 @@ export class Datanode {
     let count = 0;
     for (const storage of this.storages) count += storage.replicaCount;
     return count;
-  }
-
-  hasType(type: StorageType): boolean {
-    for (const storage of this.storages) if (storage.type === type && storage.health === 'NORMAL') return true;
-    return false;
   }
 
   /**
@@ -301,6 +298,11 @@ export class Storage {
     this.id = id;
     this.type = type;
     this.index = index;
+  }
+
+  /** True if the storage is writable, has this type, and has at least `bytes` of free space. */
+  accepts(type: StorageType, bytes: number): boolean {
+    return this.type === type && this.health === 'NORMAL' && this.remainingBytes >= bytes;
   }
 
   /** Stops trusting the full reports so far. The replicas stay. */

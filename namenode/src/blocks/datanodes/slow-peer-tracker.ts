@@ -6,6 +6,8 @@ export interface SlowTimes {
   readonly madMs: number;
   /** A peer with a higher average latency is reported as slow. */
   readonly limitMs: number;
+  /** True if these are scheduling delays: the datanode's own, and the mean of the others. */
+  readonly isOwn?: boolean;
 }
 
 export interface SlowReport extends SlowTimes {
@@ -13,16 +15,41 @@ export interface SlowReport extends SlowTimes {
   readonly reporter: string;
 }
 
-/** The reports in which other datanodes flag one datanode as slow (SlowPeerTracker). */
+interface Entry {
+  readonly times: SlowTimes;
+  readonly untilMs: number;
+}
+
+/**
+ * The reports that flag one datanode as slow (SlowPeerTracker): those of its peers, and its own if its scheduling delay
+ * is an outlier.
+ */
 export class SlowPeerTracker {
-  private readonly byReporter = new Map<string, { readonly times: SlowTimes; readonly untilMs: number }>();
+  private readonly byReporter = new Map<string, Entry>();
+  /** The latest report, or another valid one once that has expired. */
+  private current: Entry | undefined = undefined;
 
   record(reporter: string, times: SlowTimes, untilMs: number): void {
-    this.byReporter.set(reporter, { times, untilMs });
+    this.current = { times, untilMs };
+    this.byReporter.set(reporter, this.current);
   }
 
   isSlow(nowMs: number): boolean {
-    return this.byReporter.size > 0 && this.reports(nowMs).length > 0;
+    return this.times(nowMs) !== undefined;
+  }
+
+  /** The ratio of the datanode's latency to the usual one: at least 1, and possibly infinite. */
+  slowdown(nowMs: number): number {
+    const times = this.times(nowMs);
+    if (times === undefined) return 1;
+    const usualMs = Math.max(0, times.medianMs);
+    return times.averageMs > usualMs ? times.averageMs / usualMs : 1;
+  }
+
+  private times(nowMs: number): SlowTimes | undefined {
+    if (this.current !== undefined && nowMs >= this.current.untilMs)
+      this.current = [...this.byReporter.values()].find(({ untilMs }) => nowMs < untilMs);
+    return this.current?.times;
   }
 
   reports(nowMs: number): SlowReport[] {

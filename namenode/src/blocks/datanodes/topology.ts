@@ -1,6 +1,12 @@
 import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
+import type { HeartbeatReport, StorageType } from '../types.js';
 import type { Datanode } from './datanode.js';
 import { DEFAULT_RACK, normalizeRackPath, Rack } from './datanode.js';
+import { swapOut } from './lists.js';
+import { WritableDatanodes } from './writable-datanodes.js';
+
+/** How long the number of stale datanodes is reused, because counting visits every datanode. */
+const STALE_COUNT_MS = 1000;
 
 /** The location from which distances are measured: a datanode, or a host of which only the rack is known. */
 export interface ReaderLocation {
@@ -18,6 +24,17 @@ export class Topology {
   private readonly members = new Set<Datanode>();
   private readonly racks = new Map<string, Rack>();
   private table: ReadonlyMap<string, string> = new Map();
+  /** The rack of a host without a datanode, if it is known and does not come from the table. Must not wait. */
+  clientRacks: ((host: string) => string | undefined) | undefined = undefined;
+  /** By storage type and power of two of the free space. Each is built at its first use. */
+  private readonly writableByClass = new Map<number, WritableDatanodes>();
+  private stale = { count: 0, untilMs: Number.NEGATIVE_INFINITY };
+  /** The number of times that a datanode was added. */
+  additions = 0;
+  /** No datanode has a larger capacity. */
+  maxCapacityBytes = 0;
+  /** The number of datanodes in service. */
+  inServiceCount = 0;
   /**
    * The number of racks with at least one datanode that is neither decommissioned nor being decommissioned
    * (getNumOfNonEmptyRacks).
@@ -32,9 +49,10 @@ export class Topology {
    * group.
    */
   arrivals = 0;
-  /** The number of datanodes that accept new transfers, and their total number of active transfers. */
+  /** The number of datanodes that accept new transfers, and the totals of their transfers and delays. */
   private accepting = 0;
   private transfers = 0;
+  private delaysMs = 0;
 
   /**
    * The number of transfers per datanode in service (getInServiceXceiverAverage). Datanodes that are shutting down are
@@ -44,12 +62,52 @@ export class Topology {
     return this.accepting === 0 ? 0 : this.transfers / this.accepting;
   }
 
+  /** The mean scheduling delay of the other datanodes that accept transfers, in ms. Undefined if there are none. */
+  usualDelayMs(except: Datanode): number | undefined {
+    const own = except.inService && !except.isShuttingDown ? 1 : 0;
+    const others = this.accepting - own;
+    return others > 0 ? (this.delaysMs - own * except.schedulingDelayMs) / others : undefined;
+  }
+
+  /** The fraction of the live datanodes that were stale at most a second ago. */
+  staleFraction(nowMs: number, staleIntervalMs: number): number {
+    if (nowMs >= this.stale.untilMs) {
+      const count = this.datanodes.filter((datanode) => datanode.isStale(nowMs, staleIntervalMs)).length;
+      this.stale = { count, untilMs: nowMs + STALE_COUNT_MS };
+    }
+    return this.stale.count / this.datanodes.length;
+  }
+
+  /** The datanodes that can store `bytes` on `type`. The size is rounded down to a power of two, so some may not. */
+  writable(type: StorageType, bytes: number): WritableDatanodes {
+    const exponent = bytes < 1 ? -1 : Math.floor(Math.log2(bytes));
+    const key = 128 * type + exponent;
+    let writable = this.writableByClass.get(key);
+    if (writable === undefined) {
+      writable = new WritableDatanodes(type, Math.floor(2 ** exponent));
+      for (const datanode of this.datanodes) writable.update(datanode);
+      this.writableByClass.set(key, writable);
+    }
+    return writable;
+  }
+
+  /** Must be called when the space, type or health of a datanode's storages has changed. */
+  storagesChanged(datanode: Datanode): void {
+    if (!this.contains(datanode)) return;
+    this.maxCapacityBytes = Math.max(this.maxCapacityBytes, datanode.capacityBytes);
+    for (const writable of this.writableByClass.values()) writable.update(datanode);
+  }
+
   /** Records the load that a datanode reported in its heartbeat. */
-  setLoad(datanode: Datanode, xceiverCount: number, stops: boolean): void {
+  setLoad(
+    datanode: Datanode,
+    load: Pick<HeartbeatReport, 'xceiverCount' | 'schedulingDelayMs' | 'shuttingDown'>,
+  ): void {
     const isMember = this.contains(datanode);
     if (isMember) this.countLoad(datanode, -1);
-    datanode.xceiverCount = xceiverCount;
-    datanode.isShuttingDown = stops;
+    datanode.xceiverCount = load.xceiverCount;
+    datanode.schedulingDelayMs = load.schedulingDelayMs ?? 0;
+    datanode.isShuttingDown = load.shuttingDown === true;
     if (isMember) this.countLoad(datanode, 1);
   }
 
@@ -70,6 +128,12 @@ export class Topology {
     return DEFAULT_RACK;
   }
 
+  /** The rack path of a host without a datanode, as far as it is known now. */
+  rackOfClient(host: string): string {
+    const path = this.clientRacks?.(host);
+    return path === undefined ? this.resolve(host) : normalizeRackPath(path);
+  }
+
   /** The rack with this path. It is created if it is new. */
   rack(path: string): Rack {
     let rack = this.racks.get(path);
@@ -88,6 +152,8 @@ export class Topology {
   add(datanode: Datanode): void {
     if (this.contains(datanode)) return;
     this.members.add(datanode);
+    this.additions++;
+    this.storagesChanged(datanode);
     this.countLoad(datanode, 1);
     this.datanodes.push(datanode);
     datanode.rack.datanodes.push(datanode);
@@ -99,6 +165,7 @@ export class Topology {
   remove(datanode: Datanode): void {
     if (!this.members.delete(datanode)) return;
     this.countLoad(datanode, -1);
+    for (const writable of this.writableByClass.values()) writable.remove(datanode);
     swapOut(this.datanodes, datanode);
     swapOut(datanode.rack.datanodes, datanode);
     if (!datanode.decommissioning && --datanode.rack.staying === 0) this.rackCount--;
@@ -112,9 +179,12 @@ export class Topology {
    * Adds or subtracts a datanode's load. Its admin state changes only while the datanode is removed from the topology.
    */
   private countLoad(datanode: Datanode, sign: 1 | -1): void {
-    if (datanode.adminState !== 'NORMAL' || datanode.isShuttingDown) return;
+    if (datanode.adminState !== 'NORMAL') return;
+    this.inServiceCount += sign;
+    if (datanode.isShuttingDown) return;
     this.accepting += sign;
     this.transfers += sign * datanode.xceiverCount;
+    this.delaysMs += sign * datanode.schedulingDelayMs;
   }
 }
 
@@ -134,11 +204,4 @@ export function rackDistance(a: Rack, b: Rack): number {
   while (common < a.components.length && common < b.components.length && a.components[common] === b.components[common])
     common++;
   return 2 * (depth - common);
-}
-
-/** Removes an item that is in the list. The last item takes its place. */
-function swapOut<T>(list: T[], item: T): void {
-  const at = list.indexOf(item);
-  const last = list.pop() as T;
-  if (at < list.length) list[at] = last;
 }

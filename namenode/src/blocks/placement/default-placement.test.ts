@@ -14,7 +14,7 @@ const MB = 1 << 20;
 function request(cluster: TestCluster, writer: number, change: Partial<PlacementRequest> = {}): PlacementRequest {
   return {
     replicas: 3,
-    writer: writer < 0 ? undefined : cluster.blocks.locate(`10.0.0.${writer}`, 'x'),
+    writer: writer < 0 ? undefined : cluster.blocks.clients.locate(`10.0.0.${writer}`, 'read'),
     chosen: [],
     excluded: [],
     favored: [],
@@ -84,15 +84,16 @@ test('uses all storages of a datanode that have space, and not always the same o
   for (const [id, times] of named) assert.ok(times > 60, `${id} was used ${times} times of 300`);
 });
 
-test('skips datanodes that are full or excluded, and those that are busy or will be full soon while there are others', () => {
+test('skips datanodes that are full or excluded, and those that will be full soon while there are others', () => {
   const cluster = new TestCluster().start(6);
   cluster.heartbeat(1, 64 * MB);
-  cluster.heartbeat(2, 1e12, 1000);
+  cluster.heartbeat(2, 64 * MB);
   for (const i of [0, 3, 4, 5]) cluster.heartbeat(i, 200 * MB, 10);
   const excluded = [cluster.blocks.datanodes.get('dn3')!];
   const targets = cluster.blocks.chooseTargets(request(cluster, 0, { excluded }), cluster.nowMs);
   assert.deepEqual(targets.map((storage) => indexOf(storage.datanode)).sort(), [0, 4, 5]);
   for (const target of targets) target.datanode.addScheduled(target.type);
+  cluster.heartbeat(2, 1e12, 1000);
   const left = (): Storage[] =>
     cluster.blocks.chooseTargets(request(cluster, 0, { excluded, replicas: 1 }), cluster.nowMs);
   assert.deepEqual(
@@ -198,7 +199,10 @@ test('a writer on a host with several datanodes gets any live one of them', () =
   const { datanodes } = cluster.blocks;
   const { registration } = datanodes.get(uuid(0))!;
   for (const i of [1, 2]) datanodes.register({ ...registration, uuid: uuid(i), xferPort: i }, cluster.nowMs);
-  const seen = () => new Set(Array.from({ length: 40 }, () => datanodes.onHost(registration.ipAddr)?.uuid));
+  const seen = () =>
+    new Set(
+      Array.from({ length: 40 }, () => cluster.blocks.clients.locate(registration.ipAddr, 'read').datanode?.uuid),
+    );
   datanodes.expel(datanodes.get(uuid(1))!);
   assert.deepEqual(seen(), new Set([uuid(0), uuid(2)]));
   for (const datanode of datanodes.all()) datanodes.expel(datanode);
@@ -216,7 +220,7 @@ test('neither load nor favored datanodes put more than an even share of a block 
     return ['/r0', '/r1', '/r2'].map((path) => targets.filter((storage) => rack(storage) === path).length);
   };
   assert.deepEqual(perRack({ favored: [0, 3, 6, 9, 12].map(datanode) }), [3, 3, 3]);
-  for (let i = 0; i < 18; i += 3) cluster.blocks.topology.setLoad(datanode(i), 100, false);
+  for (let i = 0; i < 18; i += 3) cluster.blocks.topology.setLoad(datanode(i), { xceiverCount: 100 });
   assert.deepEqual(perRack({}), [3, 3, 3]);
 });
 

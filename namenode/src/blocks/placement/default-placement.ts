@@ -4,7 +4,7 @@ import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
 import { distance, rackDistance, type Topology } from '../datanodes/topology.js';
 import type { RandomSource } from '../types.js';
-import { chooseToDelete, stalestOrFullest } from './delete-choice.js';
+import { chooseToDelete, mostCrowded, stalestOrFullest } from './delete-choice.js';
 import { Exclusions } from './exclusions.js';
 import { PlacementAttempt, type PlacementWorld } from './placement-attempt.js';
 import type { DeleteRequest, PlacementPolicy, PlacementRequest } from './policy.js';
@@ -15,7 +15,8 @@ const TOLERATED_HEARTBEATS = 4;
 /**
  * The rule of HDFS (BlockPlacementPolicyDefault): the first replica is on the writer's own datanode, or near it. The
  * second is on another rack. The third is on the same rack as the second. More replicas go anywhere, with a limit per
- * rack. The internal blocks of a block group are spread evenly over the racks (BlockPlacementPolicyRackFaultTolerant).
+ * rack. The internal blocks of a block group are spread evenly over the racks (BlockPlacementPolicyRackFaultTolerant),
+ * and with `rackFaultTolerant` so are replicas. Within these rules, datanodes are drawn by weight.
  */
 export class DefaultPlacement implements PlacementPolicy {
   private readonly topology: Topology;
@@ -41,13 +42,16 @@ export class DefaultPlacement implements PlacementPolicy {
   missingRacks(storages: readonly Storage[], redundancy: Redundancy): number {
     if (!this.topology.everMultiRack) return 0;
     const racks = distinctRacks(storages);
-    const wanted = isStriped(redundancy) ? Math.min(storages.length, this.topology.rackCount) : Math.min(2, redundancy);
-    return wanted <= racks || racks >= this.topology.rackCount ? 0 : wanted - racks;
+    const maxRacks = this.world.config.rackFaultTolerant || isStriped(redundancy) ? Number.POSITIVE_INFINITY : 2;
+    const width = isStriped(redundancy) ? storages.length : redundancy;
+    return Math.max(0, Math.min(width, maxRacks, this.topology.rackCount) - racks);
   }
 
   chooseToDelete(request: DeleteRequest, nowMs: number): Storage[] {
     const silentSinceMs = nowMs - this.world.config.heartbeatIntervalMs * TOLERATED_HEARTBEATS;
-    return chooseToDelete(request, (deletable) => stalestOrFullest(deletable, silentSinceMs));
+    return chooseToDelete(request, (deletable, left) =>
+      stalestOrFullest(this.world.config.rackFaultTolerant ? mostCrowded(deletable, left) : deletable, silentSinceMs),
+    );
   }
 
   /** Chooses storages according to the request's flags, and retries without the flags if that yields too few. */

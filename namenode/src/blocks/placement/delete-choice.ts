@@ -1,3 +1,4 @@
+import { maxOf } from '@rfs/base/collections';
 import type { Datanode, Rack, Storage } from '../datanodes/datanode.js';
 import type { StorageType } from '../types.js';
 import type { DeleteRequest } from './policy.js';
@@ -39,6 +40,13 @@ export function onRack(storages: readonly Storage[], rack: Rack): number {
   let count = 0;
   for (const storage of storages) if (storage.datanode.rack === rack) count++;
   return count;
+}
+
+/** The candidates on the racks that have the most storages of `all`. */
+export function mostCrowded(candidates: readonly Storage[], all: readonly Storage[]): Storage[] {
+  const counts = candidates.map(({ datanode }) => onRack(all, datanode.rack));
+  const most = maxOf(counts);
+  return candidates.filter((_, i) => counts[i] === most);
 }
 
 function keepsRacks(left: readonly Storage[], hinted: Storage, added: Storage | undefined): boolean {

@@ -1,7 +1,9 @@
 import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, Rack, Storage } from '../datanodes/datanode.js';
 import type { Topology } from '../datanodes/topology.js';
+import { drawByWeight, speedOf } from '../datanodes/weights.js';
 import type { RandomSource, StorageType } from '../types.js';
+import { onRack } from './delete-choice.js';
 import type { Exclusions } from './exclusions.js';
 import type { PlacementRequest } from './policy.js';
 import { requiredTypes } from './storage-policies.js';
@@ -25,8 +27,11 @@ export class PlacementAttempt {
   protected readonly request: PlacementRequest;
   /** The maximum number of storages on one rack. */
   protected perRack: number;
-  private readonly nowMs: number;
-  private readonly maxLoad: number;
+  protected readonly nowMs: number;
+  /** The free space that a storage needs. */
+  protected readonly requiredBytes: number;
+  /** True if every rack is used once before any rack is used twice. */
+  private readonly spreadsEvenly: boolean;
   /** `request.chosen`, followed by the storages that this attempt adds. */
   protected readonly results: Storage[];
   protected types: StorageType[] = [];
@@ -35,10 +40,6 @@ export class PlacementAttempt {
   private avoidStale: boolean;
   /** True when a datanode was rejected because it is stale. */
   private refusedStale = false;
-  private avoidBusy = true;
-  private avoidSlow = true;
-  /** True if a datanode was rejected because its peers report it as slow. */
-  private refusedSlow = false;
   private avoidScheduled = true;
   /** True if a datanode was rejected because its scheduled blocks would fill it. */
   private refusedScheduled = false;
@@ -50,7 +51,8 @@ export class PlacementAttempt {
     this.nowMs = nowMs;
     this.results = [...request.chosen];
     this.avoidStale = world.config.avoidStaleForWrite;
-    this.maxLoad = world.config.considerLoadFactor * world.topology.averageLoad;
+    this.requiredBytes = request.blockSizeBytes * world.config.minBlocksForWrite;
+    this.spreadsEvenly = request.striped === true || world.config.rackFaultTolerant;
   }
 
   /** Finds storages for up to `replicas` more replicas. */
@@ -58,15 +60,13 @@ export class PlacementAttempt {
     const { request } = this;
     const wanted = request.chosen.length + replicas;
     const unavailable = new Set<StorageType>();
-    const base = this.world.exclusions.length;
     this.types = this.typesLeft(wanted, unavailable);
-    if (request.striped === true) this.perRack = this.evenShare(wanted);
+    if (this.spreadsEvenly) this.perRack = this.evenShare(wanted);
     this.chooseFavored(wanted);
     for (;;) {
       this.awaited = 0;
       if (this.types.length > 0) this.fill(wanted);
       if (this.results.length >= wanted || this.awaited > 0) break;
-      this.readmit(base);
       if (this.avoidStale && this.refusedStale) {
         this.avoidStale = false;
       } else {
@@ -82,29 +82,19 @@ export class PlacementAttempt {
     return this.results.slice(request.chosen.length);
   }
 
-  /** Rolls the exclusions back to `base`, so that the datanodes rejected since then can be tried again. */
-  private readmit(base: number): void {
-    this.world.exclusions.rollBack(base);
-    for (const storage of this.results) this.world.exclusions.add(storage.datanode);
-  }
-
   /** Adds storages until there are `wanted`, or until no datanode fits. */
   protected fill(wanted: number): void {
-    if (this.request.striped === true) this.acrossRacks(wanted);
+    if (this.spreadsEvenly) this.acrossRacks(wanted);
     else this.inOrder(wanted);
   }
 
   /**
-   * Relaxes one constraint per call: accepts busy datanodes, then slow ones, then those that scheduled blocks would
-   * fill. Returns false if no constraint is left. HDFS would write fewer replicas instead: with three idle datanodes,
-   * one with a single transfer is already far above the average. And any user can schedule blocks that they never
-   * write.
+   * Accepts the datanodes that their scheduled blocks would fill. Returns false if that changes nothing. HDFS would write
+   * fewer replicas instead, but any user can schedule blocks that they never write.
    */
   private relax(): boolean {
-    if (this.avoidBusy) this.avoidBusy = false;
-    else if (this.avoidSlow && this.refusedSlow) this.avoidSlow = false;
-    else if (this.avoidScheduled && this.refusedScheduled) this.avoidScheduled = false;
-    else return false;
+    if (!this.avoidScheduled || !this.refusedScheduled) return false;
+    this.avoidScheduled = false;
     return true;
   }
 
@@ -116,7 +106,7 @@ export class PlacementAttempt {
   private chooseFavored(wanted: number): void {
     for (const datanode of this.request.favored) {
       if (this.results.length >= wanted || this.types.length === 0) return;
-      if (this.world.exclusions.add(datanode)) this.tryNode(datanode, false);
+      this.tryNode(datanode);
     }
   }
 
@@ -139,12 +129,9 @@ export class PlacementAttempt {
     return results.length === 2 ? this.onRackOf((results[1] as Storage).datanode) : this.random(undefined, undefined);
   }
 
-  /**
-   * Uses every rack once before it uses any rack twice, and so on. A busy or slow datanode is better than a full rack.
-   */
+  /** Uses every rack once before it uses any rack twice, and so on. */
   private acrossRacks(wanted: number): void {
     const { results } = this;
-    const base = this.world.exclusions.length;
     const fillUpTo = (limit: number): void => {
       for (this.perRack = 1; this.perRack <= limit && this.awaited === 0; this.perRack++) {
         while (results.length < wanted && this.random(undefined, undefined));
@@ -152,14 +139,11 @@ export class PlacementAttempt {
     };
     if (results.length === 0 && !this.first()) return;
     fillUpTo(this.evenShare(wanted));
-    while (results.length < wanted && this.relax()) {
-      this.readmit(base);
-      fillUpTo(this.evenShare(wanted));
-    }
+    if (results.length < wanted && this.relax()) fillUpTo(this.evenShare(wanted));
     fillUpTo(wanted);
   }
 
-  /** The maximum number of internal blocks per rack if `wanted` internal blocks are spread evenly. */
+  /** The maximum number of storages per rack if `wanted` of them are spread evenly. */
   private evenShare(wanted: number): number {
     return Math.ceil(wanted / Math.max(1, this.world.topology.rackCount));
   }
@@ -169,9 +153,7 @@ export class PlacementAttempt {
     const writer = this.request.writer;
     const own = writer?.datanode;
     if (writer === undefined) return this.random(undefined, undefined);
-    if (own !== undefined && this.world.config.preferLocalNode && this.world.topology.contains(own)) {
-      if (this.world.exclusions.add(own) && this.tryNode(own, false)) return true;
-    }
+    if (own !== undefined && this.world.config.preferLocalNode && this.tryNode(own)) return true;
     const rack = own?.rack ?? this.world.topology.findRack(writer.rackPath);
     if (rack !== undefined && this.random(rack, undefined)) return true;
     return this.random(undefined, undefined);
@@ -189,107 +171,99 @@ export class PlacementAttempt {
     return this.random(undefined, undefined);
   }
 
-  /** Places one replica on a random good datanode that is in `inside` (or anywhere) but not in `outside`. */
+  /** Places one replica by weight on a datanode that is in `inside` (or anywhere) but not in `outside`. */
   private random(inside: Rack | undefined, outside: Rack | undefined): boolean {
-    const pool = inside?.datanodes ?? this.world.topology.datanodes;
+    const { topology, random } = this.world;
     this.awaited = 0;
-    // PERF: in a cluster with one rack, no datanode is outside it.
-    if (outside !== undefined && outside.datanodes.length === pool.length) return false;
-    // A Fisher-Yates shuffle that records only the positions that it has changed.
-    const moved = new Map<number, Datanode>();
-    for (let left = pool.length; left > 0 && this.awaited < MAX_UNAVAILABLE; left--) {
-      const at = this.world.random.below(left);
-      const datanode = moved.get(at) ?? (pool[at] as Datanode);
-      if (this.eligible(datanode, outside) && this.tryNode(datanode, true)) return true;
-      moved.set(at, moved.get(left - 1) ?? (pool[left - 1] as Datanode));
-    }
-    return false;
+    const closed = this.fullRacks();
+    if (outside !== undefined && !closed.includes(outside)) closed.push(outside);
+    if (inside !== undefined && closed.includes(inside)) return false;
+    return this.types.some((type, i) => {
+      if (this.types.indexOf(type) < i) return false;
+      const writable = topology.writable(type, this.requiredBytes);
+      const datanode = drawByWeight(
+        inside === undefined ? (writable.fewOutside(closed) ?? writable.all) : writable.inside(inside),
+        random,
+        (each) => (each.rack === outside ? 0 : this.usableBytes(each, type) * speedOf(this.world, each, this.nowMs)),
+        () => this.awaited >= MAX_UNAVAILABLE,
+      );
+      if (datanode !== undefined) this.take(this.storageOn(datanode, type));
+      return datanode !== undefined;
+    });
   }
 
-  private eligible(datanode: Datanode, outside: Rack | undefined): boolean {
-    if (datanode.rack === outside || this.world.exclusions.has(datanode)) return false;
-    // The per-rack limit of a block group rises later, so do not try, and thereby exclude, the datanode now.
-    if (this.request.striped === true && !this.rackHasRoom(datanode)) return false;
-    return this.types.some((type) => datanode.hasType(type));
+  /** Uses a storage of the datanode if no rule forbids it, whatever its weight is. */
+  protected tryNode(datanode: Datanode): boolean {
+    const type = this.types.find((each) => this.usableBytes(datanode, each) > 0);
+    if (type !== undefined) this.take(this.storageOn(datanode, type));
+    return type !== undefined;
   }
 
-  /** Uses a storage of the datanode if the datanode is good enough and the storage has space. */
-  protected tryNode(datanode: Datanode, considerLoad: boolean): boolean {
-    if (!this.good(datanode, considerLoad)) return false;
-    for (let i = 0; i < this.types.length; i++) {
-      const storage = this.roomOn(datanode, this.types[i] as StorageType);
-      if (storage === undefined) continue;
-      if (this.request.isAvailable?.(datanode) === false) {
-        this.awaited++;
-        return false;
-      }
-      this.awaited = 0;
-      this.world.exclusions.add(datanode);
-      this.results.push(storage);
-      this.types.splice(i, 1);
-      return true;
-    }
-    return false;
+  protected take(storage: Storage): void {
+    this.awaited = 0;
+    this.world.exclusions.add(storage.datanode);
+    this.results.push(storage);
+    this.types.splice(this.types.indexOf(storage.type), 1);
   }
 
   /**
-   * True if the datanode is in service, not stale, slow or too busy, and if its rack is not at its limit
-   * (isGoodDatanode).
+   * The datanode's free space of a type, minus the blocks that are being written to it. It is 0 exactly if a rule
+   * forbids the datanode (isGoodDatanode, chooseStorage4Block).
    */
-  private good(datanode: Datanode, considerLoad: boolean): boolean {
-    if (!datanode.inService) return false;
-    if (this.avoidStale && this.refusesAsStale(datanode)) return false;
-    if (this.avoidSlow && datanode.slowPeers.isSlow(this.nowMs)) {
-      this.refusedSlow = true;
-      return false;
+  private usableBytes(datanode: Datanode, type: StorageType): number {
+    if (!datanode.inService || !this.isOpen(datanode)) return 0;
+    if (this.avoidStale && this.refusesAsStale(datanode)) return 0;
+    let freeBytes: number | undefined;
+    for (const storage of datanode.storages)
+      if (storage.accepts(type, this.requiredBytes)) freeBytes = (freeBytes ?? 0) + storage.remainingBytes;
+    if (freeBytes === undefined) return 0;
+    freeBytes -= this.request.blockSizeBytes * datanode.scheduled(type);
+    if (this.avoidScheduled && freeBytes < this.requiredBytes) {
+      this.refusedScheduled = true;
+      return 0;
     }
-    if (considerLoad && this.avoidBusy && this.maxLoad > 0 && datanode.xceiverCount > this.maxLoad) return false;
-    return this.rackHasRoom(datanode);
+    if (this.request.isAvailable?.(datanode) === false) {
+      this.awaited++;
+      return 0;
+    }
+    return Math.max(1, freeBytes);
   }
 
-  protected rackHasRoom(datanode: Datanode): boolean {
-    let onRack = 1;
-    for (const storage of this.results) if (storage.datanode.rack === datanode.rack) onRack++;
-    return onRack <= this.perRack;
+  /** True if the datanode is neither excluded nor chosen, and its rack is below the limit. */
+  protected isOpen(datanode: Datanode): boolean {
+    return !this.world.exclusions.has(datanode) && onRack(this.results, datanode.rack) < this.perRack;
   }
 
-  /** PERF: the stale datanodes are only counted when one is drawn, because counting visits every datanode. */
+  /** The racks that have reached the limit. */
+  protected fullRacks(): Rack[] {
+    const counts = new Map<Rack, number>();
+    const racks: Rack[] = [];
+    for (const { datanode } of this.results) {
+      const count = (counts.get(datanode.rack) ?? 0) + 1;
+      counts.set(datanode.rack, count);
+      if (count === this.perRack) racks.push(datanode.rack);
+    }
+    return racks;
+  }
+
+  /**
+   * Stale datanodes are avoided only while they are few. Otherwise the rest would have to take all writes
+   * (shouldAvoidStaleDataNodesForWrite).
+   */
   private refusesAsStale(datanode: Datanode): boolean {
-    if (!datanode.isStale(this.nowMs, this.world.config.staleIntervalMs)) return false;
-    this.refusedStale ||= fewAreStale(this.world, this.nowMs);
+    const { topology, config } = this.world;
+    if (!datanode.isStale(this.nowMs, config.staleIntervalMs)) return false;
+    this.refusedStale ||= topology.staleFraction(this.nowMs, config.staleIntervalMs) <= config.staleRatioForWrite;
     this.avoidStale = this.refusedStale;
     return this.refusedStale;
   }
 
   /**
-   * Returns a storage of the type. All storages of that type together must have enough space, minus the blocks that are
-   * being written to them (chooseStorage4Block). HDFS always returns the first one. Here it is a random one with space,
-   * so that blocks are distributed even if the datanode simply uses the suggested storage.
+   * A random storage with space. HDFS always returns the first one, which would get all blocks of a datanode that uses
+   * the suggested storage.
    */
-  private roomOn(datanode: Datanode, type: StorageType): Storage | undefined {
-    const required = this.request.blockSizeBytes * this.world.config.minBlocksForWrite;
-    let remaining = 0;
-    let withSpace = 0;
-    let found: Storage | undefined;
-    for (const storage of datanode.storages) {
-      if (storage.health !== 'NORMAL' || storage.type !== type || storage.remainingBytes < required) continue;
-      remaining += storage.remainingBytes;
-      withSpace++;
-      if (withSpace === 1 || this.world.random.below(withSpace) === 0) found = storage;
-    }
-    const scheduled = this.request.blockSizeBytes * datanode.scheduled(type);
-    if (found === undefined || !this.avoidScheduled || required <= remaining - scheduled) return found;
-    this.refusedScheduled = true;
-    return undefined;
+  private storageOn(datanode: Datanode, type: StorageType): Storage {
+    const storages = datanode.storages.filter((storage) => storage.accepts(type, this.requiredBytes));
+    return storages[this.world.random.below(storages.length)] as Storage;
   }
-}
-
-/**
- * True if few enough datanodes are stale. Otherwise the rest would have to take all writes
- * (shouldAvoidStaleDataNodesForWrite).
- */
-function fewAreStale({ topology, config }: PlacementWorld, nowMs: number): boolean {
-  let stale = 0;
-  for (const datanode of topology.datanodes) if (datanode.isStale(nowMs, config.staleIntervalMs)) stale++;
-  return stale <= topology.datanodes.length * config.staleRatioForWrite;
 }

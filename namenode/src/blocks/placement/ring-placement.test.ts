@@ -7,6 +7,7 @@ import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { StorageType } from '../types.js';
 import { PLAIN_REQUEST, type PlacementRequest } from './policy.js';
+import { positionOf, Ring } from './ring.js';
 import { simulatePlacement } from './simulation.js';
 
 const IDS = Array.from({ length: 40 }, (_, i) => i + 1);
@@ -45,7 +46,7 @@ test('the position depends on the id and not on the writer, and uses the racks e
   for (const id of IDS) {
     const position = targets(cluster, id);
     assert.deepEqual(position.map((i) => i % 3).sort(), [0, 1, 2]);
-    assert.deepEqual(targets(cluster, id, { writer: cluster.blocks.locate('10.0.0.5', 'x') }), position);
+    assert.deepEqual(targets(cluster, id, { writer: cluster.blocks.clients.locate('10.0.0.5', 'read') }), position);
     const internalBlocks = targets(cluster, id, { replicas: 9, striped: true });
     assert.deepEqual(internalBlocks.map((i) => i % 3).sort(), [0, 0, 0, 1, 1, 1, 2, 2, 2]);
   }
@@ -60,17 +61,15 @@ test('excluded, full, stale and decommissioning datanodes and other storage type
   for (const id of IDS) assert.deepEqual(targets(cluster, id, { excluded: [node(cluster, 4)] }), [5, 6, 7]);
 });
 
-for (const placementPolicy of ['default', 'ring'] as const) {
-  test(`${placementPolicy}: a slow datanode gets a block only if there are no others, until the report expires`, () => {
-    const cluster = new TestCluster({ placementPolicy }).start(4);
-    callSlow(cluster, 0);
-    const writer = cluster.blocks.locate('10.0.0.0', 'x');
-    for (const id of IDS) assert.deepEqual(targets(cluster, id, { writer }), [1, 2, 3]);
-    assert.deepEqual(targets(cluster, 1, { replicas: 4 }), [0, 1, 2, 3]);
-    cluster.nowMs += 10;
-    assert.ok(IDS.some((id) => targets(cluster, id, { writer }).includes(0)));
-  });
-}
+test('a slow datanode gets a block only if there are no others, until the report expires', () => {
+  const cluster = ring().start(4);
+  callSlow(cluster, 0);
+  const writer = cluster.blocks.clients.locate('10.0.0.0', 'read');
+  for (const id of IDS) assert.deepEqual(targets(cluster, id, { writer }), [1, 2, 3]);
+  assert.deepEqual(targets(cluster, 1, { replicas: 4 }), [0, 1, 2, 3]);
+  cluster.nowMs += 10;
+  assert.ok(IDS.some((id) => targets(cluster, id, { writer }).includes(0)));
+});
 
 test('re-replication and the deletion of excess replicas lead to the position', () => {
   for (const id of IDS.slice(0, 10)) {
@@ -109,11 +108,25 @@ test('the ring fills datanodes by their capacity, and a join moves about the sha
   assert.ok(fill.min > 0.8 && fill.max < 1.2, JSON.stringify(fill));
   assert.ok(Math.abs(join.movedShare / join.capacityShare - 1) < 0.25, JSON.stringify(join));
   assert.equal(join.movedElsewhereShare, 0);
-  assert.ok(simulatePlacement('default', scenario, seededRandom(1)).fill.max > 1.4);
+  assert.ok(simulatePlacement('default', scenario, seededRandom(1)).fill.max < 1.3);
 });
 
 test('no other datanode takes the position of an unavailable one', () => {
   const cluster = ring().start(6);
   const [own] = targets(cluster, 1, { replicas: 1 });
   assert.deepEqual(targets(cluster, 1, { replicas: 1, isAvailable: (datanode) => indexOf(datanode) !== own }), []);
+});
+
+test('walking the index gives the order of a sort, while datanodes grow, die and are replaced', () => {
+  const cluster = ring().start(60);
+  const { topology } = cluster.blocks;
+  const index = new Ring(topology);
+  for (const id of IDS.slice(0, 20)) {
+    node(cluster, id).capacityBytes *= id;
+    topology.storagesChanged(node(cluster, id));
+    if (id % 2 === 0) cluster.blocks.expel(node(cluster, id + 20));
+    else cluster.register(id + 20, { uuid: uuid(id + 100) });
+    for (const position of [positionOf(id as BlockId), 0, 2 ** 32 - 1])
+      assert.deepEqual([...index.walk(position)].map(indexOf), index.order(position, topology.datanodes).map(indexOf));
+  }
 });

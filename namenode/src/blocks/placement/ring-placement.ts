@@ -2,7 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { DefaultPlacement, rackLimit } from './default-placement.js';
-import { chooseToDelete, onRack } from './delete-choice.js';
+import { chooseToDelete, mostCrowded } from './delete-choice.js';
 import { PlacementAttempt, type PlacementWorld } from './placement-attempt.js';
 import {
   type DeleteRequest,
@@ -11,7 +11,7 @@ import {
   type PlacementRequest,
   type ReplicaMove,
 } from './policy.js';
-import { Ring } from './ring.js';
+import { positionOf, Ring } from './ring.js';
 
 /**
  * Placement by consistent hashing: a block belongs on the datanodes that are nearest to it on the ring, on every rack
@@ -19,7 +19,7 @@ import { Ring } from './ring.js';
  * all, and when a block is on too few racks, is decided as in the default policy.
  */
 export class RingPlacement extends DefaultPlacement {
-  private readonly ring = new Ring();
+  private readonly ring = new Ring(this.world.topology);
 
   override chooseToDelete(request: DeleteRequest): Storage[] {
     return chooseToDelete(request, (deletable, left) => this.leastWanted(request.blockId, deletable, left));
@@ -41,9 +41,8 @@ export class RingPlacement extends DefaultPlacement {
     if (!isSettled || !storages.every(({ datanode }) => datanode.inService)) return undefined;
     const { replicas, perRack } = rackLimit(topology, 0, widthOf(redundancy));
     const request = { ...PLAIN_REQUEST, blockId, blockSizeBytes, policy, replicas, striped };
-    const order = this.ring.order(blockId, topology.datanodes);
     exclusions.rollBack(0);
-    const position = new RingAttempt(this.world, request, perRack, nowMs, order, storages).run(replicas);
+    const position = new RingAttempt(this.world, request, perRack, nowMs, this.ring, storages).run(replicas);
     const misplaced = storages.filter((storage) => !position.some(({ datanode }) => datanode === storage.datanode));
     for (const target of position) {
       if (locations.has(target.datanode)) continue;
@@ -55,8 +54,7 @@ export class RingPlacement extends DefaultPlacement {
   }
 
   protected override attempt(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): Storage[] {
-    const order = this.ring.order(request.blockId, this.world.topology.datanodes);
-    return new RingAttempt(this.world, request, perRack, nowMs, order, []).run(replicas);
+    return new RingAttempt(this.world, request, perRack, nowMs, this.ring, []).run(replicas);
   }
 
   /**
@@ -64,18 +62,16 @@ export class RingPlacement extends DefaultPlacement {
    * `all`.
    */
   private leastWanted(blockId: BlockId, candidates: readonly Storage[], all: readonly Storage[]): Storage | undefined {
-    const datanodes = candidates.map(({ datanode }) => datanode);
-    const last = this.ring
-      .order(blockId, datanodes)
-      .sort((a, b) => onRack(all, a.rack) - onRack(all, b.rack))
-      .at(-1);
+    const datanodes = mostCrowded(candidates, all).map(({ datanode }) => datanode);
+    const last = this.ring.order(positionOf(blockId), datanodes).at(-1);
     return candidates.find(({ datanode }) => datanode === last);
   }
 }
 
 /** A placement attempt that takes datanodes in ring order instead of at random. */
 class RingAttempt extends PlacementAttempt {
-  private readonly order: readonly Datanode[];
+  private readonly ring: Ring;
+  private readonly position: number;
   private readonly held: readonly Storage[];
   private readonly maxPerRack: number;
 
@@ -85,30 +81,48 @@ class RingAttempt extends PlacementAttempt {
     request: PlacementRequest,
     perRack: number,
     nowMs: number,
-    order: readonly Datanode[],
+    ring: Ring,
     held: readonly Storage[],
   ) {
     super(world, request, perRack, nowMs);
-    this.order = order;
+    this.ring = ring;
+    this.position = positionOf(request.blockId);
     this.held = held;
     this.maxPerRack = request.striped === true ? request.chosen.length + request.replicas : perRack;
   }
 
   protected override fill(wanted: number): void {
     for (this.perRack = 1; this.perRack <= this.maxPerRack; this.perRack++) {
-      for (const datanode of this.order) {
-        if (this.results.length >= wanted || this.types.length === 0 || this.awaited > 0) return;
-        if (!this.rackHasRoom(datanode) || !this.world.exclusions.add(datanode)) continue;
-        if (!this.keep(datanode)) this.tryNode(datanode, false);
-      }
+      while (this.results.length < wanted && this.awaited === 0 && this.takeNearest());
     }
   }
 
-  private keep(datanode: Datanode): boolean {
-    const storage = this.held.find((each) => each.datanode === datanode && this.types.includes(each.type));
-    if (storage === undefined) return false;
-    this.results.push(storage);
-    this.types.splice(this.types.indexOf(storage.type), 1);
-    return true;
+  /** Takes or awaits the nearest datanode that the rules allow. A slow one comes after all others. */
+  private takeNearest(): boolean {
+    const slow: Datanode[] = [];
+    const decides = (datanode: Datanode): boolean => this.tryNode(datanode) || this.awaited > 0;
+    for (const datanode of this.candidates()) {
+      if (!this.isOpen(datanode)) continue;
+      const kept = this.held.find((each) => each.datanode === datanode && this.types.includes(each.type));
+      if (kept !== undefined) {
+        this.take(kept);
+        return true;
+      }
+      if (datanode.slowPeers.isSlow(this.nowMs)) slow.push(datanode);
+      else if (decides(datanode)) return true;
+    }
+    return slow.some(decides);
+  }
+
+  /** The datanodes in ring order. If only a few can take the replica, the others are left out. */
+  private candidates(): Iterable<Datanode> {
+    const closed = this.fullRacks();
+    const few = new Set(this.held.map(({ datanode }) => datanode));
+    for (const type of new Set(this.types)) {
+      const found = this.world.topology.writable(type, this.requiredBytes).fewOutside(closed);
+      if (found === undefined) return this.ring.walk(this.position);
+      for (const datanode of found) few.add(datanode);
+    }
+    return this.ring.order(this.position, [...few]);
   }
 }

@@ -81,7 +81,7 @@ function addDatanode(topology: Topology, { racks, capacities }: PlacementScenari
   const datanode = new Datanode(index, { ...names, ...ports }, topology.rack(`/rack${index % racks}`), 0);
   datanode.capacityBytes = (capacities[Math.floor(index / racks) % capacities.length] as number) * 2 ** 40;
   const storage = new Storage(datanode, uuid, StorageType.DISK, index);
-  storage.remainingBytes = Number.MAX_SAFE_INTEGER;
+  storage.remainingBytes = datanode.capacityBytes;
   datanode.storages.push(storage);
   topology.add(datanode);
   return datanode;

@@ -3,6 +3,7 @@ import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode, InternalBlockLocation, Storage } from '../datanodes/datanode.js';
 import { ALIVE, STALE_CONTENTS } from '../datanodes/storage-table.js';
+import { MAX_LISTED } from '../datanodes/writable-datanodes.js';
 import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import { BlockState, type StorageType } from '../types.js';
 
@@ -11,8 +12,8 @@ import { BlockState, type StorageType } from '../types.js';
  * limit.
  */
 const MAX_BLOCKS = 50_000;
-/** The cost of finding a block's position on the ring, in slots for each datanode. */
-const RING_COST = 20;
+/** The cost of finding a block's position on the ring, in slots for each datanode that is examined. */
+const RING_COST = 60;
 
 /** Selects blocks of a datanode (NamenodeProtocol.getBlocks). */
 export interface ListingRequest {
@@ -124,7 +125,7 @@ export class BlockListing {
   private targetOf(slot: number, { id, policy, replicas, replicaBytes }: ListedBlock): Datanode | undefined {
     const { map, placement, topology, policyOf, nowMs } = this.context;
     if (replicaBytes === 0) return undefined;
-    this.budget -= RING_COST * topology.datanodes.length;
+    this.budget -= RING_COST * Math.min(topology.datanodes.length, MAX_LISTED);
     const block = {
       blockId: id,
       blockSizeBytes: replicaBytes,

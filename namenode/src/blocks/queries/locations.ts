@@ -4,6 +4,7 @@ import type { InternalBlockLocation, Storage } from '../datanodes/datanode.js';
 import { ALIVE, DECOMMISSIONED, DECOMMISSIONING, IN_MAINTENANCE, MAINTENANCE } from '../datanodes/storage-table.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
 import { distance, rackDistance } from '../datanodes/topology.js';
+import { randomRank, speedOf } from '../datanodes/weights.js';
 import { readableInternalBlocks } from '../groups/group-locations.js';
 import { CORRUPT, MISMATCHED, NOT_GOOD, RBW } from '../map/block-map.js';
 import type { BlockRecovery } from '../redundancy/block-recovery.js';
@@ -27,7 +28,6 @@ export interface BlockLocations {
 
 /** Added to the distance of replicas that should be read last. */
 const LAST = 1 << 20;
-const FAR = 1 << 10;
 
 /** Finds the storages where blocks can be read, the nearest to the reader first. */
 export class Locations {
@@ -68,7 +68,8 @@ export class Locations {
 
   private ofGroup(found: InternalBlockLocation[], corrupt: boolean): BlockLocations {
     found.sort(
-      (a, b) => a.blockIndex - b.blockIndex || this.weight(a.storage, undefined) - this.weight(b.storage, undefined),
+      (a, b) =>
+        a.blockIndex - b.blockIndex || this.distanceOf(a.storage, undefined) - this.distanceOf(b.storage, undefined),
     );
     return {
       storages: found.map(({ storage }) => storage),
@@ -90,39 +91,39 @@ export class Locations {
     return storages;
   }
 
+  /** Sorts by distance. Equally distant replicas are in a random order that favors fast and idle datanodes. */
   private sort(storages: Storage[], reader: ReaderLocation | undefined): Storage[] {
-    const { random } = this.context;
-    for (let i = storages.length - 1; i > 0; i--) swap(storages, i, random.below(i + 1));
-    for (let i = 1; i < storages.length; i++) {
+    if (storages.length < 2) return storages;
+    const { context } = this;
+    const keys: number[] = [];
+    for (let i = 0; i < storages.length; i++) {
       const storage = storages[i] as Storage;
-      const weight = this.weight(storage, reader);
-      let k = i - 1;
-      for (; k >= 0 && this.weight(storages[k] as Storage, reader) > weight; k--)
-        storages[k + 1] = storages[k] as Storage;
-      storages[k + 1] = storage;
+      const rank = randomRank(speedOf(context, storage.datanode, context.nowMs), context.random);
+      // The fraction is below 1, so it only breaks ties.
+      const key = this.distanceOf(storage, reader) + rank / (1 + rank);
+      let k = i;
+      for (; k > 0 && (keys[k - 1] as number) > key; k--) {
+        storages[k] = storages[k - 1] as Storage;
+        keys[k] = keys[k - 1] as number;
+      }
+      storages[k] = storage;
+      keys[k] = key;
     }
     return storages;
   }
 
-  private weight(storage: Storage, reader: ReaderLocation | undefined): number {
+  private distanceOf(storage: Storage, reader: ReaderLocation | undefined): number {
     const { table, config, topology } = this.context;
     const datanode = storage.datanode;
     const bits = table.bits[storage.index] as number;
-    let weight = 0;
-    if ((bits & DECOMMISSIONED) !== 0) weight = 4 * LAST;
-    else if ((bits & DECOMMISSIONING) !== 0) weight = 3 * LAST;
-    else if ((bits & MAINTENANCE) !== 0) weight = 2 * LAST;
-    else if (config.avoidStaleForRead && datanode.isStale(this.context.nowMs, config.staleIntervalMs)) weight = LAST;
-    else if (datanode.isShuttingDown) weight = LAST;
-    if (reader === undefined) return weight;
-    if (reader.datanode !== undefined) return weight + distance(reader.datanode, datanode);
-    const rack = topology.findRack(reader.rackPath);
-    return weight + (rack === undefined ? FAR : 2 + rackDistance(rack, datanode.rack));
+    let penalty = 0;
+    if ((bits & DECOMMISSIONED) !== 0) penalty = 4 * LAST;
+    else if ((bits & DECOMMISSIONING) !== 0) penalty = 3 * LAST;
+    else if ((bits & MAINTENANCE) !== 0) penalty = 2 * LAST;
+    else if (config.avoidStaleForRead && datanode.isStale(this.context.nowMs, config.staleIntervalMs)) penalty = LAST;
+    else if (datanode.isShuttingDown) penalty = LAST;
+    if (reader === undefined) return penalty;
+    if (reader.datanode !== undefined) return penalty + distance(reader.datanode, datanode);
+    return penalty + 2 + rackDistance(topology.rack(reader.rackPath), datanode.rack);
   }
-}
-
-function swap(storages: Storage[], i: number, k: number): void {
-  const kept = storages[i] as Storage;
-  storages[i] = storages[k] as Storage;
-  storages[k] = kept;
 }

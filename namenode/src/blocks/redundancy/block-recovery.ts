@@ -3,6 +3,7 @@ import type { BlockContext } from '../context.js';
 import type { RecoveryItem } from '../datanodes/commands.js';
 import type { Datanode, InternalBlockLocation, Storage } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import { drawByWeight } from '../datanodes/weights.js';
 import type { UnderConstruction } from '../map/under-construction.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
@@ -118,8 +119,12 @@ export class BlockRecovery {
     if (!this.context.map.isGroup(slot)) return datanodes;
     const guards = ({ alive, registration }: Datanode): boolean => alive && registration.guardsGroups === true;
     if (datanodes.length === 0 || datanodes.some(guards)) return datanodes.filter(guards);
-    const others = [...this.datanodes.all()].filter(guards);
-    return others.length > 0 ? others : datanodes;
+    if (this.datanodes.unguarded.size === this.datanodes.size) return datanodes;
+    const { context } = this;
+    const weightOf = (each: Datanode): number =>
+      guards(each) ? 1 / Math.max(1, context.nowMs - each.lastUpdateMs) : 0;
+    const other = drawByWeight(context.topology.datanodes, context.random, weightOf);
+    return other === undefined ? datanodes : [other];
   }
 
   /**

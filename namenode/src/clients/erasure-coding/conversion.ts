@@ -29,7 +29,7 @@ const NO_PLACE = needsOneNameservice(
 
 /** A dead datanode counts too, because it may come back and get internal blocks. */
 function checkDatanodes({ datanodes }: BlockManager): Failure | undefined {
-  const unguarded = [...datanodes.all()].find(({ registration }) => registration.guardsGroups !== true);
+  const [unguarded] = datanodes.unguarded;
   if (unguarded === undefined) return undefined;
   return failure(
     'IOException',

@@ -19,16 +19,9 @@ export function favoredDatanodes(blocks: BlockManager, names: readonly string[])
 }
 
 /** Looks up a name among those that datanodes have reported themselves, because a name server may be slow. */
-function named({ datanodes }: BlockManager, host: string, port: number): Datanode | undefined {
-  const ip = host === 'localhost' ? '127.0.0.1' : host;
-  const near = datanodes.atAddress(ip, port) ?? datanodes.onHost(ip);
-  if (near !== undefined) return near;
-  let other: Datanode | undefined;
-  for (const datanode of datanodes.all()) {
-    const { hostName, xferPort } = datanode.registration;
-    if (hostName !== host) continue;
-    if (xferPort === port) return datanode;
-    other ??= datanode;
-  }
-  return other;
+function named({ datanodes, clients }: BlockManager, name: string, port: number): Datanode | undefined {
+  const host = name === 'localhost' && datanodes.onHost('127.0.0.1').length > 0 ? '127.0.0.1' : name;
+  const alive = datanodes.onHost(host).filter((datanode) => datanode.alive);
+  if (alive.length === 0) return undefined;
+  return alive.find(({ registration }) => registration.xferPort === port) ?? clients.locate(host, 'write').datanode;
 }

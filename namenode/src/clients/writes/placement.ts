@@ -43,7 +43,7 @@ export function chooseForNewBlock(
     striped: isStriped(file.redundancy),
     writer: hints.flags.includes(AddBlockFlag.IGNORE_CLIENT_LOCALITY)
       ? undefined
-      : blocks.locate(file.clientMachine, file.clientMachine),
+      : blocks.clients.locate(file.clientMachine, 'write'),
     chosen: [],
     excluded,
     favored: favoredDatanodes(deps.blocks, hints.favoredNodes),
@@ -58,21 +58,32 @@ export function chooseForNewBlock(
   const { redundancy } = file;
   const least = isStriped(redundancy) ? redundancy.dataUnits : deps.machine.limits.minReplication;
   if (targets.length >= least) return targets;
-  const live = blocks.datanodeReport('LIVE');
-  const full = live.filter((node) => !excluded.includes(node) && node.remainingBytes < file.blockSizeBytes).length;
+  const live = blocks.datanodes.liveCount;
+  const full = fullDatanodes(blocks, request);
   const excludedText = excluded.length === 0 ? 'no' : String(excluded.length);
   const nodes = isStriped(redundancy) ? `required nodes for ${redundancy.name}` : 'minReplication nodes';
   return failure(
     'IOException',
     `File ${path} could only be written to ${targets.length} of the ${least} ${nodes}. ` +
-      `There are ${live.length} datanode(s) running and ${excludedText} node(s) are excluded in this operation.` +
+      `There are ${live} datanode(s) running and ${excludedText} node(s) are excluded in this operation.` +
       // HDFS's message ends here, without giving the cause.
       (excluded.length === 0 ? '' : ' The client excludes those that it could not write to.') +
       (full === 0 ? '' : ` ${full} datanode(s) have no space for one more block.`) +
-      (isStriped(redundancy) && live.length < least
+      (isStriped(redundancy) && live < least
         ? ' Add datanodes, or set a policy with fewer internal blocks (rfs ec).'
         : ''),
   );
+}
+
+/** The number of datanodes in service that are not excluded, and have no space on a storage type of the policy. */
+function fullDatanodes({ topology }: BlockManager, { policy, blockSizeBytes, excluded }: PlacementRequest): number {
+  // The placement has failed, so these are few.
+  const withSpace = [...policy.types, ...policy.creationFallbacks].flatMap((type) =>
+    topology
+      .writable(type, blockSizeBytes)
+      .all.filter(({ storages }) => storages.some((storage) => storage.accepts(type, blockSizeBytes))),
+  );
+  return topology.inServiceCount - new Set([...withSpace, ...excluded.filter(({ inService }) => inService)]).size;
 }
 
 /**
@@ -91,7 +102,7 @@ export function chooseAdditional(
   const machine = file.clientMachine;
   const request = {
     blockId,
-    writer: machine === '' ? undefined : blocks.locate(machine, machine),
+    writer: machine === '' ? undefined : blocks.clients.locate(machine, 'write'),
     chosen: existing,
     excluded,
     favored: [],

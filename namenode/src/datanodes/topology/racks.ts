@@ -3,6 +3,7 @@ import { DEFAULT_RACK } from '../../blocks/index.js';
 /** Receives the racks of hosts by name or address (Topology in `blocks`). */
 export interface RackTable {
   setTable(table: ReadonlyMap<string, string>): void;
+  clientRacks?: ((host: string) => string | undefined) | undefined;
 }
 
 /** Looks up the racks of some addresses. The result is undefined if the lookup fails. */

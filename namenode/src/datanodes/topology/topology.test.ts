@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setImmediate as nextIteration } from 'node:timers/promises';
 import { type Logger, silentLogger } from '@rfs/base/log';
 import { seededRandom } from '@rfs/base/system';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
@@ -92,4 +93,12 @@ test('with nothing configured every host is in the default rack at once', async 
   await open({ mapping: 'TableMapping' });
   assert.equal(target.resolve('10.0.0.1'), '/default-rack');
   assert.equal(warnings.length, 1);
+});
+
+test('a client gets its rack from the script, without waiting for it', async (t) => {
+  const { target, write, open } = setUp(t);
+  await open({ script: write('script', '#!/bin/sh\necho /zone-a\n') });
+  assert.equal(target.rackOfClient('10.0.0.1'), '/default-rack');
+  while (target.rackOfClient('10.0.0.1') === '/default-rack' && !t.signal.aborted) await nextIteration();
+  assert.equal(target.rackOfClient('10.0.0.1'), '/zone-a');
 });

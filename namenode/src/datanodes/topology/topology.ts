@@ -1,7 +1,10 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
 import { canonicalHost } from '@rfs/base/address';
 import type { Logger } from '@rfs/base/log';
+import { unrefClock } from '@rfs/base/system';
+import { ClientRacks } from './client-racks.js';
 import { type RackLookup, Racks, type RackTable } from './racks.js';
 
 /** The sources of the racks. Each field is the setting with the same name. */
@@ -28,11 +31,13 @@ const DEFAULT_SCRIPT_TIMEOUT_MS = 60_000;
  */
 export class ClusterTopology {
   private readonly racks: Racks;
+  private readonly clients: ClientRacks | undefined;
   private readonly tableFile: string | undefined;
   private readonly logger: Logger;
 
-  private constructor(racks: Racks, tableFile: string | undefined, logger: Logger) {
+  private constructor(racks: Racks, clients: ClientRacks | undefined, tableFile: string | undefined, logger: Logger) {
     this.racks = racks;
+    this.clients = clients;
     this.tableFile = tableFile;
     this.logger = logger;
   }
@@ -44,12 +49,15 @@ export class ClusterTopology {
   static async open(target: RackTable, options: TopologyOptions): Promise<ClusterTopology> {
     const { mapping, script, logger } = options;
     const usesScript = mapping === 'ScriptBasedMapping' && script !== undefined;
-    const racks = new Racks(target, usesScript ? runScript(script, options) : undefined, options.scriptArguments);
+    const lookup = usesScript ? runScript(script, options) : undefined;
+    const racks = new Racks(target, lookup, options.scriptArguments);
+    const clients = lookup && new ClientRacks(lookup, options.scriptArguments, unrefClock);
+    target.clientRacks = clients && ((host) => clients.rackOf(host));
     const tableFile = mapping === 'TableMapping' ? options.table : undefined;
     if (mapping === 'TableMapping' && tableFile === undefined) {
       logger.warn('no topology table is configured, all hosts are in the default rack');
     }
-    const topology = new ClusterTopology(racks, tableFile, logger);
+    const topology = new ClusterTopology(racks, clients, tableFile, logger);
     if (tableFile !== undefined) await topology.refresh();
     return topology;
   }
@@ -68,6 +76,7 @@ export class ClusterTopology {
   async refresh(): Promise<void> {
     if (this.tableFile === undefined) {
       this.racks.replace(new Map());
+      this.clients?.clear();
       return;
     }
     try {
@@ -98,23 +107,18 @@ function parseTable(text: string, logger: Logger): Map<string, string> {
 function runScript(script: string, options: TopologyOptions): RackLookup {
   const { logger, scriptTimeoutMs = DEFAULT_SCRIPT_TIMEOUT_MS } = options;
   const settings = { timeout: scriptTimeoutMs, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' } as const;
-  return (addresses, done) => {
-    execFile(script, addresses, settings, (error, output) => {
-      if (error !== null) {
-        logger.warn('the topology script failed', { script, error });
-        done(undefined);
-        return;
-      }
-      const racks = output.split(/\s+/).filter((rack) => rack !== '');
-      if (racks.length === addresses.length) done(racks);
-      else {
-        logger.warn('the topology script printed the wrong number of racks', {
-          script,
-          requested: addresses.length,
-          printed: racks.length,
-        });
-        done(undefined);
-      }
-    });
+  const run = async (addresses: readonly string[]): Promise<string[] | undefined> => {
+    try {
+      // This throws at once for some errors, such as ENOMEM.
+      const { stdout } = await promisify(execFile)(script, addresses, settings);
+      const racks = stdout.split(/\s+/).filter((rack) => rack !== '');
+      if (racks.length === addresses.length) return racks;
+      const counts = { requested: addresses.length, printed: racks.length };
+      logger.warn('the topology script printed the wrong number of racks', { script, ...counts });
+    } catch (error) {
+      logger.warn('the topology script failed', { script, error });
+    }
+    return undefined;
   };
+  return (addresses, done) => void run(addresses).then(done);
 }

@@ -2,7 +2,7 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { HttpAuthenticator, HttpPlugin } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { namenodeWebHdfs } from '@rfs/webhdfs/namenode';
-import type { BlockManager, DatanodeRegistration } from '../../blocks/index.js';
+import type { BlockManager, Datanode } from '../../blocks/index.js';
 import type { NamenodeEnv } from '../env.js';
 
 interface WebHdfsDeps {
@@ -24,18 +24,10 @@ export function webHdfs(config: Config, env: NamenodeEnv, deps: WebHdfsDeps): Ht
     defer: env.defer,
     tracer: env.tracer,
     datanodes: {
-      live: () =>
-        inService(deps.blocks).map(
-          ({ uuid, hostName, hostNameConfigured, ipAddr, xferPort, infoPort, infoSecurePort }) => ({
-            uuid,
-            hostName,
-            hostNameConfigured,
-            ipAddress: ipAddr,
-            transferPort: xferPort,
-            infoPort,
-            infoSecurePort,
-          }),
-        ),
+      choose: (clientAddress, holders, accepts) => {
+        const chosen = deps.blocks.clients.proxyFor(clientAddress, holders, (each) => accepts(webDatanode(each)));
+        return chosen && webDatanode(chosen);
+      },
     },
     rpcAddress: () => deps.rpcAddress,
     defaults: { replication: config.get(options.replication), homePrefix: config.get(options.homePrefix) },
@@ -46,11 +38,7 @@ export function webHdfs(config: Config, env: NamenodeEnv, deps: WebHdfsDeps): Ht
   });
 }
 
-/**
- * The datanodes that clients may be sent to. Datanodes that are about to stop are used only when there are no others.
- */
-function inService(blocks: BlockManager): DatanodeRegistration[] {
-  const serving = blocks.datanodeReport('LIVE').filter((datanode) => datanode.inService);
-  const staying = serving.filter((datanode) => !datanode.isShuttingDown);
-  return (staying.length > 0 ? staying : serving).map(({ registration }) => registration);
+function webDatanode({ registration }: Datanode) {
+  const { uuid, hostName, hostNameConfigured, ipAddr, xferPort, infoPort, infoSecurePort } = registration;
+  return { uuid, hostName, hostNameConfigured, ipAddress: ipAddr, transferPort: xferPort, infoPort, infoSecurePort };
 }

@@ -43,10 +43,14 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     hadoop.security.crypto.* hadoop.security.key.*`,
   ),
   group(
+    'needless',
+    'Block groups are always spread evenly over the racks, and prefer datanodes with more free space.',
+    'dfs.block.placement.ec.classname',
+  ),
+  group(
     'missing',
-    'rfs.namenode.placement.policy selects the placement policy. New replicas always avoid slow datanodes; reads ' +
-      'do not.',
-    `dfs.block.replicator.classname dfs.block.placement.ec.classname dfs.namenode.*block-placement-policy*
+    'Placement and read order always follow locality first, and then one weighting by free space, load and latency.',
+    `dfs.namenode.*block-placement-policy*
     dfs.namenode.redundancy.considerLoadBy*
     dfs.namenode.read.consider* dfs.namenode.avoid.read.slow.datanode dfs.namenode.upgrade.domain.factor
     dfs.datanode.slow.io.* dfs.datanode.max.nodes.to.report

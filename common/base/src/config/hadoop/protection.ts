@@ -96,15 +96,6 @@ export const PROTECTIONS: readonly Protection[] = [
     reason: 'only hadoop.proxyuser.* determines which users can impersonate others',
   },
   {
-    key: 'dfs.block.replicator.classname',
-    harmless:
-      /^org\.apache\.hadoop\.hdfs\.server\.blockmanagement\.(BlockPlacementPolicyDefault|AvailableSpaceBlockPlacementPolicy)$/,
-    isOfNamenodes: true,
-    reason:
-      'rfs places the replicas of a block on two racks, and does not support upgrade domains or node groups; ' +
-      'remove this setting if that is sufficient',
-  },
-  {
     key: 'dfs.block.placement.ec.classname',
     harmless:
       /^org\.apache\.hadoop\.hdfs\.server\.blockmanagement\.(BlockPlacementPolicy(Default|RackFaultTolerant)|AvailableSpace\w+)$/,

@@ -170,8 +170,8 @@ export const commonOptions = {
   rpcListenBacklog: option({
     key: 'ipc.server.listen.queue.size',
     type: integer(1),
-    default: '256',
-    help: 'Length of the listen queue for incoming connections.',
+    default: '4096',
+    help: 'Length of the listen queue of an RPC port, up to net.core.somaxconn. (In HDFS the default is 256.)',
   }),
   rpcNoDelay: option({
     key: 'ipc.server.tcpnodelay',

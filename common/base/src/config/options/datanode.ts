@@ -420,7 +420,7 @@ export const datanodeOptions = {
     key: 'dfs.datanode.peer.stats.enabled',
     type: boolean(),
     default: 'true',
-    help: 'Whether a datanode reports slow peers. (In HDFS the default is false.)',
+    help: 'Whether a datanode reports slow peers and its own scheduling delay. (In HDFS the default is false.)',
     reconfigurable: true,
   }),
   slowPeerMinimumPeers: option({

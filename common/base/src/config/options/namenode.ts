@@ -28,6 +28,14 @@ import { userOptions } from './security/users.js';
 import { topologyOptions } from './topology.js';
 import { webOptions } from './web.js';
 
+const PLACEMENT_PACKAGE = 'org.apache.hadoop.hdfs.server.blockmanagement';
+const PLACEMENT_CLASSES = [
+  'BlockPlacementPolicyDefault',
+  'AvailableSpaceBlockPlacementPolicy',
+  'BlockPlacementPolicyRackFaultTolerant',
+  'AvailableSpaceRackFaultTolerantBlockPlacementPolicy',
+];
+
 /** Settings of the namenode and the journal node. */
 export const namenodeOptions = {
   ...attributeOptions,
@@ -204,15 +212,13 @@ export const namenodeOptions = {
     key: 'dfs.namenode.redundancy.considerLoad',
     type: boolean(),
     default: 'true',
-    help:
-      'Whether new replicas avoid datanodes that are much busier than the others, as long as there are enough ' +
-      'others.',
+    help: 'Whether new replicas and reads prefer datanodes with fewer transfers.',
   }),
   considerLoadFactor: option({
     key: 'dfs.namenode.redundancy.considerLoad.factor',
     type: decimal(0),
     default: '2.0',
-    help: 'A datanode is overloaded when its number of connections exceeds the average by this factor.',
+    help: 'The weight of a datanode is halved when its number of transfers exceeds the average by this factor.',
   }),
   placementPolicy: option({
     key: 'rfs.namenode.placement.policy',
@@ -220,6 +226,19 @@ export const namenodeOptions = {
     default: 'default',
     help: "Block placement policy: HDFS's default rule, or consistent hashing. Use the same value on all namenodes.",
     reconfigurable: true,
+  }),
+  placementClass: option({
+    key: 'dfs.block.replicator.classname',
+    type: {
+      expects:
+        `one of ${PLACEMENT_CLASSES.join(', ')} in ${PLACEMENT_PACKAGE} ` +
+        '(rfs does not support upgrade domains or node groups)',
+      parse: (value) => PLACEMENT_CLASSES.find((name) => value === `${PLACEMENT_PACKAGE}.${name}`),
+    },
+    default: `${PLACEMENT_PACKAGE}.BlockPlacementPolicyDefault`,
+    help:
+      'The rack-fault-tolerant classes spread the replicas of a block over as many racks as possible, and the others ' +
+      'over two. All of them prefer datanodes with more free space.',
   }),
   minBlocksForWrite: option({
     key: 'dfs.namenode.block-placement.min-blocks-for.write',

@@ -1,4 +1,5 @@
 import { type Config, clientOptions as options } from '@rfs/base/config';
+import { LISTEN_BACKLOG } from '@rfs/base/network';
 
 /** The limits of a server. When a limit on input is reached, the server stops reading. */
 export interface RpcLimits {
@@ -56,7 +57,7 @@ export interface RpcLimits {
 
 export const DEFAULT_RPC_LIMITS: RpcLimits = {
   maxFrameBytes: 64 * 1024 * 1024,
-  listenBacklog: 256,
+  listenBacklog: LISTEN_BACKLOG,
   noDelay: true,
   maxConnections: 20_000,
   maxCallsPerConnection: 4096,

@@ -89,7 +89,10 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
     'rfs datanode',
   ),
   'disk-slow': advice('Check its health, and whether another program uses it. New replicas avoid it.'),
-  'datanode-slow': advice('Check its disks and its network. New blocks avoid it.', 'rfs dfsadmin -report -slownodes'),
+  'datanode-slow': advice(
+    'Check its disks and its network, and whether it lacks CPU time. New blocks and reads avoid it.',
+    'rfs dfsadmin -report -slownodes',
+  ),
   'datanode-full': advice('Free space on its disks, or move blocks to the other datanodes:', 'rfs balancer'),
   full: MAKE_SPACE,
   'nearly-full': MAKE_SPACE,

@@ -110,6 +110,7 @@ function slowness(node: DatanodeFacts, middle: number): string | null {
   const [report] = slowReports.toSorted((a, b) => b.averageMs - a.averageMs);
   if (report !== undefined) {
     const [average, usual] = [report.averageMs, report.medianMs].map((ms) => Math.ceil(ms));
+    if (report.isOwn) return `Its process waits ${average} ms until it runs; ${usual} ms is typical.`;
     return `Its peers wait ${average} ms per packet; ${usual} ms is typical.`;
   }
   if (transfers < BUSY || transfers < BUSY_TIMES * middle) return null;

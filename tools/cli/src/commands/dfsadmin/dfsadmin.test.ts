@@ -96,7 +96,7 @@ describe('text', () => {
       node('10.0.0.2', '/a', DatanodeInfoProto_AdminState.DECOMMISSION_INPROGRESS),
       node('10.0.0.1', '/a'),
     ];
-    const racks = await racksOf(nodes, async (address) => `host${address.at(-1)}`);
+    const racks = racksOf(nodes, (address) => `host${address.at(-1)}`);
     assert.equal(
       topologyText(racks),
       [

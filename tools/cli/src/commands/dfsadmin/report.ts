@@ -1,5 +1,4 @@
 import { isFailure, orThrow } from '@rfs/base/failure';
-import { reverseLookup } from '@rfs/base/network';
 import type { NamenodeGroup } from '@rfs/client/namenodes';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import {
@@ -11,6 +10,7 @@ import {
   SafeModeActionProto,
 } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
+import { lookUpHostNames } from './host-names.js';
 import { type Subcommand, show } from './subcommand.js';
 import { bytes, datanodeText } from './text/datanode-text.js';
 
@@ -120,11 +120,12 @@ function blockLines({ replicated, erasureCoded, problem }: Facts): string[] {
 
 /** Empty lists are only shown if the user has asked for them. */
 async function listsText({ datanodes }: Facts, asked: boolean): Promise<string> {
+  const nameOf = await lookUpHostNames(datanodes.flatMap(({ nodes }) => nodes));
   let text = '';
   for (const { title, nodes } of datanodes) {
     if (nodes.length === 0 && !asked) continue;
     text += `${title} datanodes (${nodes.length}):\n\n`;
-    for (const node of nodes) text += `${datanodeText(node, await reverseLookup(node.id.ipAddr))}\n\n`;
+    for (const node of nodes) text += `${datanodeText(node, nameOf(node.id.ipAddr))}\n\n`;
   }
   return text;
 }

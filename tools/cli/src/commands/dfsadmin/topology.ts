@@ -1,9 +1,9 @@
-import { reverseLookup } from '@rfs/base/network';
 import {
   DatanodeInfoProto_AdminState as AdminState,
   type DatanodeInfoProto,
   DatanodeReportTypeProto,
 } from '@rfs/protocol/messages';
+import { lookUpHostNames } from './host-names.js';
 import { type Subcommand, show } from './subcommand.js';
 
 const STATES: Readonly<Record<AdminState, string>> = {
@@ -25,23 +25,20 @@ export const printTopology: Subcommand = {
   arity: [0, 0],
   async run(_words, admin, terminal, json) {
     const { di } = await admin.namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.ALL });
-    const racks = await racksOf(di, reverseLookup);
+    const racks = racksOf(di, await lookUpHostNames(di));
     return show(terminal, json, { racks }, topologyText(racks));
   },
 };
 
 /** The racks and their datanodes, both sorted by name. `lookUp` finds the host name of an address. */
-export async function racksOf(
-  datanodes: readonly DatanodeInfoProto[],
-  lookUp: (address: string) => Promise<string>,
-): Promise<Rack[]> {
+export function racksOf(datanodes: readonly DatanodeInfoProto[], lookUp: (address: string) => string): Rack[] {
   const racks = new Map<string, Rack['nodes'][number][]>();
   for (const { id, location = '', adminState = AdminState.NORMAL } of datanodes) {
     const nodes = racks.get(location) ?? [];
     racks.set(location, nodes);
     nodes.push({
       name: `${id.ipAddr}:${id.xferPort}`,
-      hostName: await lookUp(id.ipAddr),
+      hostName: lookUp(id.ipAddr),
       state: STATES[adminState],
     });
   }

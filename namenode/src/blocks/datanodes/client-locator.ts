@@ -1,0 +1,59 @@
+import type { BlockContext } from '../context.js';
+import type { Datanode } from './datanode.js';
+import type { DatanodeManager } from './datanode-manager.js';
+import type { ReaderLocation } from './topology.js';
+import { drawByWeight, speedOf } from './weights.js';
+
+/** Free space counts only for a write. */
+type Access = 'read' | 'write';
+
+/** Finds the rack of a client, and the datanodes near it. */
+export class ClientLocator {
+  private readonly context: BlockContext;
+  private readonly datanodes: DatanodeManager;
+
+  constructor(context: BlockContext, datanodes: DatanodeManager) {
+    this.context = context;
+    this.datanodes = datanodes;
+  }
+
+  /** The location of a client: a live datanode on its host if there is one, and its rack. */
+  locate(host: string, access: Access): ReaderLocation {
+    const datanode = this.draw(this.datanodes.onHost(host), access, isAlive);
+    return { datanode, rackPath: datanode?.rack.path ?? this.context.topology.rackOfClient(host) };
+  }
+
+  /**
+   * The datanode in service that moves the data of a WebHDFS client: one on its host, else the first of `holders`, else
+   * one in its rack, else any. Its host comes first even without the block, because Hadoop's client uses one datanode
+   * for the whole file. A datanode that is about to stop is chosen only if there is no other.
+   * @param holders the uuids of the datanodes with the first block that the client needs. None for a new file
+   */
+  proxyFor(host: string, holders: readonly string[], accepts: (datanode: Datanode) => boolean): Datanode | undefined {
+    const { topology } = this.context;
+    const access = holders.length > 0 ? 'read' : 'write';
+    const nearest = (isShuttingDown: boolean): Datanode | undefined => {
+      const suits = (each: Datanode) => each.inService && each.isShuttingDown === isShuttingDown && accepts(each);
+      return (
+        this.draw(this.datanodes.onHost(host), access, suits) ??
+        holders.flatMap((uuid) => this.datanodes.get(uuid) ?? []).find(suits) ??
+        this.draw(topology.findRack(topology.rackOfClient(host))?.datanodes ?? [], access, suits) ??
+        this.draw(topology.datanodes, access, suits)
+      );
+    };
+    return nearest(false) ?? nearest(true);
+  }
+
+  private draw(among: readonly Datanode[], access: Access, suits: (datanode: Datanode) => boolean) {
+    const { context } = this;
+    return drawByWeight(among, context.random, (datanode) => {
+      if (!suits(datanode)) return 0;
+      const space = access === 'write' ? Math.max(1, datanode.remainingBytes) : 1;
+      return space * speedOf(context, datanode, context.nowMs);
+    });
+  }
+}
+
+function isAlive({ alive }: Datanode): boolean {
+  return alive;
+}

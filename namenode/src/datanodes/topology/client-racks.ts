@@ -1,0 +1,93 @@
+import { isIpAddress } from '@rfs/base/address';
+import type { Clock } from '@rfs/base/env';
+import { DEFAULT_RACK } from '../../blocks/index.js';
+import type { RackLookup } from './racks.js';
+
+/** Beyond this many hosts, the oldest entry is dropped. */
+const MAX_CLIENTS = 100_000;
+/** A host that finds the queue full is queued at one of its later calls. */
+const MAX_QUEUED = 10_000;
+/** A rack is looked up again after this long, because container platforms reuse addresses. */
+const REFRESH_MS = 600_000;
+/** The default rack may mean "not known yet". The first retry is due after this long, and the interval then doubles. */
+const FIRST_RETRY_MS = 5000;
+/** Starting a process blocks a large namenode briefly. The pause before the next lookup is this multiple of that time. */
+const PAUSE_FACTOR = 100;
+const MAX_PAUSE_MS = 30_000;
+
+interface Entry {
+  readonly address: string;
+  rack: string | undefined;
+  /** When the next lookup is due. Infinite while one is queued or running. */
+  dueMs: number;
+  retryMs: number;
+}
+
+/**
+ * The racks of hosts without a datanode, from the topology script. No call waits for the script, and the lookups of
+ * registering datanodes do not queue behind these.
+ */
+export class ClientRacks {
+  private readonly lookup: RackLookup;
+  private readonly maxAddresses: number;
+  private readonly clock: Clock;
+  private readonly entries = new Map<string, Entry>();
+  private readonly queue: Entry[] = [];
+  private isRunning = false;
+  private pausedUntilMs = 0;
+
+  /** @param maxAddresses the maximum number of addresses in one lookup */
+  constructor(lookup: RackLookup, maxAddresses: number, clock: Clock) {
+    this.lookup = lookup;
+    this.maxAddresses = maxAddresses;
+    this.clock = clock;
+  }
+
+  /** The last known rack of a host. Queues a lookup if one is due. Only IP addresses are passed to the script. */
+  rackOf(address: string): string | undefined {
+    const entry = this.entries.get(address) ?? this.add(address);
+    if (entry === undefined) return undefined;
+    if (this.clock.monotonicMs() >= entry.dueMs && this.queue.length < MAX_QUEUED) {
+      entry.dueMs = Number.POSITIVE_INFINITY;
+      this.queue.push(entry);
+      this.schedule();
+    }
+    return entry.rack;
+  }
+
+  /** Forgets all racks, and the result of a running lookup. */
+  clear(): void {
+    this.entries.clear();
+  }
+
+  private add(address: string): Entry | undefined {
+    if (!isIpAddress(address)) return undefined;
+    if (this.entries.size >= MAX_CLIENTS) this.entries.delete(this.entries.keys().next().value as string);
+    const entry = { address, rack: undefined, dueMs: 0, retryMs: FIRST_RETRY_MS };
+    this.entries.set(address, entry);
+    return entry;
+  }
+
+  private schedule(): void {
+    if (this.isRunning || this.queue.length === 0) return;
+    this.isRunning = true;
+    this.clock.setTimer(Math.max(0, this.pausedUntilMs - this.clock.monotonicMs()), () => this.run());
+  }
+
+  private run(): void {
+    const batch = this.queue.splice(0, this.maxAddresses);
+    const addresses = batch.map(({ address }) => address);
+    const startedMs = this.clock.monotonicMs();
+    this.lookup(addresses, (racks) => {
+      for (const [i, entry] of batch.entries()) {
+        entry.rack = racks?.[i] ?? entry.rack;
+        const isKnown = racks !== undefined && entry.rack !== DEFAULT_RACK;
+        entry.dueMs = this.clock.monotonicMs() + (isKnown ? REFRESH_MS : entry.retryMs);
+        entry.retryMs = isKnown ? FIRST_RETRY_MS : Math.min(REFRESH_MS, 2 * entry.retryMs);
+      }
+      this.isRunning = false;
+      this.schedule();
+    });
+    this.pausedUntilMs = startedMs + Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (this.clock.monotonicMs() - startedMs));
+  }
+}
