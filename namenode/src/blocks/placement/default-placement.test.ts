@@ -267,7 +267,7 @@ test('a copy waits for an unavailable datanode instead of using a worse rack, at
   }
 });
 
-test('a copy of a block on two racks stays in the rack of its source while a datanode there is available', () => {
+test('a copy of a block on two racks stays in the rack of its source, and waits for a datanode there', () => {
   const cluster = new TestCluster().start(20, 5);
   for (const holders of [
     [0, 1],
@@ -277,6 +277,15 @@ test('a copy of a block on two racks stays in the rack of its source while a dat
     const copy = request(cluster, 1, { chosen, replicas: 1, newBlock: false });
     assert.deepEqual(cluster.blocks.chooseTargets(copy, cluster.nowMs).map(rack), ['/r1']);
     const isAvailable = (datanode: Datanode) => datanode.rack.path === '/r4';
-    assert.deepEqual(cluster.blocks.chooseTargets({ ...copy, isAvailable }, cluster.nowMs).map(rack), ['/r4']);
+    assert.deepEqual(cluster.blocks.chooseTargets({ ...copy, isAvailable }, cluster.nowMs), []);
   }
+});
+
+test('a copy of an internal block stays in the rack of its source only if no rack has fewer', () => {
+  const cluster = new TestCluster().start(40, 20);
+  const chosen = cluster.blocks.datanodes.get(uuid(0))!.storages;
+  const copy = { chosen, replicas: 1, newBlock: false, striped: true };
+  const target = (source: number) => rack(cluster.blocks.chooseTargets(request(cluster, source, copy), 0)[0]);
+  assert.equal(target(7), '/r7');
+  assert.notEqual(target(0), '/r0');
 });

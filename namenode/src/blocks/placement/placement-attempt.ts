@@ -129,11 +129,13 @@ export class PlacementAttempt {
     return results.length === 2 ? this.onRackOf((results[1] as Storage).datanode) : this.random(undefined, undefined);
   }
 
-  /** Uses every rack once before it uses any rack twice, and so on. */
+  /** Uses every rack once before it uses any rack twice, and so on. Among equals, a copy prefers its source's rack. */
   private acrossRacks(wanted: number): void {
-    const { results } = this;
+    const { results, request } = this;
+    const source = request.newBlock ? undefined : request.writer?.datanode?.rack;
     const fillUpTo = (limit: number): void => {
-      for (this.perRack = 1; this.perRack <= limit && this.awaited === 0; this.perRack++) {
+      for (this.perRack = 1; this.perRack <= limit; this.perRack++) {
+        while (results.length < wanted && source !== undefined && this.random(source, undefined));
         while (results.length < wanted && this.random(undefined, undefined));
       }
     };
@@ -160,7 +162,7 @@ export class PlacementAttempt {
   }
 
   private offRack(rack: Rack): boolean {
-    return this.random(undefined, rack) || (this.awaited === 0 && this.random(rack, undefined));
+    return this.random(undefined, rack) || this.random(rack, undefined);
   }
 
   /** Chooses the anchor's rack, else the rack of another replica, else any datanode (chooseLocalRack). */
@@ -174,7 +176,7 @@ export class PlacementAttempt {
   /** Places one replica by weight on a datanode that is in `inside` (or anywhere) but not in `outside`. */
   private random(inside: Rack | undefined, outside: Rack | undefined): boolean {
     const { topology, random } = this.world;
-    this.awaited = 0;
+    if (this.awaited > 0) return false;
     const closed = this.fullRacks();
     if (outside !== undefined && !closed.includes(outside)) closed.push(outside);
     if (inside !== undefined && closed.includes(inside)) return false;

@@ -35,7 +35,7 @@ export interface PlacementRequest {
    */
   readonly striped?: boolean;
   /**
-   * False for a datanode that cannot take the replica now, but soon. It is not chosen, and no worse rack, storage type
+   * False for a datanode that cannot take the replica now, but soon. It is not chosen, and no other rack, storage type
    * or ring position takes its place: the result is shorter instead. The search gives up after a fixed number of
    * unavailable datanodes, so it can miss an available one in a large cluster.
    */
