@@ -1,7 +1,6 @@
 // All uses of `_handle`, the private libuv handle of Node.js's sockets and servers. `node:cluster` uses it in the same
 // ways (docs/explanation/decisions/datanodes/data-path.md).
 import { once } from 'node:events';
-import { closeSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type OnReadOpts, type Server, Socket } from 'node:net';
 import { StartRefused } from '../failure/index.js';
 import { systemTcp } from '../system/index.js';
@@ -81,7 +80,7 @@ export function acceptInBatches(server: Server): void {
       if (accepted.open(descriptor) === 0) deliver.call(handle, 0, accepted);
       else {
         accepted.close();
-        closeSync(descriptor);
+        tcp.close(descriptor);
       }
     }
   };

@@ -12,6 +12,7 @@ export interface TcpState {
 export interface SystemTcp {
   /** The descriptor of a waiting connection of a non-blocking listening socket. -1 if there is none, or on an error. */
   accept(listening: number): number;
+  close(descriptor: number): void;
   /** Undefined if the descriptor is not an open TCP socket. */
   stateOf(descriptor: number): TcpState | undefined;
   /** Sets the number of keep-alive probes, and the longest retransmission timeout. Linux before 6.15 ignores the latter. */
@@ -39,6 +40,7 @@ function bind(): SystemTcp {
   const words = new Uint32Array(bytes.buffer);
   return {
     accept: (listening) => accept4(listening, null, null, SOCK_NONBLOCK_CLOEXEC),
+    close: libc.func('int close(int)'),
     stateOf(descriptor) {
       if (getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, bytes, Uint32Array.of(INFO_BYTES)) !== 0) return undefined;
       const silentMs = Math.min(words[LAST_DATA_RECEIVED / 4]!, words[LAST_ACK_RECEIVED / 4]!);

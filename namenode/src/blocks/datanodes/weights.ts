@@ -6,8 +6,8 @@ import type { Topology } from './topology.js';
 
 /** Added to the average load, so that a few transfers in an idle cluster do not make a datanode busy. */
 const NEGLIGIBLE_TRANSFERS = 2;
-/** A slow or busy datanode keeps a little work, so that its peers can measure its recovery. */
-const MIN_SPEED = 0.05;
+/** A slow or busy datanode stays usable, whatever is reported about it. */
+const MIN_SPEED = 0.01;
 
 /**
  * The weight of a datanode by its load and latency: 1 for an idle and healthy one, and always above 0. It is halved at

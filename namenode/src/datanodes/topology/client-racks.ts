@@ -11,9 +11,9 @@ const MAX_QUEUED = 10_000;
 const REFRESH_MS = 600_000;
 /** The default rack may mean "not known yet". The first retry is due after this long, and the interval then doubles. */
 const FIRST_RETRY_MS = 5000;
-/** Starting a process blocks a large namenode briefly. The pause before the next lookup is this multiple of that time. */
-const PAUSE_FACTOR = 100;
-const MAX_PAUSE_MS = 30_000;
+/** Starting a process blocks a large namenode briefly. Lookups may spend this share of the time on it, on average. */
+const MAX_TIME_SHARE = 0.02;
+const AVERAGING_MS = 30_000;
 
 interface Entry {
   readonly address: string;
@@ -34,7 +34,7 @@ export class ClientRacks {
   private readonly entries = new Map<string, Entry>();
   private readonly queue: Entry[] = [];
   private isRunning = false;
-  private pausedUntilMs = 0;
+  private pausedUntilMs = Number.NEGATIVE_INFINITY;
 
   /** @param maxAddresses the maximum number of addresses in one lookup */
   constructor(lookup: RackLookup, maxAddresses: number, clock: Clock) {
@@ -88,6 +88,7 @@ export class ClientRacks {
       this.isRunning = false;
       this.schedule();
     });
-    this.pausedUntilMs = startedMs + Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (this.clock.monotonicMs() - startedMs));
+    const pauseMs = Math.min(AVERAGING_MS, (this.clock.monotonicMs() - startedMs) / MAX_TIME_SHARE);
+    this.pausedUntilMs = Math.max(this.pausedUntilMs, startedMs - AVERAGING_MS) + pauseMs;
   }
 }
