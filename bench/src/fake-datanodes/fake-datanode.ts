@@ -244,7 +244,6 @@ export class FakeDatanode {
       slowPeers: [],
       slowDisks: [],
       rfsDigests: [],
-      rfsFailedPulls: [],
     });
   }
 

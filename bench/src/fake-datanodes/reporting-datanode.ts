@@ -152,6 +152,7 @@ export class ReportingDatanode {
       latencies: { heartbeat: latency, incremental: latency, full: latency },
       load: () => ({ copies: 0, transfers: 1, readBytes: 0, writtenBytes: 0, slowPeers: [] }),
       cache: { capacityBytes: 0, usedBytes: 0, version: 0, blocks: new Set() },
+      repairs: () => undefined,
       failedDirectories: () => [],
       defer: setImmediate,
       onNamenodeList: ignore,

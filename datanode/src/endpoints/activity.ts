@@ -4,7 +4,7 @@ import { type HistogramSeries, RecentAverage } from '@rfs/base/metrics';
 import type { ReportLatencies } from '../reports/index.js';
 import type { ScanCounters } from '../scanner/index.js';
 import type { TransferCounters, TransferLatencies } from '../transfer/index.js';
-import type { ReconstructionQueue } from '../workers/index.js';
+import type { Reconstructions } from '../workers/index.js';
 
 const MS_PER_SECOND = 1e3;
 const NS_PER_SECOND = 1e9;
@@ -23,7 +23,7 @@ export interface ActivitySource {
   readonly latencies: Latencies;
   /** Undefined until the replicas are open. */
   scans(): ScanCounters | undefined;
-  reconstructions(): ReconstructionQueue['counters'] | undefined;
+  reconstructions(): Reconstructions['counters'] | undefined;
   readonly monotonicMs: () => number;
 }
 

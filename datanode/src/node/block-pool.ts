@@ -1,10 +1,16 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import type { DatanodeCommandProto, RecoveringBlockProto } from '@rfs/protocol/messages';
+import type { RecoveringBlockProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
 import { Rewriter } from '../compress-dedup/index.js';
 import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
-import { AsyncDeleter, type BlockPoolService, CommandProcessor, type IssuerLookup } from '../reports/index.js';
+import {
+  AsyncDeleter,
+  type BlockPoolService,
+  CommandProcessor,
+  type IssuerLookup,
+  type RepairLimits,
+} from '../reports/index.js';
 import { Scanners, type ScanSettings } from '../scanner/index.js';
 import {
   blockText,
@@ -21,7 +27,7 @@ import {
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import { type PoolService, PullQueue, ReconstructionQueue, type ReconstructionSettings } from '../workers/index.js';
+import { type PoolService, Pulls, type ReconstructionSettings, Reconstructions } from '../workers/index.js';
 
 export interface BlockPoolOptions extends Pick<PoolService, 'workers' | 'counters' | 'balancing'> {
   readonly clock: Clock;
@@ -37,7 +43,7 @@ export interface BlockPoolOptions extends Pick<PoolService, 'workers' | 'counter
 
   readonly cache: ReplicaCache;
   readonly scan: ScanSettings;
-  readonly reconstruction: ReconstructionSettings;
+  readonly reconstruction: ReconstructionSettings & RepairLimits;
   /** The rate limit for compressing and deduplicating replicas. */
   readonly rewriteBytesPerSecond: number;
   /** How long replicas stay in the trash. */
@@ -56,10 +62,10 @@ export class BlockPool {
   readonly rewriter: Rewriter;
   private readonly namespace: NamespaceIdentity;
   private readonly options: BlockPoolOptions;
-  readonly reconstructions: ReconstructionQueue;
-  readonly pulls: PullQueue;
+  readonly reconstructions: Reconstructions;
+  readonly pulls: Pulls;
   private readonly digests: DigestQueue;
-  private readonly commands: CommandProcessor;
+  readonly commands: CommandProcessor;
   readonly trashEmptier: TrashEmptier;
 
   private constructor(
@@ -77,7 +83,7 @@ export class BlockPool {
     this.service = service;
     this.digests = digests;
     this.scanners = scanners;
-    this.pulls = new PullQueue(service);
+    this.pulls = new Pulls(service);
     this.deletions = new AsyncDeleter(store, (blockId, error) =>
       log.warn('a replica could not be deleted', { blockId, error }),
     );
@@ -86,12 +92,13 @@ export class BlockPool {
     this.diskBalancer = new DiskBalancer(service, options.diskBalancer);
     this.diskBalancer.start();
     this.rewriter = new Rewriter(store, options.rewriteBytesPerSecond, service.suspect);
-    this.reconstructions = new ReconstructionQueue(service, options.reconstruction);
+    this.reconstructions = new Reconstructions(service, options.reconstruction);
     this.commands = new CommandProcessor({
       service,
       deletions: this.deletions,
       reconstructions: this.reconstructions,
       pulls: this.pulls,
+      repairLimits: options.reconstruction,
       cache: options.cache,
       recover: (command, findIssuer) => options.recover(command, store, findIssuer),
       log,
@@ -175,16 +182,11 @@ export class BlockPool {
     scanners.start();
     const service: PoolService = {
       ...{ store, workers, clock, log, counters, balancing, reportBad, reportRemoteBad, verified },
-      pullFailed: (block) => events.pullFailed(block),
       suspect: (block, volume) => scanners.suspect(block, volume),
       filesMissing: (blockId, volume) => scanners.filesMissing(blockId, volume),
       read: (blockId, volume) => scanners.read(blockId, volume),
     };
     return new BlockPool(namespace, service, digests, scanners, options);
-  }
-
-  execute(command: DatanodeCommandProto, findIssuer: IssuerLookup): void {
-    this.commands.execute(command, findIssuer);
   }
 
   /** Adds and removes volumes, to match `wanted`. Only one change may run at a time. */
@@ -207,9 +209,7 @@ export class BlockPool {
     await this.rewriter.stop();
     await this.options.cache.close();
     this.deletions.clear();
-    this.reconstructions.stop();
-    await this.pulls.stop();
-
+    await new Promise<void>((resolve) => this.commands.repairs.stop(resolve));
     await this.trashEmptier.stop();
     await this.scanners.stop();
     await this.digests.stop();

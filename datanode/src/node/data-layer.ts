@@ -97,7 +97,7 @@ export class DataLayer {
         access.addKeys(keys);
         this.updateWorkers();
       },
-      execute: (command, findIssuer) => this.pool?.execute(command, findIssuer),
+      execute: (...command) => this.pool?.commands.execute(...command),
       followTrial: (isFinalized) => this.pool?.trashEmptier.follow(isFinalized),
       isPendingDeletion: (blockId, generationStamp) =>
         this.pool?.deletions.isPending(blockId, generationStamp) ?? false,
@@ -269,7 +269,7 @@ export class DataLayer {
     publishDiskBalancerMetrics(metrics, () => this.pool?.diskBalancer);
     publishMetrics(metrics, store, this.counters, () => this.pool?.deletions);
     publishShortCircuitMetrics(metrics, this.counters, this.slots);
-    publishReconstructionMetrics(metrics, () => this.pool?.reconstructions);
+    publishReconstructionMetrics(metrics, () => this.pool);
     publishPullMetrics(metrics, () => this.pool?.pulls);
     publishScanMetrics(metrics, () => this.pool?.scanners.counters);
   }

@@ -4,7 +4,8 @@ import type { DiskBalancer } from '../disk-balancer/index.js';
 import type { AsyncDeleter, ReplicaOwners } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
 import type { RefusalListener, TransferCounters } from '../transfer/index.js';
-import type { PullQueue, ReconstructionQueue } from '../workers/index.js';
+import type { Pulls, Reconstructions } from '../workers/index.js';
+import type { BlockPool } from './block-pool.js';
 
 /**
  * Publishes the space and the failures of the volumes.
@@ -115,7 +116,7 @@ export function publishMetrics(
   metrics.measure('rfs_datanode_writers', 'Blocks that are being received.', () => counters.writers);
   metrics.measure(
     'rfs_datanode_replications',
-    'Replicas that are being copied to other datanodes, or pulled from them.',
+    'Running and queued copies of replicas to or from other datanodes.',
     () => counters.copies,
   );
   metrics.measureTotal('rfs_datanode_read_bytes_total', 'Bytes sent to readers.', () => counters.bytesRead);
@@ -140,13 +141,13 @@ export function publishMetrics(
 }
 
 /** Publishes the counters of the work on block groups. */
-export function publishReconstructionMetrics(metrics: Metrics, worker: () => ReconstructionQueue | undefined): void {
-  const total = (name: string, help: string, counter: keyof ReconstructionQueue['counters']) =>
-    metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
+export function publishReconstructionMetrics(metrics: Metrics, pool: () => BlockPool | null): void {
+  const total = (name: string, help: string, counter: keyof Reconstructions['counters']) =>
+    metrics.measureTotal(name, help, () => pool()?.reconstructions.counters[counter] ?? 0);
   metrics.measure(
     'rfs_datanode_reconstructions',
     'Running and queued reconstructions and parity checks.',
-    () => worker()?.pending ?? 0,
+    () => pool()?.commands.repairs.reconstructionCount ?? 0,
   );
   total(
     'rfs_datanode_reconstructed_internal_blocks_total',
@@ -169,8 +170,8 @@ export function publishReconstructionMetrics(metrics: Metrics, worker: () => Rec
 }
 
 /** Publishes the counters of repairs, and of replications from multiple source datanodes. */
-export function publishPullMetrics(metrics: Metrics, worker: () => PullQueue | undefined): void {
-  const total = (name: string, help: string, counter: keyof PullQueue['counters']) =>
+export function publishPullMetrics(metrics: Metrics, worker: () => Pulls | undefined): void {
+  const total = (name: string, help: string, counter: keyof Pulls['counters']) =>
     metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
   total('rfs_datanode_repairs_total', 'Corrupt or outdated replicas that were repaired.', 'repairs');
   total('rfs_datanode_pulled_copies_total', 'New replicas that were fetched from several source datanodes.', 'copies');

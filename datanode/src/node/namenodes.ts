@@ -92,6 +92,7 @@ export function reportToNamenodes(
         schedulingDelayMs: config.get(options.findsSlowPeers) ? schedulingDelay.medianMs : 0,
         slowDisks: data.slowDisks,
       }),
+      repairs: () => data.pool?.commands.repairs,
       cache,
       failedDirectories,
       defer,

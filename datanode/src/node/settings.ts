@@ -4,7 +4,7 @@ import { usableCores, workersThatFit } from '@rfs/base/system';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import type { DiskBalancerSettings } from '../disk-balancer/index.js';
-import type { ActorTimes } from '../reports/index.js';
+import type { ActorTimes, RepairLimits } from '../reports/index.js';
 import type { ScanSettings } from '../scanner/index.js';
 import {
   AvailableSpacePolicy,
@@ -95,9 +95,9 @@ export function stripedReadSettings(config: Config): ClientSettings {
   };
 }
 
-export function reconstructionSettings(config: Config): ReconstructionSettings {
+export function reconstructionSettings(config: Config): ReconstructionSettings & RepairLimits {
   return {
-    maxRunning: config.get(options.reconstructions),
+    maxReconstructions: config.get(options.reconstructions),
     xmitsWeight: config.get(options.reconstructionXmitsWeight),
     readBytesPerSecond: config.get(options.reconstructionReadBandwidth) || Number.POSITIVE_INFINITY,
     writeBytesPerSecond: config.get(options.reconstructionWriteBandwidth) || Number.POSITIVE_INFINITY,

@@ -4,6 +4,7 @@ import type { HistogramSeries } from '@rfs/base/metrics';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { ReplicaCache } from '../cache/index.js';
 import type { DatanodeLoad, FailedDirectory } from './heartbeat.js';
+import type { RepairQueue } from './repair-queue.js';
 
 export interface ActorTimes {
   readonly heartbeatMs: number;
@@ -33,6 +34,8 @@ export interface ActorOptions {
   readonly times: ActorTimes;
   readonly latencies: ReportLatencies;
   readonly load: () => DatanodeLoad;
+  /** Undefined until the replica store is open. */
+  readonly repairs: () => Pick<RepairQueue, 'status'> | undefined;
   readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'version' | 'blocks'>;
   readonly failedDirectories: () => readonly FailedDirectory[];
   readonly defer: (action: () => void) => void;

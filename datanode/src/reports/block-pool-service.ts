@@ -37,8 +37,6 @@ import type { ReplicaFinder } from './report-scope.js';
 
 /** How long the free space of the volumes is cached. */
 const SPACE_FRESH_MS = 1000;
-/** The maximum number of failed pulls queued for a nameservice that has no active namenode. */
-const MAX_FAILED_PULLS = 1024;
 
 /** Finds the active namenode of the nameservice that issued a command; undefined while it has none. */
 export type IssuerLookup = () => RpcCaller | undefined;
@@ -46,7 +44,6 @@ export type IssuerLookup = () => RpcCaller | undefined;
 /** The state kept per nameservice. Transaction ids and member numbers are not comparable across nameservices. */
 interface Nameservice {
   readonly choice: ActiveNamenodeTracker<Actor>;
-  readonly failedPulls: BlockProto[];
   /** The Raft group incarnation of each namenode whose last response claimed the active state. */
   readonly incarnations: Map<Actor, number>;
   /**
@@ -69,7 +66,7 @@ export interface BlockPoolServiceOptions {
    */
   readonly open: (namespace: NamespaceIdentity, acceptsUnverified: boolean) => Promise<ReplicaStore>;
   /** Executes a command of an active namenode. */
-  readonly execute: (command: DatanodeCommandProto, findIssuer: IssuerLookup) => void;
+  readonly execute: (command: DatanodeCommandProto, findIssuer: IssuerLookup, nameservice: string) => void;
   /** Installs the block keys of a namenode. Throws if the datanode must not serve this namenode. */
   readonly addKeys: (keys: ExportedBlockKeysProto) => void;
   /** True for a replica that a namenode has commanded this datanode to delete. */
@@ -307,7 +304,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     const { choice } = this.nameserviceOf(actor);
     if (command.cmdType === CommandType.RegisterCommand) actor.registerAgain();
     else if (command.keyUpdateCmd !== undefined) this.options.addKeys(command.keyUpdateCmd.keys);
-    else if (this.isActive(actor)) this.options.execute(command, () => choice.active?.caller);
+    else if (this.isActive(actor)) this.options.execute(command, () => choice.active?.caller, actor.nameservice);
     else if (command.cmdType !== CommandType.NullDatanodeCommand) {
       this.options.log.debug('a command of a namenode that is not active was ignored', {
         namenode: actor.name,
@@ -357,20 +354,6 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     this.damaged.delete(block.blockId);
     const info = { ...receivedInfo(block, digest, ''), rfsVerified: true };
     for (const actor of this.actors) actor.queueDigest(volume, info);
-  }
-
-  /** Reports a failed pull to every nameservice. Nameservices that did not command the pull ignore the report. */
-  pullFailed({ blockId, generationStamp }: Block): void {
-    for (const { failedPulls } of this.nameservices.values()) {
-      if (failedPulls.length < MAX_FAILED_PULLS) failedPulls.push({ blockId, genStamp: generationStamp });
-    }
-  }
-
-  /**
-   * Returns the failed pulls for the next heartbeat to the active namenode. If they are lost, the commands time out.
-   */
-  takeFailedPulls(actor: Actor): BlockProto[] {
-    return this.isActive(actor) ? this.nameserviceOf(actor).failedPulls.splice(0) : [];
   }
 
   /** Verifies replicas at the request of a namenode. Requests from standby namenodes are ignored. */
@@ -447,7 +430,6 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   private nameserviceOf({ nameservice: name }: Actor): Nameservice {
     const known = this.nameservices.get(name) ?? {
       choice: new ActiveNamenodeTracker<Actor>(),
-      failedPulls: [],
       incarnations: new Map(),
       isSplit: false,
     };

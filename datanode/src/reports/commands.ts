@@ -8,25 +8,19 @@ import {
   DatanodeCommandProto_Type as CommandType,
   type DatanodeCommandProto,
   type RecoveringBlockProto,
-  OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
-import { type Block, blockText, settledState } from '../store/index.js';
-import type { PoolService, PullQueue, ReconstructionQueue } from '../workers/index.js';
+import { type PoolService, type Pulls, type Reconstructions, runTransfer } from '../workers/index.js';
 import type { IssuerLookup } from './block-pool-service.js';
 import type { AsyncDeleter } from './deletions.js';
-
-/**
- * The maximum number of concurrent replications to other datanodes. The default of
- * dfs.namenode.replication.max-streams-hard-limit is lower.
- */
-const MAX_COPIES = 64;
+import { type RepairLimits, RepairQueue, type RepairTask } from './repair-queue.js';
 
 export interface CommandOptions {
   readonly service: PoolService;
   readonly deletions: AsyncDeleter;
-  readonly reconstructions: ReconstructionQueue;
-  readonly pulls: PullQueue;
+  readonly reconstructions: Reconstructions;
+  readonly pulls: Pulls;
+  readonly repairLimits: RepairLimits;
   readonly cache: ReplicaCache;
   readonly recover: (command: RecoveringBlockProto, findIssuer: IssuerLookup) => Promise<void>;
   readonly log: Logger;
@@ -37,29 +31,32 @@ export interface CommandOptions {
  * result.
  */
 export class CommandProcessor {
+  readonly repairs: RepairQueue;
   private readonly options: CommandOptions;
 
   constructor(options: CommandOptions) {
+    const { store, counters } = options.service;
     this.options = options;
+    this.repairs = new RepairQueue({
+      ...options.repairLimits,
+      run: (task, signal, done) => void this.repair(task, signal).then(done),
+      volumeCount: () => store.volumes.length,
+      onLoad: (gauge, change) => counters.add(gauge, change),
+    });
   }
 
-  execute(command: DatanodeCommandProto, findIssuer: IssuerLookup): void {
-    const { log, service, reconstructions, pulls } = this.options;
+  execute(command: DatanodeCommandProto, findIssuer: IssuerLookup, nameservice: string): void {
+    const { log, service } = this.options;
+    if (this.repairs.execute(nameservice, command)) return;
     switch (command.cmdType) {
       case CommandType.BlockCommand:
-        if (command.blkCmd !== undefined) this.blockCommand(command.blkCmd);
+        if (command.blkCmd?.action === Action.INVALIDATE) this.invalidate(command.blkCmd);
         return;
       case CommandType.BlockIdCommand:
         if (command.blkIdCmd !== undefined) this.cacheCommand(command.blkIdCmd);
         return;
       case CommandType.BlockRecoveryCommand:
         for (const task of command.recoveryCmd?.blocks ?? []) void this.recover(task, findIssuer);
-        return;
-      case CommandType.BlockECReconstructionCommand:
-        for (const task of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) reconstructions.add(task);
-        return;
-      case CommandType.RfsPullCommand:
-        for (const task of command.rfsPullCmd?.pulls ?? []) void pulls.add(task);
         return;
       case CommandType.BalancerBandwidthCommand:
         if ((command.balancerCmd?.bandwidth ?? 0) > 0)
@@ -86,66 +83,17 @@ export class CommandProcessor {
     }
   }
 
-  private blockCommand(command: BlockCommandProto): void {
-    const { deletions } = this.options;
-    if (!this.isOwnPool(command.blockPoolId)) return;
-    if (command.action === Action.INVALIDATE) {
-      for (const { blockId, genStamp } of command.blocks) {
-        deletions.add(blockId as BlockId, genStamp as GenerationStamp, command.rfsTrash === true);
-      }
-      return;
-    }
-    if (command.action !== Action.TRANSFER) return;
-    for (let i = 0; i < command.blocks.length; i++) void this.transfer(command, i);
+  private invalidate({ blockPoolId, blocks, rfsTrash }: BlockCommandProto): void {
+    if (!this.isOwnPool(blockPoolId)) return;
+    for (const { blockId, genStamp } of blocks)
+      this.options.deletions.add(blockId as BlockId, genStamp as GenerationStamp, rfsTrash === true);
   }
 
-  private async transfer(command: BlockCommandProto, index: number): Promise<void> {
-    const { service, log } = this.options;
-    const wanted = command.blocks[index]!;
-    const block: Block = {
-      poolId: command.blockPoolId,
-      blockId: wanted.blockId as BlockId,
-      generationStamp: wanted.genStamp as GenerationStamp,
-      lengthBytes: wanted.numBytes ?? 0,
-    };
-    const targets = command.targets[index]?.datanodes ?? [];
-    if (targets.length === 0 || !this.canSend(block) || service.counters.copies >= MAX_COPIES) return;
-    service.counters.add('copies', 1);
-    try {
-      const task = {
-        block,
-        targets,
-        targetStorageTypes: command.targetStorageTypes[index]?.storageTypes ?? [],
-        targetStorageIds: command.targetStorageUuids[index]?.storageUuids ?? [],
-        stage: Stage.PIPELINE_SETUP_CREATE,
-        clientName: '',
-      };
-      await service.workers.run((worker) => worker.call('copy', task));
-      log.debug('copied a replica', { block: blockText(block), to: targets[0]?.id.ipAddr });
-    } catch (error) {
-      log.warn('a replica could not be copied', { block: blockText(block), to: targets[0]?.id.ipAddr, error });
-    } finally {
-      service.counters.add('copies', -1);
-    }
-  }
-
-  /**
-   * Checks that the replica is the one that the namenode expects. A replica that is too short is reported as damaged
-   * (DataNode.transferBlock).
-   */
-  private canSend(block: Block): boolean {
-    const { service, log } = this.options;
-    const { store } = service;
-    const view = store.viewInPool(block);
-    const state = settledState(store.openReplica(block.blockId));
-    if (view === null || state !== 'FINALIZED' || view.generationStamp !== block.generationStamp) {
-      log.info('an invalid block cannot be sent', { block: blockText(block), state: view?.state });
-      if (view !== null) store.events.reportAgain(view);
-      return false;
-    }
-    if (view.lengthBytes >= block.lengthBytes) return true;
-    service.reportBad(block, view.volume);
-    return false;
+  private async repair({ kind, command }: RepairTask, signal: AbortSignal): Promise<boolean> {
+    const { service, pulls, reconstructions } = this.options;
+    if (!this.isOwnPool(command.block.poolId)) return false;
+    if (kind === 'transfer') return runTransfer(service, command, signal);
+    return kind === 'pull' ? pulls.run(command, signal) : reconstructions.run(command, signal);
   }
 
   private async recover(command: RecoveringBlockProto, findIssuer: IssuerLookup): Promise<void> {

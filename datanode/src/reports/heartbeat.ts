@@ -48,7 +48,7 @@ export function heartbeatRequest(
   wantsLease: boolean,
   digests: RfsReplicaDigestsProto[],
   shuttingDown: boolean,
-): Omit<HeartbeatRequestProto, 'rfsFailedPulls'> {
+): HeartbeatRequestProto {
   const summary = failureSummary(volumes, failedDirectories);
   const working = volumes.filter((volume) => volume.failure === null);
   return {

@@ -342,18 +342,17 @@ export class NamenodeActor implements Actor {
       digests,
       shuttingDown,
     );
-    const rfsFailedPulls = this.service.takeFailedPulls(this);
     const response: HeartbeatResponseProto = await callNamenode(this.caller, 'sendHeartbeat', {
       ...request,
       cacheCapacity: cache.capacityBytes,
       cacheUsed: cache.usedBytes,
-      rfsFailedPulls,
+      rfsRepairs: this.options.repairs()?.status(this.nameservice, this.service.isActive(this)),
     });
     if ((response.rfsNameservice ?? '') !== this.nameservice) return this.registerAgain();
     this.announcedShutdown = shuttingDown;
     this.heartbeatAtMs = nowMs;
     this.recordTime('heartbeat', nowMs);
-    this.heartbeatDueMs = nextMs;
+    this.heartbeatDueMs = Math.min(nextMs, clock.monotonicMs() + (response.rfsNextHeartbeatMs ?? times.heartbeatMs));
     this.leaseId = response.fullBlockReportLeaseId ?? 0n;
     this.service.onActiveClaim(this, response.haStatus, response.rfsIncarnationId);
     this.service.onUpgradeStatus(this, response.rollingUpgradeStatusV2 ?? response.rollingUpgradeStatus);
@@ -383,7 +382,8 @@ export class NamenodeActor implements Actor {
     const rfsRechecked = recheck && scope.respond(recheck, this.reports, this.service.find);
     const taken = this.reports.take();
     const startedMs = this.options.clock.monotonicMs();
-    this.incrementalDueMs = startedMs + this.options.times.incrementalMs;
+    // As in HDFS, changes wait for at most one heartbeat interval (BPServiceActor.offerService).
+    this.incrementalDueMs = startedMs + Math.min(this.options.times.incrementalMs, this.options.times.heartbeatMs);
     try {
       const { rfsOwnership, rfsChecks } = await callNamenode(this.caller, 'blockReceivedAndDeleted', {
         registration: this.registration!,

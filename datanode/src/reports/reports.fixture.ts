@@ -110,6 +110,7 @@ export class Fixture {
         log: { ...silentLogger, warn: (message) => this.warnings.push(message) },
         times: TIMES,
         load: () => ({ copies: 1, transfers: 2, readBytes: 3, writtenBytes: 4, slowPeers: [] }),
+        repairs: () => ({ status: (_, isActive) => ({ inProgress: [], failed: isActive ? [9] : [] }) }),
         failedDirectories: () => [],
         defer: setImmediate,
         onNamenodeList: (addresses) => this.told.push(...addresses),

@@ -209,10 +209,9 @@ test('each nameservice has an active namenode of its own, whatever their numbers
     Object.assign(namenode, { nameservice: index === 0 ? undefined : 'ns2', member: index === 2 ? 2 : 1 });
     namenode.txid = [500, 7, 6][index] as number;
   });
-  const { namenodes, service } = fixture;
+  const { namenodes } = fixture;
   await Promise.all(namenodes.map((namenode) => namenode.until(() => namenode.reports.length === 1)));
   for (const [index, namenode] of namenodes.entries()) namenode.commands = [invalidateCommand(index)];
-  service.pullFailed(block(9));
   for (; namenodes.some(({ heartbeats }) => heartbeats.length < 3); await new Promise(setImmediate))
     fixture.clock.advance(TIMES.heartbeatMs);
   const orders = fixture.executed.map(({ blkCmd }, at) => [
@@ -223,7 +222,7 @@ test('each nameservice has an active namenode of its own, whatever their numbers
     [0, 0],
     [1, 1],
   ]);
-  const failures = namenodes.map(({ heartbeats }) => heartbeats.flatMap(({ rfsFailedPulls }) => rfsFailedPulls).length);
+  const failures = namenodes.map(({ heartbeats }) => heartbeats.at(-1)?.rfsRepairs?.failed.length);
   assert.deepEqual(failures, [1, 1, 0]);
   await fixture.end();
 });

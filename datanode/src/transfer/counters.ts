@@ -5,7 +5,7 @@ import { Op } from '@rfs/protocol/transfer';
 const GAUGES = [
   // Requests that are being served, blocks that are being received, and connections that have sent an allowed request.
   ...(['active', 'writers', 'connections'] as const),
-  // Copies that are being sent or pulled, and the weight in copies of the running and queued reconstructions.
+  // The running and queued transfers and pulls, and the weight in copies of such reconstructions.
   ...(['copies', 'reconstructionXmits'] as const),
   // Replicas that are being moved for the balancer, and internal blocks that are being decoded for a checksum.
   ...(['moves', 'decodings'] as const),

@@ -182,7 +182,6 @@ export class TestNode {
       reportBad: (block: Block) => node.bad.push(blockText(block)),
       reportRemoteBad: (block, { id }) => node.bad.push(`${blockText(block)} at ${id.datanodeUuid}`),
       verified: () => node.pulled.push('verified'),
-      pullFailed: () => node.pulled.push('failed'),
       suspect: (block: Block) => node.suspects.push(blockText(block)),
       filesMissing: (blockId) => node.missing.push(blockId),
       read: (blockId) => node.justRead.push(blockId),

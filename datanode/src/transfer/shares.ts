@@ -70,8 +70,16 @@ export class TransferShares {
     return share;
   }
 
-  /** Counts bytes, and returns how many ms they must wait for bandwidth. */
-  delayOf(traffic: Traffic, bytes: number): number {
+  /**
+   * Counts bytes, and returns how many ms they must wait for bandwidth. The reads of pulls and reconstructions also
+   * count as transfers, so that one setting limits all repair traffic.
+   */
+  delayOf(traffic: Traffic, client: string, bytes: number): number {
+    const transferMs = traffic === 'read' && client === BACKGROUND ? this.throttle('transfer', bytes) : 0;
+    return Math.max(transferMs, this.throttle(traffic, bytes));
+  }
+
+  private throttle(traffic: Traffic, bytes: number): number {
     if (this.bandwidths[traffic] === 0) return 0;
     this.throttles[traffic].bytesPerSecond = this.bandwidths[traffic];
     return this.throttles[traffic].take(bytes);
@@ -120,7 +128,7 @@ export class Share {
   /** Each client has at most one packet waiting for bandwidth, so clients are served round-robin. */
   private grant(bytes: number, resume: () => void): boolean {
     const { clock, network, open } = this.all;
-    const delayMs = this.all.delayOf(this.traffic, bytes);
+    const delayMs = this.all.delayOf(this.traffic, this.client, bytes);
     this.sliceBytes += bytes;
     if (delayMs === 0 && this.sliceBytes <= (open.size > 1 ? SHARED_SLICE_BYTES : SOLO_SLICE_BYTES)) return true;
     this.isPaused = true;

@@ -124,7 +124,7 @@ export class DataWorker {
       const { files, backgroundFiles } = this.options.diskSet;
       return this.run(task, (signal) => jobsOn(files, backgroundFiles)(name, args as never, { throttle, signal }));
     },
-    copy: (command) => copyReplica(this.ready, command),
+    copy: (task, command) => this.run(task, (signal) => copyReplica(this.ready, command, signal)),
     pull: (task, command) => {
       const pull = new Pull(this.ready, command);
       const ended = this.run(task, (signal) => {

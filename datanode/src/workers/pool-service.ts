@@ -21,7 +21,6 @@ export interface PoolService {
   readonly reportRemoteBad: (block: Block, holder: DatanodeInfoProto) => void;
   /** Called when a pull has replaced a replica, before any other operation on the block. */
   readonly verified: (block: Block, volume: Volume, digest: Uint8Array) => void;
-  readonly pullFailed: (block: Block) => void;
   /** Called when a replica may be damaged. A scan checks it before others. */
   readonly suspect: (block: Block, volume: Volume) => void;
   /** Called when a file of a finalized replica is missing on disk. */

@@ -47,7 +47,7 @@ export interface WorkerCalls {
   closePorts(): Promise<void>;
   /** @param throttle the shared state of the job's throttle */
   runJob(task: number, name: JobName, args: unknown, throttle: Float64Array | undefined): Promise<unknown>;
-  copy(command: CopyCommand): Promise<void>;
+  copy(task: number, command: CopyCommand): Promise<void>;
   pull(task: number, command: RfsPullProto): Promise<Outcome<PullProgress>>;
   reconstruct(
     task: number,

@@ -73,6 +73,8 @@ export const clusterCalls = {
         blocks_in_future: stats.bytesInFuture,
         pending_deletion_blocks: stats.pendingDeletionBlocks,
         rfsFutureBlocks: deps.blocks.safeMode.futureBlockCount,
+        rfsRepairRemainingBytes: stats.repairRemainingBytes,
+        rfsRepairBytesPerSecond: stats.repairBytesPerSecond,
       });
     },
   },

@@ -135,6 +135,7 @@ export class BlockMapUpdater implements NamespaceEvents {
       const reported = storage === undefined ? undefined : construction.of(storage, map.blockIndexAt(slot, ref));
       return reported?.finalized === true && reported.stamp >= stamp;
     });
+    this.context.backlog.forget(slot);
     this.context.replicas.setBlock(slot, stamp, lengthBytes, BlockState.UNDER_CONSTRUCTION);
     pending.remove(slot);
     this.redundancy.refresh(slot);
@@ -309,7 +310,8 @@ export class BlockMapUpdater implements NamespaceEvents {
 
   /** Checks each replica against the stamp and length that the client committed (BlockManager.commitBlock). */
   private commit(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
-    const { replicas, open } = this.context;
+    const { replicas, open, backlog } = this.context;
+    backlog.forget(slot);
     replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMMITTED);
     const construction = open.get(slot);
     if (construction === undefined) return;

@@ -53,7 +53,9 @@ export class TestCluster {
   /** The datanodes whose full reports come from a saved replica map. */
   readonly unverified = new Set<number>();
   /** What the next heartbeat of any datanode reports. */
-  readonly failedPulls: BlockId[] = [];
+  readonly failedRepairs: BlockId[] = [];
+  /** The repair tasks that each datanode lists as in progress. */
+  readonly repairsInProgress = new Map<number, Set<BlockId>>();
   /** What the heartbeats of each datanode say about parity. */
   readonly parity = new Map<number, ParityFindings>();
   /** The datanodes that register as guarding block groups, which Apache's do not. */
@@ -255,12 +257,15 @@ export class TestCluster {
       failedVolumes: this.failedVolumes,
     };
     const rest = { cacheCapacityBytes: 0, cacheUsedBytes: 0, requestFullReportLease, shuttingDown };
-    const failedPulls = this.failedPulls.splice(0);
+    const repairs = {
+      inProgress: new Set(this.repairsInProgress.get(i)),
+      failed: new Set(this.failedRepairs.splice(0)),
+    };
     return this.blocks.datanodeHandler.heartbeat(
       uuid(i),
       ip(i),
       9866,
-      { ...heartbeat, ...rest, failedPulls, parity: this.parity.get(i) },
+      { ...heartbeat, ...rest, repairs, parity: this.parity.get(i) },
       this.nowMs,
     );
   }

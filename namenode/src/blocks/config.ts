@@ -21,12 +21,12 @@ export interface BlockManagerConfig {
   readonly minReplication: number;
   /** dfs.namenode.safemode.replication.min: the safe mode counts a block when it has this many replicas. */
   readonly safeModeMinReplication: number;
-  /** dfs.namenode.replication.max-streams */
-  readonly maxReplicationStreams: number;
+  /** dfs.namenode.replication.max-streams. This and the next two are undefined unless set: see {@link repairLimits}. */
+  readonly maxReplicationStreams: number | undefined;
   /** dfs.namenode.replication.max-streams-hard-limit */
-  readonly replicationStreamsHardLimit: number;
+  readonly replicationStreamsHardLimit: number | undefined;
   /** dfs.namenode.replication.work.multiplier.per.iteration */
-  readonly replicationWorkMultiplier: number;
+  readonly replicationWorkMultiplier: number | undefined;
   /** A shorter block is copied from a single datanode, which is cheaper than pulling ranges from all replicas. */
   readonly minPulledCopyBytes: number;
   /** dfs.namenode.redundancy.interval.seconds */
@@ -95,9 +95,9 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   staleRatioForWrite: 0.5,
   minReplication: 1,
   safeModeMinReplication: 1,
-  maxReplicationStreams: 2,
-  replicationStreamsHardLimit: 4,
-  replicationWorkMultiplier: 2,
+  maxReplicationStreams: undefined,
+  replicationStreamsHardLimit: undefined,
+  replicationWorkMultiplier: undefined,
   minPulledCopyBytes: 4 * 1024 * 1024,
   redundancyIntervalMs: 3000,
   pendingTimeoutMs: 300_000,
@@ -121,6 +121,25 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   pendingMessageLimit: 1_000_000,
   bucketRangeBits: 10,
 };
+
+/** HDFS's defaults for its limits on repair. */
+const HDFS_REPAIR_LIMITS = { streams: 2, hardStreams: 4, workMultiplier: 2 };
+const NO_REPAIR_LIMITS = { streams: Number.POSITIVE_INFINITY, workMultiplier: Number.POSITIVE_INFINITY };
+
+/**
+ * HDFS's limits on the repair tasks of a datanode. Their defaults apply only to Apache's datanodes. For an rfs datanode,
+ * a limit that the operator has not set is infinite.
+ */
+export function repairLimits(config: BlockManagerConfig, isRfsDatanode: boolean): typeof HDFS_REPAIR_LIMITS {
+  const { maxReplicationStreams, replicationStreamsHardLimit: hardStreams, replicationWorkMultiplier } = config;
+  const defaults = isRfsDatanode ? NO_REPAIR_LIMITS : HDFS_REPAIR_LIMITS;
+  const streams = maxReplicationStreams ?? Math.min(defaults.streams, hardStreams ?? defaults.streams);
+  return {
+    streams,
+    hardStreams: hardStreams ?? Math.max(HDFS_REPAIR_LIMITS.hardStreams, streams),
+    workMultiplier: replicationWorkMultiplier ?? defaults.workMultiplier,
+  };
+}
 
 /** A datanode without a heartbeat for this long is dead (DatanodeManager.setHeartbeatInterval). */
 export function heartbeatExpiryMs(config: BlockManagerConfig): number {

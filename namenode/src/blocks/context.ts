@@ -20,6 +20,8 @@ import { IncidentHistory } from './redundancy/incident-history.js';
 import { LowRedundancyBlocks } from './redundancy/low-redundancy-blocks.js';
 import { PendingReconstruction } from './redundancy/pending-reconstruction.js';
 import { Pulls } from './redundancy/pulls.js';
+import { RepairBacklog } from './redundancy/repair-backlog.js';
+import { RepairTasks } from './redundancy/repair-tasks.js';
 import { SuspectReplicas } from './redundancy/suspect-replicas.js';
 import { FutureReplicas } from './reports/future-replicas.js';
 import type { RandomSource } from './types.js';
@@ -53,6 +55,8 @@ export class BlockContext {
   readonly history = new IncidentHistory();
   readonly low = new LowRedundancyBlocks(this.map);
   readonly pending = new PendingReconstruction();
+  readonly backlog = new RepairBacklog(this.map);
+  readonly repairs: RepairTasks = new RepairTasks(this);
   readonly pulls: Pulls = new Pulls(this);
   readonly future: FutureReplicas = new FutureReplicas(this);
   readonly orphans: Orphans = new Orphans(this);

@@ -101,10 +101,9 @@ export class PeriodicTasks {
     left = this.scanBlocks(left);
     left = this.adminManager.step(left);
     left = this.invalidationRetrier.step(left);
-    const isDue = nowMs - this.redundancyMs >= this.context.config.redundancyIntervalMs;
-    if (this.context.populating && isDue && !this.work.active) {
-      this.redundancyMs = nowMs;
-      this.repair();
+    if (this.context.populating && !this.work.active) {
+      if (nowMs - this.redundancyMs >= this.context.config.redundancyIntervalMs) this.repair();
+      else if (this.work.needsRefill) this.work.begin('refill');
     }
     // Reconstruction has its own budget, so that it does not wait for long scans.
     this.work.step(budget);
@@ -129,6 +128,7 @@ export class PeriodicTasks {
     if (populating) return;
     this.redundancy.postponed.clear();
     this.context.pending.clear();
+    this.context.repairs.clear();
     this.context.orphans.clear();
     this.context.digests.forgetRequests();
     this.context.parity.bySlot.clear();
@@ -178,11 +178,12 @@ export class PeriodicTasks {
 
   private repair(): void {
     const { digests, suspects, pulls, nowMs, config } = this.context;
+    this.redundancyMs = nowMs;
     digests.schedule(nowMs, config.pendingTimeoutMs);
     for (const slot of suspects.schedule(nowMs, config.pendingTimeoutMs))
       if (!this.context.isPassive(slot)) pulls.scheduleLastResort(slot);
     this.work.expire();
-    this.work.begin(this.datanodes.liveCount * this.context.config.replicationWorkMultiplier);
+    this.work.begin('regular');
     this.rescanPostponed();
     this.parityScan.schedule(this.datanodes.liveCount);
   }

@@ -124,13 +124,19 @@ export interface HeartbeatReport {
   /** How long work waits until the datanode's process runs, in ms. */
   readonly schedulingDelayMs?: number | undefined;
   readonly slowDisks?: readonly SlowDisk[];
-  /** The blocks that the datanode failed to pull. */
-  readonly failedPulls?: readonly BlockId[];
+  /** Undefined for Apache's datanodes. */
+  readonly repairs?: RepairStatus | undefined;
   readonly parity?: ParityFindings | undefined;
   /** True if the datanode is about to shut down. */
   readonly shuttingDown?: boolean;
   /** True if another node may already be the leader, so that commands are withheld until leadership is confirmed. */
   readonly withholdCommands?: boolean;
+}
+
+/** The repair tasks of a datanode, by the ids of their blocks (RfsRepairStatusProto). */
+export interface RepairStatus {
+  readonly inProgress: ReadonlySet<BlockId>;
+  readonly failed: ReadonlySet<BlockId>;
 }
 
 /** The results of a datanode's parity checks, in the form of RfsParityFindingsProto. */
@@ -243,6 +249,10 @@ export interface ClusterStats {
   readonly pendingReconstructionBlocks: number;
   /** The number of reconstructions that have timed out since startup. */
   readonly timedOutReconstructions: number;
+  /** The bytes that must be written until all readable blocks have their full redundancy. */
+  readonly repairRemainingBytes: number;
+  /** The recent rate at which they shrink; 0 if it is not known yet, or the repair makes no progress. */
+  readonly repairBytesPerSecond: number;
   readonly pendingDeletionBlocks: number;
   readonly postponedBlocks: number;
   readonly excessReplicas: number;

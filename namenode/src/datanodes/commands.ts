@@ -1,5 +1,8 @@
 import { unreachable } from '@rfs/base/assert';
+import type { Failure } from '@rfs/base/failure';
+import { type BlockId, isId } from '@rfs/base/ids';
 import { policyMessage, widthOf } from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockECReconstructionInfoProto,
   BlockProto,
@@ -7,6 +10,7 @@ import type {
   DatanodeInfosProto,
   ExtendedBlockProto,
   RecoveringBlockProto,
+  RfsRepairStatusProto,
 } from '@rfs/protocol/messages';
 import {
   BlockCommandProto_Action as Action,
@@ -14,11 +18,13 @@ import {
   DatanodeCommandProto_Type as CommandType,
 } from '@rfs/protocol/messages';
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
+import { MAX_REPAIR_TASKS } from '@rfs/protocol/transfer';
 import type {
   BlockRef,
   DatanodeCommand,
   ReconstructionItem,
   RecoveryItem,
+  RepairStatus,
   Storage,
   TransferItem,
 } from '../blocks/index.js';
@@ -46,6 +52,8 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
           blockECReconstructioninfo: command.items.map((item) => reconstructionMessage(item, poolId, clock)),
         },
       };
+    case 'cancelRepairs':
+      return { cmdType: CommandType.RfsCancelRepairsCommand, rfsCancelRepairsCmd: { blockIds: [...command.blocks] } };
     case 'invalidate':
       return {
         cmdType: CommandType.BlockCommand,
@@ -77,6 +85,13 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
     default:
       return unreachable(command);
   }
+}
+
+/** Decodes the status of a datanode's repair tasks. Fails with IOException if no datanode can have these tasks. */
+export function repairStatus({ inProgress, failed }: RfsRepairStatusProto): RepairStatus | Failure {
+  if ([inProgress, failed].some((ids) => ids.length > MAX_REPAIR_TASKS || !ids.every(isId)))
+    return failure('IOException', `A heartbeat may list at most ${MAX_REPAIR_TASKS} repair tasks, by valid block ids`);
+  return { inProgress: new Set(inProgress as BlockId[]), failed: new Set(failed as BlockId[]) };
 }
 
 function transferMessage(items: readonly TransferItem[], poolId: string, clock: ClockOffset): DatanodeCommandProto {

@@ -40,7 +40,7 @@ import type { DatanodesOfReleaseProto } from '../generated/raft.js';
 import { type IdentityRow, type StateMachine, trialOf } from '../namespace/index.js';
 import { submitBlockReport } from './block-report.js';
 import { CallOrder } from './call-order.js';
-import { commandMessage } from './commands.js';
+import { commandMessage, repairStatus } from './commands.js';
 import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
 import { HDFS_VERSION, storageInfo } from './storage-info.js';
@@ -199,6 +199,8 @@ export class DatanodeService {
     );
     const malformed = this.blocks.datanodeHandler.processDigests(datanodeID.datanodeUuid, digests);
     if (malformed !== undefined) return failure('IOException', malformed.message);
+    const repairs = request.rfsRepairs && repairStatus(request.rfsRepairs);
+    if (isFailure(repairs)) return repairs;
     const response = this.blocks.datanodeHandler.heartbeat(
       datanodeID.datanodeUuid,
       address,
@@ -219,7 +221,7 @@ export class DatanodeService {
         slowPeers: slowPeers(request.slowPeers),
         schedulingDelayMs: request.rfsSchedulingDelayMs,
         slowDisks: slowDisks(request.slowDisks),
-        failedPulls: request.rfsFailedPulls.map(({ blockId }) => blockId as BlockId).filter(isId),
+        repairs,
         parity: request.rfsParity,
         shuttingDown: request.rfsShuttingDown ?? false,
         withholdCommands: !this.leadership.leading,
@@ -227,6 +229,8 @@ export class DatanodeService {
       this.clock.monotonicMs(),
     );
     if (response.refusal !== undefined) return this.refuse(response.refusal, request.registration, address);
+    // Completed repairs have made room for more.
+    if (response.nextHeartbeatMs !== undefined) this.wake();
     const clock = this.clockOffset();
     const cmds = response.commands.map((command) => commandMessage(command, identity.blockPoolId, clock));
     const datanode = this.blocks.datanodes.atAddress(address, datanodeID.xferPort);
@@ -249,6 +253,7 @@ export class DatanodeService {
         numBytes: lengthBytes,
       })),
       rfsIncarnationId: this.leadership.incarnationId,
+      rfsNextHeartbeatMs: response.nextHeartbeatMs,
       rfsWantsReport: response.wantsReport,
       rfsNameservice: nameserviceOf(this.machine.federation),
       rfsScope: reportScope(this.machine, datanode),

@@ -161,7 +161,7 @@ test("a leader whose lease has lapsed stays the active one, since Apache's datan
   leader.hasLease = false;
   const ports = { xferPort: 9866, infoPort: 9864, ipcPort: 9867 };
   const datanodeID = { ipAddr: '10.0.0.1', hostName: 'dn', datanodeUuid: 'dn', ...ports };
-  const lists = { reports: [], slowPeers: [], slowDisks: [], rfsDigests: [], rfsFailedPulls: [] };
+  const lists = { reports: [], slowPeers: [], slowDisks: [], rfsDigests: [] };
   const registration = { datanodeID, storageInfo: {} } as DatanodeRegistrationProto;
   const response = leader.services.datanodes.heartbeat({ registration, ...lists }, '10.0.0.1');
   assert.equal(isFailure(response) ? response : response.haStatus.state, NNHAStatusHeartbeatProto_State.ACTIVE);

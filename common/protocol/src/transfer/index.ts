@@ -1,6 +1,6 @@
 export { ackFlag, Ecn, flagsOf, isCongested, makeAck, statusOfFlag, UNKNOWN_SEQNO } from './ack.js';
 export { checksumsLength, chunkStart } from './checksum.js';
-export { CONNECT_TIMEOUT_MS, Op, TRANSFER_VERSION, writeMessage, writeOp } from './ops.js';
+export { CONNECT_TIMEOUT_MS, MAX_REPAIR_TASKS, Op, TRANSFER_VERSION, writeMessage, writeOp } from './ops.js';
 export {
   HEARTBEAT_SEQNO,
   MAX_PACKET_BYTES,

@@ -9,6 +9,9 @@ export const TRANSFER_VERSION = 28;
  */
 export const CONNECT_TIMEOUT_MS = 8000;
 
+/** The maximum number of transfers, pulls and reconstructions that an rfs datanode has queued or running. */
+export const MAX_REPAIR_TASKS = 8192;
+
 /** The opcode of a request on a datanode's data port (datatransfer.Op). */
 export const Op = {
   WRITE_BLOCK: 80,

@@ -17,7 +17,7 @@ import {
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
 import { stored } from '../../store/store.fixture.js';
-import { ReconstructionQueue } from '../../workers/index.js';
+import { Reconstructions } from '../../workers/index.js';
 import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
 import { connectToPeer } from '../handshake.js';
 import { POOL_ID, TestNode } from '../node.fixture.js';
@@ -38,7 +38,7 @@ const UNLIMITED = { readBytesPerSecond: Number.POSITIVE_INFINITY, writeBytesPerS
 class Group {
   readonly nodes: readonly TestNode[];
   readonly internalBlocks: Buffer[];
-  readonly worker: ReconstructionQueue;
+  readonly worker: Reconstructions;
   private readonly block;
 
   private constructor(nodes: readonly TestNode[], lengthBytes: number) {
@@ -54,7 +54,7 @@ class Group {
       data[0]!.length,
     );
     this.internalBlocks = [...data.map((internalBlock) => Buffer.from(internalBlock)), ...parity];
-    this.worker = new ReconstructionQueue(nodes[5]!.pool, { maxRunning: 2, xmitsWeight: 1, ...UNLIMITED });
+    this.worker = new Reconstructions(nodes[5]!.pool, UNLIMITED);
   }
 
   /** @param change may spoil the internal blocks before they are stored */
@@ -103,10 +103,7 @@ class Group {
       targetStorageTypes: { storageTypes: targets.map(() => StorageTypeProto.DISK) },
       targetStorageUuids: { storageUuids: targets.map(() => '') },
     };
-    this.worker.add(command);
-    assert.equal(this.nodes[5]!.counters.reconstructionXmits, targets.length === 0 ? 0 : 3);
-    while (this.worker.pending > 0) await fs.promises.stat('.');
-    assert.equal(this.nodes[5]!.counters.reconstructionXmits, 0);
+    await this.worker.run(command, new AbortController().signal);
   }
 
   async assertGets(node: number, index: number): Promise<void> {

@@ -51,12 +51,13 @@ export class InternalBlockSender {
     }
   }
 
+  /** Resolves when the target has closed the connection, which it does after it has synced the replica. */
   async finish(): Promise<void> {
     const { lengthBytes } = this.target.internalBlock;
     assert(this.sentBytes === lengthBytes, `an internal block of ${lengthBytes} bytes ends after ${this.sentBytes}`);
     await this.sendPacket(NOTHING, NOTHING);
     this.connection!.end();
-    this.connection = undefined;
+    await this.connection!.gone();
   }
 
   abort(): void {

@@ -1,7 +1,7 @@
 import type { Throttle } from '@rfs/base/env';
 import { checkParity, type StripeReader } from '@rfs/client/reading';
 import type { BlockECReconstructionInfoProto } from '@rfs/protocol/messages';
-import { blockText } from '../../store/index.js';
+import { BACKGROUND, blockText } from '../../store/index.js';
 import { blockFromProto, transferAddress } from '../peers.js';
 import type { TransferService } from '../service.js';
 import { InternalBlockSender } from './internal-block-sender.js';
@@ -48,17 +48,26 @@ export class Reconstruction {
     );
     signal.addEventListener('abort', () => reader.close());
     try {
-      if (info.targetDnInfos.datanodes.length > 0) await this.reconstruct(command, reader);
-      else this.progress.parity = await checkParity(reader, (bytes) => this.reading.wait(bytes));
+      if (info.targetDnInfos.datanodes.length > 0) await this.reconstruct(command, reader, signal);
+      else this.progress.parity = await checkParity(reader, (bytes) => this.reading.wait(bytes, signal));
     } finally {
       reader.close();
     }
   }
 
   /** A target that fails does not stop the others. Its error is thrown at the end. */
-  private async reconstruct({ group, targets }: ReconstructionCommand, reader: StripeReader): Promise<void> {
+  private async reconstruct(
+    { group, targets }: ReconstructionCommand,
+    reader: StripeReader,
+    signal: AbortSignal,
+  ): Promise<void> {
     if (targets.length === 0) return;
     const senders = targets.map((target) => new InternalBlockSender(this.service, target));
+    const abortSenders = (): void => {
+      for (const sender of senders) sender.abort();
+    };
+    signal.addEventListener('abort', abortSenders);
+    const share = this.service.shares.join('transfer', BACKGROUND);
     const errors = new Map<InternalBlockSender, unknown>();
     const toAll = (action: (sender: InternalBlockSender, at: number) => Promise<void>) =>
       Promise.all(
@@ -71,9 +80,16 @@ export class Reconstruction {
         reader,
         targets.map(({ index }) => index),
       )) {
-        await this.reading.wait(readBytes);
-        await this.writing.wait(cells.reduce((bytes, cell) => bytes + cell.length, 0));
-        await toAll((sender, at) => sender.send(cells[at]!, format));
+        await this.reading.wait(readBytes, signal);
+        await this.writing.wait(
+          cells.reduce((bytes, cell) => bytes + cell.length, 0),
+          signal,
+        );
+        signal.throwIfAborted();
+        await toAll(async (sender, at) => {
+          if (sender.target.node.id.datanodeUuid !== this.service.datanodeUuid) await share.wait(cells[at]!.length);
+          await sender.send(cells[at]!, format);
+        });
         if (errors.size === senders.length) break;
       }
       await toAll(async (sender) => {
@@ -82,7 +98,8 @@ export class Reconstruction {
         this.progress.bytes += sender.target.internalBlock.lengthBytes;
       });
     } finally {
-      for (const sender of senders) sender.abort();
+      share.leave();
+      abortSenders();
     }
     if (errors.size > 0) throw [...errors.values()][0];
     this.service.log.debug('reconstructed internal blocks', {

@@ -6,7 +6,7 @@ import { Op } from '@rfs/protocol/transfer';
 import { compress } from '../../compress-dedup/rewrites.fixture.js';
 import { invalidate, isPinned, pinReplica } from '../../store/index.js';
 import { block, bytes, content, stored } from '../../store/store.fixture.js';
-import { PullQueue } from '../../workers/index.js';
+import { Pulls } from '../../workers/index.js';
 import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
 import { connectToPeer } from '../handshake.js';
 import { TestNode } from '../node.fixture.js';
@@ -26,9 +26,9 @@ async function start(t: TestContext, count: number, security: TestSecurity = {})
   for (const { store } of sources) await stored(store, BLOCK, DATA);
   /** Resolves to what the namenodes are told, and the bytes that were fetched. */
   const pull = async () => {
-    const worker = new PullQueue(target.pool);
-    await worker.add(orderFor(sources));
-    const told = target.pulled.pop() ?? 'received';
+    const worker = new Pulls(target.pool);
+    const succeeded = await worker.run(orderFor(sources), t.signal);
+    const told = succeeded ? (target.pulled.pop() ?? 'received') : 'failed';
     for (const { directories } of target.store.volumes) assert.deepEqual(fs.readdirSync(directories.tmp), []);
     if (told !== 'failed') assert.ok(DATA.equals(await content(target.store, 5)));
     return [told, worker.counters.fetchedBytes];
@@ -127,7 +127,7 @@ test('a repair is reported before a deletion that has waited for it', async (t) 
     deleting = invalidate(store, BLOCK.blockId, BLOCK.generationStamp);
   };
   store.events.deleted = () => told.push('deleted');
-  await new PullQueue(target.pool).add(orderFor(sources));
+  await new Pulls(target.pool).run(orderFor(sources), t.signal);
   await deleting;
   assert.deepEqual(told, ['verified', 'deleted']);
 });

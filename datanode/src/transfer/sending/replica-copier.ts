@@ -27,7 +27,7 @@ export interface CopyCommand {
 }
 
 /** Sends a replica to the first target, which forwards it to the others (DataNode.DataTransfer). */
-export async function copyReplica(service: TransferService, command: CopyCommand): Promise<void> {
+export async function copyReplica(service: TransferService, command: CopyCommand, signal?: AbortSignal): Promise<void> {
   const { access, readers, main, settings } = service;
   const { block, targets, clientName } = command;
   const target = targets[0]!;
@@ -42,6 +42,8 @@ export async function copyReplica(service: TransferService, command: CopyCommand
     const token = access.writeToken(block);
     const connection = await connectToPeer(service, target.id, token, timeoutMs);
     try {
+      signal?.throwIfAborted();
+      signal?.addEventListener('abort', () => connection.destroy());
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, {
         header: { baseHeader: { block: blockToProto(block), token }, clientName },
         targets: targets.slice(1),
@@ -63,7 +65,7 @@ export async function copyReplica(service: TransferService, command: CopyCommand
         const share = service.shares.join('transfer', clientName || BACKGROUND);
         await new BlockSender(service, { replica, range, connection, share }).send();
       } catch (error) {
-        await noteFailure(service, block, replica, error);
+        if (!signal?.aborted) await noteFailure(service, block, replica, error);
         throw error;
       }
       if (clientName !== '') {
@@ -71,6 +73,8 @@ export async function copyReplica(service: TransferService, command: CopyCommand
         if (status !== Status.SUCCESS) throw new Error(`the copy of ${blockText(block)} ended with status ${status}`);
       }
       connection.end();
+      // The target closes the connection when it has synced the replica. Small copies must not pile up there.
+      if (clientName === '') await connection.gone();
     } catch (error) {
       connection.destroy();
       throw error;

@@ -27,7 +27,7 @@ export function datanodeLine(datanode: Datanode, wallMinusMonotonicMs: number): 
     javaDate(datanode.lastUpdateMs + wallMinusMonotonicMs),
   ];
   const waits = [
-    ...counted(datanode.transfers.length, 'replicated'),
+    ...counted(datanode.queuedRepairCount, 'replicated'),
     ...counted(datanode.invalidates.size, 'invalidated'),
     ...counted(datanode.recoveries.length, 'recovered'),
   ];

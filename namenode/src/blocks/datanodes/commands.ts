@@ -21,6 +21,7 @@ export type DatanodeCommand =
   | { readonly kind: 'transfer'; readonly items: readonly TransferItem[] }
   | { readonly kind: 'pull'; readonly items: readonly PullItem[] }
   | { readonly kind: 'reconstruct'; readonly items: readonly ReconstructionItem[] }
+  | { readonly kind: 'cancelRepairs'; readonly blocks: readonly BlockId[] }
   // `toTrash` is set where the deletion may be a mistake: the namespace does not know the blocks, or fsck removed them.
   | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly toTrash: boolean }
   | { readonly kind: 'cache' | 'uncache'; readonly blocks: readonly BlockId[] }
@@ -47,4 +48,6 @@ export interface HeartbeatResult {
    * others.
    */
   readonly wantsReport: boolean;
+  /** The delay (ms) before the next heartbeat, if it should come early. */
+  readonly nextHeartbeatMs?: number | undefined;
 }

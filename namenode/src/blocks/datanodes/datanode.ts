@@ -12,6 +12,7 @@ import type {
 } from '../types.js';
 import { DatanodeCache } from './datanode-cache.js';
 import { InvalidateBlocks } from './invalidate-blocks.js';
+import { RepairWindow } from './repair-window.js';
 import { SlowPeerTracker } from './slow-peer-tracker.js';
 import type { StorageBuckets } from './storage-buckets.js';
 import { Traffic } from './traffic.js';
@@ -45,6 +46,24 @@ export interface ReconstructionItem {
    * The targets, in ascending order of internal block. If empty, the datanode only verifies the block group's parity.
    */
   readonly targets: readonly InternalBlockLocation[];
+}
+
+export type RepairWork =
+  | { readonly kind: 'transfer'; readonly item: TransferItem }
+  | { readonly kind: 'pull'; readonly item: PullItem }
+  | { readonly kind: 'reconstruct'; readonly item: ReconstructionItem };
+
+/** Repair work that the leader has scheduled. Only RepairTasks changes it. */
+export interface RepairTask {
+  readonly work: RepairWork;
+  /** The datanode that gets the command. */
+  readonly executor: Datanode;
+  readonly targets: readonly Storage[];
+  /** The room that the task occupies in the windows of its sources and targets. */
+  readonly charges: readonly { readonly window: RepairWindow; readonly costBytes: number }[];
+  state: 'queued' | 'sent' | 'failed';
+  /** When the task was sent, or last listed as in progress, in monotonic ms. */
+  confirmedMs: number;
 }
 
 /**
@@ -105,12 +124,14 @@ export class Datanode {
   failures: VolumeFailures | undefined;
   /** The balancer bandwidth, in bytes per second, to send in the next heartbeat response; 0 for none. */
   balancerBandwidth = 0;
-  /** The replica transfers that this datanode must perform, oldest first. */
-  readonly transfers: TransferItem[] = [];
-  /** The replicas that this datanode must pull, oldest first. */
-  readonly pulls: PullItem[] = [];
-  /** The internal blocks that this datanode must reconstruct, oldest first. */
-  readonly reconstructions: ReconstructionItem[] = [];
+  /** The repair tasks that this datanode executes, by the id of their block or internal block, oldest first. */
+  readonly repairTasks = new Map<BlockId, RepairTask>();
+  /** The number of `repairTasks` that are not sent yet. */
+  queuedRepairCount = 0;
+  /** The last heartbeat at which the datanode was executing a repair, in monotonic ms. */
+  lastRepairMs = Number.NEGATIVE_INFINITY;
+  readonly sendWindow = new RepairWindow();
+  readonly receiveWindow = new RepairWindow();
   /** The blocks for whose recovery this datanode is the primary. */
   readonly recoveries: BlockId[] = [];
   /** The encoded form of this datanode, cached here by the code that sends it to clients. */
@@ -142,6 +163,11 @@ export class Datanode {
   /** The host name and data transfer port. Unlike the IP address, they do not change when a container is replaced. */
   get hostAndPort(): string {
     return `${this.registration.hostName}:${this.registration.xferPort}`;
+  }
+
+  /** True for an rfs datanode, which lists its repair tasks in heartbeats, and takes part in pulls. */
+  get reportsRepairs(): boolean {
+    return this.registration.pulls === true;
   }
 
   /** See {@link isNamed}. */
@@ -228,9 +254,6 @@ export class Datanode {
   clearWork(): void {
     this.scheduledNow.fill(0);
     this.scheduledBefore.fill(0);
-    this.transfers.length = 0;
-    this.pulls.length = 0;
-    this.reconstructions.length = 0;
     this.recoveries.length = 0;
     this.invalidates.clear();
     this.verifies.length = 0;

@@ -1,10 +1,10 @@
 import { assert } from '@rfs/base/assert';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, RepairWork, Storage } from '../datanodes/datanode.js';
 import { CORRUPT, EXCESS } from '../map/block-map.js';
 import { scheduleDeletion } from '../redundancy/deletion.js';
-import { type Outcome, Priority } from '../redundancy/low-redundancy-blocks.js';
+import type { Outcome } from '../redundancy/low-redundancy-blocks.js';
 import { isSuspect } from '../redundancy/suspect-replicas.js';
 import { crowding, misplacedInternalBlock, placedInternalBlocks, priorityOfGroup } from './group-redundancy.js';
 import {
@@ -42,10 +42,13 @@ export class GroupReconstruction {
     if ((lacking & ~readable) !== 0 && sources.length >= minimum) {
       return this.decode(slot, sources, listIndices(lacking & ~readable));
     }
-    const source =
+    const movable =
       lacking === 0
-        ? misplacedInternalBlock(context, slot, internalBlocks)
-        : sources.find(({ blockIndex }) => hasIndex(lacking, blockIndex));
+        ? [misplacedInternalBlock(context, slot, internalBlocks)]
+        : sources.filter(({ blockIndex }) => hasIndex(lacking, blockIndex));
+    const source = movable.find(
+      (one) => one && context.repairs.canSend(slot, one.storage.datanode, context.map.replicaIdAt(slot, one.ref)),
+    );
     return source === undefined ? 'waits' : this.copy(slot, source);
   }
 
@@ -66,56 +69,66 @@ export class GroupReconstruction {
   }
 
   private decode(slot: number, sources: readonly InternalBlockReplica[], lost: readonly number[]): Outcome {
-    const { map } = this.context;
+    const { map, repairs } = this.context;
+    const senders = sources.slice(0, this.internalBlocks.minimum).map(({ storage }) => storage.datanode);
+    // The mean decides. Otherwise replicated blocks would take each window before all senders have room at once.
+    const utilization = senders.reduce((sum, { sendWindow }) => sum + sendWindow.utilization, 0) / senders.length;
+    if (!repairs.admits(slot, utilization)) return 'waits';
     const storages = this.targets(slot, lost.length, placedInternalBlocks(this.context, slot, this.internalBlocks));
-    const worker = storages[0]?.datanode;
-    if (worker === undefined) return this.makeRoom(slot);
-    if (worker.reconstructions.length >= this.streamLimit(slot, worker)) return 'waits';
-    worker.reconstructions.push({
+    if (storages === 'waits') return 'waits';
+    const executor = storages[0]?.datanode;
+    if (executor === undefined) return this.makeRoom(slot);
+    if (!repairs.canFetch(slot, executor)) return 'waits';
+    const item = {
       block: map.blockOf(slot),
       policy: map.codingOf(slot) as ErasureCodingPolicy,
       sources,
       targets: storages.map((storage, i) => ({ storage, blockIndex: lost[i] as number })),
-    });
-    return this.scheduled(slot, storages, worker);
+    };
+    return this.schedule(slot, executor, { kind: 'reconstruct', item }, senders, storages);
   }
 
   private copy(slot: number, source: InternalBlockReplica): Outcome {
     const { map } = this.context;
     const { datanode } = source.storage;
-    if (datanode.transfers.length >= this.streamLimit(slot, datanode)) return 'waits';
     const placed = placedInternalBlocks(this.context, slot, this.internalBlocks);
     const staying = placed.filter(({ ref }) => ref !== source.ref);
-    const [target] = this.targets(slot, 1, staying);
+    const targets = this.targets(slot, 1, staying, this.internalBlocks.lacking === 0 ? undefined : datanode);
+    if (targets === 'waits') return 'waits';
+    const [target] = targets;
     if (target === undefined) return this.makeRoom(slot);
     const { onDatanode, onRack } = crowding(placed, source);
     const onlyForRacks = this.internalBlocks.lacking === 0 && onDatanode === 1;
     if (onlyForRacks && crowding(placed, { ...source, storage: target }).onRack >= onRack - 1) return 'no target';
     const id = map.replicaIdAt(slot, source.ref);
     const block = { id, stamp: map.stampOf(slot), lengthBytes: map.internalLength(slot, source.blockIndex) };
-    datanode.transfers.push({ block, targets: [target] });
-    return this.scheduled(slot, [target], datanode);
+    return this.schedule(slot, datanode, { kind: 'transfer', item: { block, targets } }, [datanode], targets);
   }
 
-  private scheduled(slot: number, targets: readonly Storage[], worker: Datanode): Outcome {
-    const { pending, low, nowMs } = this.context;
-    for (const target of targets) target.datanode.addScheduled(target.type);
-    pending.add(slot, targets, nowMs, worker);
+  private schedule(
+    slot: number,
+    executor: Datanode,
+    work: RepairWork,
+    sources: Datanode[],
+    targets: Storage[],
+  ): Outcome {
+    const { repairs, low } = this.context;
+    repairs.add(slot, executor, work, sources, targets);
     low.set(slot, priorityOfGroup(this.context, slot, this.internalBlocks));
     return 'ordered';
   }
 
-  private streamLimit(slot: number, datanode: Datanode): number {
-    const { low, config } = this.context;
-    const isUrgent = low.priorityAt(slot) === Priority.HIGHEST || !datanode.inService;
-    return isUrgent ? config.replicationStreamsHardLimit : config.maxReplicationStreams;
-  }
-
   /**
    * Up to `count` storages on datanodes without any internal block of the group, on the racks that `staying` use least.
+   * @param near the source of a copy that may stay in its rack
    */
-  private targets(slot: number, count: number, staying: readonly InternalBlockReplica[]): Storage[] {
-    const { map, placement, policyOf, nowMs } = this.context;
+  private targets(
+    slot: number,
+    count: number,
+    staying: readonly InternalBlockReplica[],
+    near?: Datanode,
+  ): Storage[] | 'waits' {
+    const { map, repairs, policyOf } = this.context;
     const datanodes = replicasOf(this.context, slot).map(({ storage }) => storage.datanode);
     // Placement assumes that each chosen storage is on a distinct live datanode.
     const chosen = staying
@@ -124,7 +137,7 @@ export class GroupReconstruction {
     const request = {
       blockId: map.idOf(slot),
       replicas: count,
-      writer: undefined,
+      writer: near && { datanode: near, rackPath: near.rack.path },
       chosen,
       excluded: datanodes,
       favored: [],
@@ -135,9 +148,9 @@ export class GroupReconstruction {
       avoidLocalRack: false,
       striped: true,
     };
-    const targets = placement.chooseTargets(request, nowMs);
+    const targets = repairs.chooseTargets(slot, request);
     assert(
-      targets.every(({ datanode }) => !datanodes.includes(datanode)),
+      targets === 'waits' || targets.every(({ datanode }) => !datanodes.includes(datanode)),
       'the target of a reconstruction already has an internal block of the group',
     );
     return targets;

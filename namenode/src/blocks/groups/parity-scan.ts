@@ -73,13 +73,13 @@ export class ParityScan {
     );
     const idle = sources
       .map(({ storage }) => storage.datanode)
-      .filter(({ reconstructions }) => reconstructions.length === 0);
+      .filter(({ queuedRepairCount, repairTasks }) => queuedRepairCount === 0 && !repairTasks.has(map.idOf(slot)));
     const mismatch = context.parity.bySlot.get(slot);
     const worker = idle.find((datanode) => datanode === mismatch?.checker) ?? idle[slot % idle.length];
     if (worker === undefined) return 0;
     if (mismatch !== undefined) Object.assign(mismatch, { checker: worker, checkedMs: context.nowMs });
     const block = map.blockOf(slot);
-    worker.reconstructions.push({ block, policy, sources, targets: [] });
+    context.repairs.add(slot, worker, { kind: 'reconstruct', item: { block, policy, sources, targets: [] } }, [], []);
     return Math.max(MIN_GROUP_BYTES, storedBytes(policy, block.lengthBytes));
   }
 }

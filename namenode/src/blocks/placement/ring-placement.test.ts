@@ -77,7 +77,7 @@ test('re-replication and the deletion of excess replicas lead to the position', 
     const position = targets(few, id);
     few.write(id, 3, position[0] as number);
     few.advance(3000);
-    const copies = node(few, position[0] as number).transfers.flatMap((transfer) => transfer.targets);
+    const copies = [...node(few, position[0] as number).repairTasks.values()].flatMap(({ targets }) => targets);
     assert.deepEqual(copies.map(({ datanode }) => indexOf(datanode)).sort(), position.slice(1));
     many.write(id, 3, 0, 1, 2, 3, 4, 5);
     const kept = [0, 1, 2, 3, 4, 5].filter((i) => !many.heartbeat(i).length);

@@ -26,11 +26,12 @@ export class LossEvidence {
   }
 
   stateOf(storageId: string): StorageState {
-    const { table, nowMs, config } = this.context;
+    const { table, repairs, nowMs, config } = this.context;
     const storage = table.withId(storageId);
     if (storage === undefined || storage.health === 'FAILED') return 'unavailable';
     const { datanode } = storage;
-    if (!datanode.alive || datanode.isShuttingDown || datanode.isStale(nowMs, config.staleIntervalMs))
+    // An unresponsive datanode may have completed a copy for which the namenode no longer waits.
+    if (repairs.isUnresponsive(datanode) || datanode.isShuttingDown || datanode.isStale(nowMs, config.staleIntervalMs))
       return 'unavailable';
     if (datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
     if (storage.hasSkippedReplicas) return 'incomplete';

@@ -76,6 +76,8 @@ export function clusterStats(
     highestPriorityLowRedundancyBlocks: low.counts[Priority.HIGHEST] as number,
     pendingReconstructionBlocks: context.pending.size,
     timedOutReconstructions: context.pending.timedOut,
+    repairRemainingBytes: context.backlog.remainingBytes,
+    repairBytesPerSecond: context.backlog.bytesPerSecond(nowMs),
     pendingDeletionBlocks,
     postponedBlocks: redundancy.postponed.size,
     excessReplicas: context.replicas.excessCount,

@@ -6,7 +6,7 @@ import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { DeletionReason } from '../datanodes/invalidate-blocks.js';
 import { blockIndexOf, EXCESS } from '../map/block-map.js';
-import { type BlockRef, isCommitted } from '../types.js';
+import { type BlockRef, type HeartbeatReport, isCommitted, type RepairStatus } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
 import { isRedundant } from './deletion.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
@@ -30,27 +30,14 @@ export class CommandDispatcher {
   }
 
   /**
-   * Returns recoveries, as many transfers as the datanode has free streams, and deletions. HDFS sends recoveries alone,
+   * Returns recoveries, repair tasks and deletions. HDFS sends recoveries alone,
    * so that repeatedly failing recoveries starve all other work.
    */
-  commands(datanode: Datanode, xmitsInProgress: number, nowMs: number): DatanodeCommand[] {
+  commands(datanode: Datanode, report: HeartbeatReport, nowMs: number): DatanodeCommand[] {
     const commands: DatanodeCommand[] = [];
     const recoveries = this.recovery.pollCommands(datanode);
     if (recoveries.length > 0) commands.push({ kind: 'recover', items: recoveries });
-    const { maxReplicationStreams, replicationStreamsHardLimit } = this.context.config;
-    // A datanode that is being decommissioned has no other work, so it gets more transfers
-    // (DatanodeManager.handleHeartbeat).
-    const limit =
-      datanode.adminState === 'DECOMMISSION_INPROGRESS' ? replicationStreamsHardLimit : maxReplicationStreams;
-    const streams = Math.max(0, limit - xmitsInProgress);
-    const items = datanode.transfers.splice(0, streams);
-    if (items.length > 0) commands.push({ kind: 'transfer', items });
-    // Send one pull and one reconstruction even if other work takes all free streams, so that neither kind starves.
-    const streamsAfter = (taken: number) => Math.max(streams - taken, Math.min(streams, 1));
-    const pulls = datanode.pulls.splice(0, streamsAfter(items.length));
-    if (pulls.length > 0) commands.push({ kind: 'pull', items: pulls });
-    const groups = datanode.reconstructions.splice(0, streamsAfter(items.length + pulls.length));
-    if (groups.length > 0) commands.push({ kind: 'reconstruct', items: groups });
+    commands.push(...this.context.repairs.pollCommands(datanode, report));
     const { removed, trashed } = this.invalidates(datanode, nowMs);
     if (removed.length > 0) commands.push({ kind: 'invalidate', blocks: removed, toTrash: false });
     if (trashed.length > 0) commands.push({ kind: 'invalidate', blocks: trashed, toTrash: true });
@@ -65,14 +52,9 @@ export class CommandDispatcher {
     return commands;
   }
 
-  /** Falls back to a plain transfer after the datanode failed to pull the block. */
-  pullFailed(datanode: Datanode, id: BlockId): void {
-    const { map, pending, pulls } = this.context;
-    const slot = map.slotOf(id);
-    if (!pending.targetsOf(slot).some((target) => target.datanode === datanode)) return;
-    pulls.failed(slot);
-    pending.arrived(slot, datanode);
-    this.redundancy.refresh(slot);
+  /** Processes the status of the datanode's repair tasks. The blocks of failed tasks are queued again. */
+  processRepairStatus(datanode: Datanode, status: RepairStatus): void {
+    for (const slot of this.context.repairs.processStatus(datanode, status)) this.redundancy.refresh(slot);
   }
 
   /**

@@ -14,6 +14,10 @@ import type { RedundancyMonitor } from './redundancy-monitor.js';
 /** The cost, in budget entries, of checking a block whose replicas are all on datanodes in service. */
 const PASSED_BY = 0.25;
 
+/** While repairs are completed, a pass begins early: after this many times the duration of the last, and a minimum. */
+const EARLY_PASS_FACTOR = 10;
+const MIN_PASS_INTERVAL_MS = 1000;
+
 const LEAVING = DECOMMISSIONING | ENTERING_MAINTENANCE;
 
 /**
@@ -33,6 +37,10 @@ export class DatanodeAdminManager {
   /** The next slot of the running pass; -1 when none is running. */
   private cursor = -1;
   private nextPassMs = Number.POSITIVE_INFINITY;
+  /** The earliest start of the next pass if repairs are completed meanwhile. */
+  private earlyPassMs = Number.POSITIVE_INFINITY;
+  /** The start of the last pass in monotonic ms, and the number of completed repairs at that time. */
+  private lastPass = { startMs: 0, completedCount: 0 };
   /** The results of the running pass by datanode. Each pass starts with new ones. */
   private readonly tallies = new Map<Datanode, LeavingServiceStatus>();
   /**
@@ -132,7 +140,9 @@ export class DatanodeAdminManager {
       return budget;
     }
     if (this.cursor < 0) {
-      if (context.nowMs < this.nextPassMs) return budget;
+      const isEarly =
+        context.repairs.completedCount > this.lastPass.completedCount && context.nowMs >= this.earlyPassMs;
+      if (context.nowMs < this.nextPassMs && !isEarly) return budget;
       this.begin();
     }
     let left = budget;
@@ -186,6 +196,7 @@ export class DatanodeAdminManager {
 
   private begin(): void {
     this.cursor = 0;
+    this.lastPass = { startMs: this.context.nowMs, completedCount: this.context.repairs.completedCount };
     this.tallies.clear();
     for (const datanode of this.datanodes.all()) {
       if (!leaves(datanode)) continue;
@@ -211,6 +222,8 @@ export class DatanodeAdminManager {
     this.tallies.clear();
     const { nowMs, config } = this.context;
     this.nextPassMs = left === 0 ? Number.POSITIVE_INFINITY : nowMs + config.decommissionIntervalMs;
+    const pauseMs = Math.max(MIN_PASS_INTERVAL_MS, EARLY_PASS_FACTOR * (nowMs - this.lastPass.startMs));
+    this.earlyPassMs = left === 0 ? Number.POSITIVE_INFINITY : nowMs + pauseMs;
   }
 
   /**

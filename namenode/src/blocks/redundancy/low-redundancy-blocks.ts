@@ -24,6 +24,11 @@ const LEVEL_SHIFT = 4;
  */
 export const QUEUES = 2 * WORKED_LEVELS;
 
+/** True for the second queue of a priority. */
+export function isDeferred(queue: number): boolean {
+  return queue % 2 === 1;
+}
+
 /** The priority of a block with too few good replicas or racks (LowRedundancyBlocks.getPriorityContiguous). */
 export function priorityOf(live: number, outOfService: number, expected: number): Priority {
   if (live >= expected) return Priority.BADLY_DISTRIBUTED;

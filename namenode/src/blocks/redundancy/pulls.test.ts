@@ -30,7 +30,7 @@ const damage = (cluster: TestCluster, i: number) => cluster.blocks.reportBadBloc
 const repaired = (cluster: TestCluster, i: number) => cluster.incremental(i, 'RECEIVED', BLOCK, '', true);
 
 function fail(cluster: TestCluster, i: number): void {
-  cluster.failedPulls.push(BLOCK.id);
+  cluster.failedRepairs.push(BLOCK.id);
   cluster.heartbeat(i);
 }
 
@@ -47,7 +47,7 @@ test('an outdated replica is kept for its repair, and deleted when that fails', 
   const cluster = clusterOf(3, [0, 1]);
   cluster.received(1, 1000, 50, 2);
   assert.deepEqual(orders(cluster), ['2 pulls from 0,1']);
-  cluster.failedPulls.push(BLOCK.id);
+  cluster.failedRepairs.push(BLOCK.id);
   assert.equal(cluster.heartbeat(2)[0]?.kind, 'invalidate');
   cluster.incremental(2, 'DELETED', { ...BLOCK, stamp: 1000 });
   assert.deepEqual(orders(cluster), ['copy to 2']);

@@ -1,18 +1,14 @@
 import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { StorageTable } from '../datanodes/storage-table.js';
+import { distance } from '../datanodes/topology.js';
 import type { Digests } from '../digests.js';
 import { type BlockMap, CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import type { RandomSource } from '../types.js';
-import { type LowRedundancyBlocks, Priority } from './low-redundancy-blocks.js';
+import { type LowRedundancyBlocks, type Outcome, Priority } from './low-redundancy-blocks.js';
 import type { PendingReconstruction } from './pending-reconstruction.js';
+import type { RepairTasks } from './repair-tasks.js';
 import { isSuspect } from './suspect-replicas.js';
-
-/**
- * A datanode that has missed this many heartbeats is sent no pull commands. It may be down, and other datanodes can
- * copy at once.
- */
-const MAX_MISSED_HEARTBEATS = 3;
 
 /** The subset of the block manager's context that Pulls needs. */
 interface PullContext {
@@ -23,7 +19,7 @@ interface PullContext {
   readonly digests: Digests;
   readonly low: LowRedundancyBlocks;
   readonly pending: PendingReconstruction;
-  readonly nowMs: number;
+  readonly repairs: RepairTasks;
 }
 
 const isGood = (flags: number): boolean => (flags & NOT_GOOD) === 0;
@@ -39,8 +35,6 @@ export class Pulls {
   private readonly context: PullContext;
   /** The slots of blocks that are not healthy, and for which a pull has failed or a reconstruction has timed out. */
   private readonly failures = new Set<number>();
-  /** The datanodes that may have pulls in their queues. */
-  private readonly queued = new Set<Datanode>();
 
   constructor(context: PullContext) {
     this.context = context;
@@ -51,13 +45,20 @@ export class Pulls {
     return !this.failures.has(slot) && this.damaged(slot).length > 0 && this.sources(slot, isGood).length > 0;
   }
 
-  /** Schedules the repair of one replica from the good ones. Returns false when that is not possible now. */
-  scheduleRepair(slot: number): boolean {
-    if (!this.mayRepair(slot)) return false;
-    const onTheWay = this.context.pending.targetsOf(slot);
-    const target = this.damaged(slot).find((storage) => !onTheWay.includes(storage) && this.hasRoom(storage));
-    if (target !== undefined) this.schedule(slot, target, this.sources(slot, isGood));
-    return target !== undefined;
+  /**
+   * Schedules the repair of one replica from the good ones. Returns 'waits' while its datanode is busy, and 'no target'
+   * if no replica can be repaired.
+   */
+  scheduleRepair(slot: number): Outcome {
+    const { pending, repairs } = this.context;
+    if (!this.mayRepair(slot)) return 'no target';
+    const candidates = this.damaged(slot).filter(
+      (storage) => !pending.targetsOf(slot).includes(storage) && !repairs.isUnresponsive(storage.datanode),
+    );
+    const target = candidates.find(({ datanode }) => repairs.canFetch(slot, datanode));
+    if (target === undefined) return candidates.length === 0 ? 'no target' : 'waits';
+    this.schedule(slot, target, this.sources(slot, isGood));
+    return 'ordered';
   }
 
   /**
@@ -66,29 +67,35 @@ export class Pulls {
    * with exponential backoff.
    */
   scheduleLastResort(slot: number): void {
-    const { low, map, pending, random } = this.context;
+    const { low, map, pending, random, repairs } = this.context;
     if (map.isGroup(slot) || low.priorityAt(slot) === Priority.NONE) return;
     if (pending.countOf(slot) > 0 || this.mayRepair(slot)) return;
     const good = this.sources(slot, isGood);
     const sources = good.length > 0 ? good : this.sources(slot, isSuspect);
     const othersThan = ({ datanode }: Storage) => sources.filter((holder) => holder.datanode !== datanode);
-    const targets = this.damaged(slot).filter((one) => othersThan(one).length > 0 && !this.isSilent(one.datanode));
+    // The next attempt is far away, so this one does not wait for room.
+    const isReady = ({ datanode }: Storage) =>
+      !repairs.isUnresponsive(datanode) && !datanode.repairTasks.has(map.idOf(slot));
+    const targets = this.damaged(slot).filter((one) => othersThan(one).length > 0 && isReady(one));
     if (targets.length === 0) return;
     const target = targets[random.below(targets.length)] as Storage;
     this.schedule(slot, target, othersThan(target));
   }
 
   /**
-   * Schedules pulls of new replicas on all targets. Returns false, and schedules nothing, if a plain transfer is
-   * preferable.
+   * Schedules the pull of a new replica from the sources that are no farther from the target than `source`. Returns
+   * false, and schedules nothing, if a plain transfer from `source` is preferable.
    */
-  scheduleCopies(slot: number, targets: readonly Storage[]): boolean {
-    const { map, config } = this.context;
+  scheduleCopy(slot: number, source: Datanode, target: Storage): boolean {
+    const { map, config, repairs } = this.context;
     if (map.lengthOf(slot) < config.minPulledCopyBytes || this.failures.has(slot)) return false;
-    const sources = this.sources(slot, isGood);
-    if (sources.length < 2 || !targets.every((target) => canPull(target) && this.hasRoom(target))) return false;
-    for (const target of targets) this.schedule(slot, target, sources);
-    return true;
+    if (!target.datanode.reportsRepairs || !repairs.canFetch(slot, target.datanode)) return false;
+    const maxDistance = distance(source, target.datanode);
+    const sources = this.sources(slot, isGood).filter(
+      ({ datanode }) => distance(datanode, target.datanode) <= maxDistance && !repairs.isUnresponsive(datanode),
+    );
+    if (sources.length >= 2) this.schedule(slot, target, sources);
+    return sources.length >= 2;
   }
 
   /** Records that a pull or transfer of the block has failed. */
@@ -101,29 +108,14 @@ export class Pulls {
     if (this.failures.size > 0) this.failures.delete(slot);
   }
 
-  /**
-   * Cancels the pulls that are still queued for unresponsive datanodes. Returns their slots, which must be rechecked.
-   */
-  withdraw(): number[] {
-    const { map, pending } = this.context;
-    const slots: number[] = [];
-    for (const datanode of this.queued) {
-      for (const { block } of this.isSilent(datanode) ? datanode.pulls.splice(0) : []) {
-        const slot = map.slotOf(block.id);
-        if (slot < 0) continue;
-        pending.arrived(slot, datanode);
-        slots.push(slot);
-      }
-      if (datanode.pulls.length === 0) this.queued.delete(datanode);
-    }
-    return slots;
-  }
-
+  /** The target fetches most ranges from the fastest source, so the pull is charged to the least busy one. */
   private schedule(slot: number, target: Storage, sources: readonly Storage[]): void {
-    const { map, pending, nowMs } = this.context;
-    target.datanode.pulls.push({ block: map.blockOf(slot), sources, storageType: target.type });
-    this.queued.add(target.datanode);
-    pending.add(slot, [target], nowMs);
+    const { map, repairs } = this.context;
+    const item = { block: map.blockOf(slot), sources, storageType: target.type };
+    const leastBusy = sources
+      .map(({ datanode }) => datanode)
+      .reduce((best, each) => (each.sendWindow.utilization < best.sendWindow.utilization ? each : best));
+    repairs.add(slot, target.datanode, { kind: 'pull', item }, [leastBusy], [target]);
   }
 
   private damaged(slot: number): Storage[] {
@@ -143,20 +135,8 @@ export class Pulls {
     const storages: Storage[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = table.get(map.storageAt(slot, ref));
-      if (storage !== undefined && canPull(storage) && matches(map.flagsAt(slot, ref))) storages.push(storage);
+      if (storage?.datanode.reportsRepairs && matches(map.flagsAt(slot, ref))) storages.push(storage);
     }
     return storages;
   }
-
-  private hasRoom({ datanode }: Storage): boolean {
-    return datanode.pulls.length < this.context.config.replicationStreamsHardLimit && !this.isSilent(datanode);
-  }
-
-  private isSilent(datanode: Datanode): boolean {
-    return datanode.isStale(this.context.nowMs, MAX_MISSED_HEARTBEATS * this.context.config.heartbeatIntervalMs);
-  }
-}
-
-function canPull({ datanode }: Storage): boolean {
-  return datanode.registration.pulls === true;
 }

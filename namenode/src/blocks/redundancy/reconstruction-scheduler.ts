@@ -2,17 +2,24 @@ import { assert } from '@rfs/base/assert';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { ALIVE, DECOMMISSIONED, IN_MAINTENANCE, SERVICE_MASK } from '../datanodes/storage-table.js';
+import { distance } from '../datanodes/topology.js';
+import { randomRank, speedOf } from '../datanodes/weights.js';
 import { GroupReconstruction } from '../groups/group-reconstruction.js';
 import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
 import { mayDeleteCorrupt, scheduleDeletion } from './deletion.js';
-import { type Outcome, Priority, QUEUES } from './low-redundancy-blocks.js';
+import { isDeferred, type Outcome, Priority, QUEUES } from './low-redundancy-blocks.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
+import { MIN_REFILL_MS } from './repair-tasks.js';
 import { isSuspect } from './suspect-replicas.js';
 
-/** The maximum number of blocks per queue that one round skips. The next round continues after them. */
+/** A round leaves a queue when it has skipped this many blocks. The next round continues after them. */
 const MAX_SKIPS = 1000;
+/** Each scheduled block makes up for this many skips, so a round goes on while a fair share of the datanodes has room. */
+const SKIPS_PER_BLOCK = 20;
+/** The maximum number of repair tasks in the cluster. */
+const MAX_TASKS = 100_000;
 /** The cost of choosing targets for a block, in budget entries. */
 const PLACEMENT_COST = 10;
 /** A corrupt replica is deleted to make room for a new one only if at least this many good replicas exist. */
@@ -20,8 +27,8 @@ const SPARE_REPLICAS = 2;
 
 /**
  * Schedules the re-replication of under-replicated blocks, the most endangered first
- * (BlockManager.computeReconstructionWork). A round visits every queue until it has scheduled enough work, so that
- * blocks that cannot be reconstructed never starve the others.
+ * (BlockManager.computeReconstructionWork). A round visits every queue, so that blocks that cannot be reconstructed
+ * never starve the others. A regular round begins in each redundancy interval, and a refill when tasks are completed.
  */
 export class ReconstructionScheduler {
   private readonly context: BlockContext;
@@ -37,6 +44,10 @@ export class ReconstructionScheduler {
    */
   private entriesLeft = 0;
   private skipsLeft = 0;
+  /** A refill leaves out the blocks for which no target was found, because completed tasks do not change that. */
+  private isRefill = false;
+  /** The start of the last round in monotonic ms, and the number of completed tasks at that time. */
+  private lastRound = { startMs: 0, completedCount: 0 };
 
   constructor(context: BlockContext, redundancy: RedundancyMonitor) {
     this.context = context;
@@ -49,9 +60,17 @@ export class ReconstructionScheduler {
     return this.queue < QUEUES;
   }
 
-  /** Starts a round that schedules up to `limit` blocks. Blocks that cannot be reconstructed now do not count. */
-  begin(limit: number): void {
-    this.blocksLeft = limit;
+  /** True if completed tasks have made room since the last round. */
+  get needsRefill(): boolean {
+    const { repairs, nowMs } = this.context;
+    return repairs.completedCount > this.lastRound.completedCount && nowMs - this.lastRound.startMs >= MIN_REFILL_MS;
+  }
+
+  begin(kind: 'regular' | 'refill'): void {
+    const { repairs, nowMs } = this.context;
+    this.lastRound = { startMs: nowMs, completedCount: repairs.completedCount };
+    this.isRefill = kind === 'refill';
+    this.blocksLeft = MAX_TASKS - repairs.size;
     this.enter(0);
   }
 
@@ -72,7 +91,7 @@ export class ReconstructionScheduler {
         }
         const outcome = map.isGroup(slot) ? this.groups.scheduleWork(slot) : this.scheduleWork(slot);
         if (outcome === 'ordered') this.blocksLeft--;
-        else this.skipsLeft--;
+        this.skipsLeft = Math.min(MAX_SKIPS, this.skipsLeft + (outcome === 'ordered' ? SKIPS_PER_BLOCK : -1));
         low.enqueue(slot, outcome === 'no target');
         left -= PLACEMENT_COST;
       }
@@ -81,19 +100,19 @@ export class ReconstructionScheduler {
 
   private enter(queue: number): void {
     this.queue = queue;
-    this.entriesLeft = this.active ? this.context.low.waiting(queue) : 0;
+    this.entriesLeft = this.active && !(this.isRefill && isDeferred(queue)) ? this.context.low.waiting(queue) : 0;
     this.skipsLeft = MAX_SKIPS;
   }
 
-  /** Requeues the blocks whose reconstruction has timed out. */
+  /** Requeues the blocks whose reconstruction has expired or timed out. */
   expire(): void {
-    const { config, pending, pulls, map } = this.context;
-    for (const slot of pulls.withdraw()) this.redundancy.refresh(slot);
+    const { config, pending, pulls, map, repairs } = this.context;
     for (const slot of pending.expire(this.context.nowMs, config.pendingTimeoutMs)) {
       if (!map.inUse(slot)) continue;
       pulls.failed(slot);
       this.redundancy.refresh(slot);
     }
+    for (const slot of repairs.expire()) this.redundancy.refresh(slot);
   }
 
   /** Requeues the reconstructions whose source or target was a lost datanode. */
@@ -104,7 +123,8 @@ export class ReconstructionScheduler {
 
   private scheduleWork(slot: number): Outcome {
     const { map, pending, pulls, placement, low, table, config } = this.context;
-    const source = map.stateOf(slot) === BlockState.COMPLETE ? this.source(slot, low.priorityAt(slot)) : undefined;
+    const sources = map.stateOf(slot) === BlockState.COMPLETE ? this.sources(slot) : [];
+    const [source] = sources;
     if (source === undefined) return 'waits';
     const live = this.redundancy.liveStorages(slot, true);
     const expected = map.replicationOf(slot);
@@ -115,11 +135,11 @@ export class ReconstructionScheduler {
     const missingRacks = placement.missingRacks(spread, expected);
     const wanted = live.length < serving ? serving - live.length - onTheWay.length : missingRacks;
     if (wanted <= 0) return 'waits';
-    if (live.length < serving && this.counts.corrupt > 0 && pulls.scheduleRepair(slot)) {
-      this.redundancy.refresh(slot);
-      return 'ordered';
-    }
-    const targets = this.targets(slot, source, live, onTheWay, wanted);
+    const repair = live.length < serving && this.counts.corrupt > 0 ? pulls.scheduleRepair(slot) : 'no target';
+    if (repair === 'ordered') this.redundancy.refresh(slot);
+    if (repair !== 'no target') return repair;
+    const targets = this.targets(slot, source, [...live, ...onTheWay], wanted);
+    if (targets === 'waits') return 'waits';
     if (targets.length === 0) {
       if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';
       // An outdated replica may have been kept for a repair that is no longer possible.
@@ -136,13 +156,20 @@ export class ReconstructionScheduler {
     );
     // Computed first, because scheduling adds the targets to `onTheWay`.
     const isEnough = live.length + onTheWay.length + targets.length >= serving;
-    if (!pulls.scheduleCopies(slot, targets)) {
-      source.transfers.push({ block: map.blockOf(slot), targets });
-      pending.add(slot, targets, this.context.nowMs, source);
-    }
-    for (const target of targets) target.datanode.addScheduled(target.type);
+    this.scheduleCopy(slot, sources, targets);
     if (isEnough) low.set(slot, Priority.NONE);
     return 'ordered';
+  }
+
+  /** Copies from the source that is nearest to the first target. Several targets form a pipeline. */
+  private scheduleCopy(slot: number, sources: readonly Datanode[], targets: readonly Storage[]): void {
+    const { map, pulls, repairs } = this.context;
+    const first = targets[0] as Storage;
+    const source = sources.reduce((best, each) =>
+      distance(each, first.datanode) < distance(best, first.datanode) ? each : best,
+    );
+    if (targets.length === 1 && pulls.scheduleCopy(slot, source, first)) return;
+    repairs.add(slot, source, { kind: 'transfer', item: { block: map.blockOf(slot), targets } }, [source], targets);
   }
 
   /**
@@ -163,15 +190,9 @@ export class ReconstructionScheduler {
     }
   }
 
-  private targets(
-    slot: number,
-    source: Datanode,
-    live: readonly Storage[],
-    onTheWay: readonly Storage[],
-    wanted: number,
-  ): Storage[] {
-    const { map, table, placement } = this.context;
-    const excluded = onTheWay.map((storage) => storage.datanode);
+  private targets(slot: number, source: Datanode, chosen: readonly Storage[], wanted: number): Storage[] | 'waits' {
+    const { map, table, repairs } = this.context;
+    const excluded: Datanode[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = table.get(map.storageAt(slot, ref));
       if (storage !== undefined) excluded.push(storage.datanode);
@@ -180,7 +201,7 @@ export class ReconstructionScheduler {
       blockId: map.idOf(slot),
       replicas: wanted,
       writer: { datanode: source, rackPath: source.rack.path },
-      chosen: live,
+      chosen,
       excluded,
       favored: [],
       blockSizeBytes: map.lengthOf(slot),
@@ -189,20 +210,17 @@ export class ReconstructionScheduler {
       avoidLocalNode: false,
       avoidLocalRack: false,
     };
-    return placement.chooseTargets(request, this.context.nowMs);
+    return repairs.chooseTargets(slot, request);
   }
 
   /**
-   * Chooses the datanode to copy from: a random one below its limit of streams. For the most endangered blocks the hard
-   * limit applies. Decommissioned datanodes may have been shut down, so they are only used when there are no others,
-   * not even busy ones (chooseSourceDatanodes).
+   * The datanodes that can send the block now, in a random order that favours fast and idle ones. Decommissioned
+   * datanodes may have been shut down, so they are only used when there are no others, not even busy ones
+   * (chooseSourceDatanodes).
    */
-  private source(slot: number, level: number): Datanode | undefined {
-    const { map, table, config, random } = this.context;
-    const limit = level === Priority.HIGHEST ? config.replicationStreamsHardLimit : config.maxReplicationStreams;
-    let chosen: Datanode | undefined;
-    let last: Datanode | undefined;
-    let seen = 0;
+  private sources(slot: number): Datanode[] {
+    const { map, table, random, repairs, nowMs } = this.context;
+    const sources: { datanode: Datanode; rank: number }[] = [];
     let hasOthers = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
@@ -210,16 +228,14 @@ export class ReconstructionScheduler {
       const flags = map.flagsAt(slot, ref);
       if ((flags & NOT_GOOD) !== 0 || (bits & ALIVE) === 0 || (bits & IN_MAINTENANCE) !== 0) continue;
       const datanode = (table.get(index) as Storage).datanode;
-      if ((bits & DECOMMISSIONED) !== 0) {
-        last = datanode;
-        continue;
-      }
-      hasOthers = true;
-      const streams = bits === ALIVE ? limit : config.replicationStreamsHardLimit;
-      if (datanode.transfers.length >= streams) continue;
-      seen++;
-      if (chosen === undefined || random.below(seen) === 0) chosen = datanode;
+      hasOthers ||= (bits & DECOMMISSIONED) === 0;
+      if (!repairs.canSend(slot, datanode)) continue;
+      const weight = speedOf(this.context, datanode, nowMs) / (1 + datanode.sendWindow.utilization);
+      sources.push({ datanode, rank: randomRank(weight, random) });
     }
-    return chosen ?? (hasOthers ? undefined : last);
+    return sources
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ datanode }) => datanode)
+      .filter(({ adminState }) => !hasOthers || adminState !== 'DECOMMISSIONED');
   }
 }

@@ -2,7 +2,7 @@ import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { ALIVE, MAINTENANCE, SERVICE_MASK, STALE_CONTENTS } from '../datanodes/storage-table.js';
 import { dependsOnRack, priorityOfGroup } from '../groups/group-redundancy.js';
-import { InternalBlockCounts } from '../groups/internal-block-counts.js';
+import { countIndices, InternalBlockCounts } from '../groups/internal-block-counts.js';
 import { surplusInternalBlock } from '../groups/surplus-internal-blocks.js';
 import {
   CORRUPT,
@@ -127,13 +127,13 @@ export class RedundancyMonitor {
     const hasMinimum = counts.live + counts.outOfService >= this.context.config.safeModeMinReplication;
     this.updateCounters(slot, complete && (hasMinimum || this.reopened.has(slot)), counts.corrupt > 0);
     if (!this.context.populating || !complete) {
-      this.tolerance.forget(slot);
-      low.set(slot, Priority.NONE);
+      this.untrack(slot);
       return;
     }
     const expected = map.replicationOf(slot);
     low.set(slot, this.priorityFor(slot, expected));
     const live = counts.live;
+    this.updateBacklog(slot, counts.wanted(expected, this.context.config.maintenanceMinReplication) - live);
     let waits = live + counts.outOfService === 0 && !low.isMissing(slot);
     // While replicas differ, an excess one may be the only correct one.
     const differ = this.context.digests.disputeOf(slot) !== undefined;
@@ -163,9 +163,7 @@ export class RedundancyMonitor {
       internalBlocks.corruptReplicas > 0,
     );
     if (!populating || !complete) {
-      this.tolerance.forget(slot);
-      context.rackDependent.set(slot, false);
-      low.set(slot, Priority.NONE);
+      this.untrack(slot);
       return;
     }
     while (!map.isHinted(slot)) {
@@ -175,6 +173,7 @@ export class RedundancyMonitor {
       internalBlocks.count(context, slot);
     }
     low.set(slot, priorityOfGroup(context, slot, internalBlocks));
+    this.updateBacklog(slot, countIndices(internalBlocks.lacking));
     context.rackDependent.set(slot, dependsOnRack(context, slot, internalBlocks));
     this.tolerance.countGroup(slot, internalBlocks);
     if (internalBlocks.live === internalBlocks.wanted && internalBlocks.corruptReplicas === 0)
@@ -187,9 +186,7 @@ export class RedundancyMonitor {
   private evaluatePassive(slot: number): void {
     this.cancelDeletions(slot);
     this.updateCounters(slot, false, false);
-    this.context.low.set(slot, Priority.NONE);
-    this.context.rackDependent.set(slot, false);
-    this.tolerance.forget(slot);
+    this.untrack(slot);
     // The block may be passive only because a remote store has not yet returned its owner.
     if (!this.context.map.isImported(slot)) this.postponed.set(slot, true);
   }
@@ -207,16 +204,34 @@ export class RedundancyMonitor {
   forget(slot: number): void {
     this.reopened.set(slot, false);
     this.updateCounters(slot, false, false);
-    this.context.low.set(slot, Priority.NONE);
+    this.untrack(slot);
     this.context.digests.forget(slot);
     this.context.parity.bySlot.delete(slot);
-    this.context.rackDependent.set(slot, false);
-    this.tolerance.forget(slot);
     this.context.trashedOnRemoval.set(slot, false);
     this.context.suspects.forget(slot);
     this.context.pulls.forget(slot);
     this.context.history.forget(this.context.map.idOf(slot));
     this.postponed.set(slot, false);
+  }
+
+  /** Removes a block whose redundancy this node does not maintain from the queues and the statistics. */
+  private untrack(slot: number): void {
+    const { low, backlog, rackDependent } = this.context;
+    low.set(slot, Priority.NONE);
+    backlog.forget(slot);
+    rackDependent.set(slot, false);
+    this.tolerance.forget(slot);
+  }
+
+  /**
+   * A block counts from when it is queued until its new replicas are reported. So the replicas that a client is still
+   * finalizing do not count. A block that only lacks a rack needs one copy.
+   */
+  private updateBacklog(slot: number, lackingReplicas: number): void {
+    const { low, backlog, pending, nowMs } = this.context;
+    const needsRepair = low.priorityAt(slot) !== Priority.NONE || (backlog.has(slot) && pending.countOf(slot) > 0);
+    if (low.isMissing(slot)) backlog.forget(slot);
+    else backlog.set(slot, needsRepair ? Math.max(1, lackingReplicas) : 0, nowMs);
   }
 
   private updateCounters(slot: number, safe: boolean, hasCorrupt: boolean): void {

@@ -97,7 +97,7 @@ export class DatanodeHandler {
       return { ...REGISTER, refusal };
     }
     this.datanodes.heartbeat(datanode, report, nowMs);
-    for (const id of report.failedPulls ?? []) this.dispatcher.pullFailed(datanode, id);
+    if (report.repairs !== undefined) this.dispatcher.processRepairStatus(datanode, report.repairs);
     if (report.parity !== undefined && this.context.leader)
       this.context.parity.reported(datanode, report.parity, nowMs);
     const mayReport = report.requestFullReportLease && !this.reports.isFull;
@@ -105,10 +105,11 @@ export class DatanodeHandler {
     const leads = this.context.leader && report.withholdCommands !== true;
     const acceptsCommands = leads && !this.safeMode.on;
     return {
-      commands: acceptsCommands ? this.dispatcher.commands(datanode, report.xmitsInProgress, nowMs) : [],
+      commands: acceptsCommands ? this.dispatcher.commands(datanode, report, nowMs) : [],
       fullReportLeaseId,
       verify: acceptsCommands && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
       wantsReport: leads && datanode.owesReport,
+      nextHeartbeatMs: this.context.repairs.nextHeartbeatMs(datanode),
     };
   }
 

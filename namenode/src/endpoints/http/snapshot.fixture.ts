@@ -116,6 +116,8 @@ export const SNAPSHOT: NamenodeSnapshot = {
     missingBlocksReplicationOne: 0,
     highestPriorityLowRedundancyBlocks: 0,
     pendingReconstructionBlocks: 0,
+    repairRemainingBytes: 0,
+    repairBytesPerSecond: 0,
     timedOutReconstructions: 0,
     pendingDeletionBlocks: 0,
     postponedBlocks: 0,

@@ -177,7 +177,7 @@ const client: Rights<typeof protocols.client.methods> = {
 /** HDFS without service authorization accepts these calls from everybody. */
 const datanode: Rights<typeof protocols.datanode.methods> = {
   registerDatanode: { registration },
-  sendHeartbeat: { registration, reports: [], slowPeers: [], slowDisks: [], rfsDigests: [], rfsFailedPulls: [] },
+  sendHeartbeat: { registration, reports: [], slowPeers: [], slowDisks: [], rfsDigests: [] },
   blockReport: { registration, blockPoolId, reports: [] },
   cacheReport: { registration, blockPoolId, blocks: [] },
   blockReceivedAndDeleted: { registration, blockPoolId, blocks: [] },

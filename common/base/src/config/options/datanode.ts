@@ -261,7 +261,7 @@ export const datanodeOptions = {
     key: 'dfs.blockreport.incremental.intervalMsec',
     type: duration('ms'),
     default: '0',
-    help: 'How long changes are batched into one incremental block report; 0 sends them immediately.',
+    help: 'How long changes are batched into one incremental block report; 0 sends them immediately. They wait for at most one heartbeat interval.',
   }),
   balanceBandwidth: option({
     key: 'dfs.datanode.balance.bandwidthPerSec',
@@ -287,7 +287,7 @@ export const datanodeOptions = {
     key: 'dfs.datanode.data.transfer.bandwidthPerSec',
     type: size(0),
     default: '0',
-    help: 'Bandwidth limit for replica transfers to other datanodes, in bytes per second. 0 means no limit.',
+    help: 'Bandwidth limit for everything that a datanode sends for re-replication, reconstruction, decommissioning and balancing, in bytes per second. 0 means no limit.',
     reconfigurable: true,
   }),
   concurrentMoves: option({

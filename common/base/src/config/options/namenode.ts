@@ -161,25 +161,22 @@ export const namenodeOptions = {
     default: '504',
     help: 'Minimum interval between the starts of two parity scans of all block groups.',
   }),
-  replicationStreams: option({
+  replicationStreams: optional({
     key: 'dfs.namenode.replication.max-streams',
     type: integer(0),
-    default: '2',
-    help: 'Maximum number of concurrent replication streams per datanode. Blocks of the highest priority are exempt.',
+    help: "Maximum number of concurrent replication streams per datanode. If unset, rfs datanodes are paced by their throughput, and Apache's have 2.",
     reconfigurable: true,
   }),
-  replicationStreamsHardLimit: option({
+  replicationStreamsHardLimit: optional({
     key: 'dfs.namenode.replication.max-streams-hard-limit',
     type: integer(0),
-    default: '4',
-    help: 'Maximum number of concurrent replication streams per datanode, including blocks of the highest priority.',
+    help: 'The limit of streams for blocks of the highest priority and for decommissioning. If unset, it is max-streams, but at least 4.',
     reconfigurable: true,
   }),
-  replicationWorkMultiplier: option({
+  replicationWorkMultiplier: optional({
     key: 'dfs.namenode.replication.work.multiplier.per.iteration',
     type: integer(1),
-    default: '2',
-    help: 'Number of replications that one redundancy pass schedules per live datanode.',
+    help: "Number of replications per live datanode that are scheduled in one redundancy interval. If unset, only Apache's datanodes have a limit, of 2.",
     reconfigurable: true,
   }),
   redundancyIntervalMs: option({
@@ -461,7 +458,8 @@ export const namenodeRules: readonly ConfigRule[] = [
   {
     options: [namenodeOptions.replicationStreams, namenodeOptions.replicationStreamsHardLimit],
     check: (config) =>
-      config.get(namenodeOptions.replicationStreams) <= config.get(namenodeOptions.replicationStreamsHardLimit)
+      (config.get(namenodeOptions.replicationStreams) ?? 0) <=
+      (config.get(namenodeOptions.replicationStreamsHardLimit) ?? Number.POSITIVE_INFINITY)
         ? undefined
         : 'the limit must not exceed the hard limit',
   },

@@ -62,9 +62,9 @@ export interface Overview {
     readonly next: NextStep | null;
   };
   readonly healing: {
-    readonly blocks: number;
-    readonly blocksPerSecond: number | null;
-    readonly leftMs: number | null;
+    readonly remainingBytes: number;
+    readonly bytesPerSecond: number;
+    readonly remainingMs: number | null;
   } | null;
   readonly namenodes: readonly Namenode[];
   readonly capacity: {

@@ -23,7 +23,8 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     state: stateOf(nodes, dead, toCopy),
     blocksKnown: true,
     tolerance: { text: 'Failures that the cluster can tolerate now: 1 namenode, 1 datanode, 1 rack.' },
-    healing: toCopy === 0 ? null : { blocks: toCopy, blocksPerSecond: 5, leftMs: 240_000 },
+    healing:
+      toCopy === 0 ? null : { remainingBytes: toCopy * 2 ** 27, bytesPerSecond: 5 * 2 ** 27, remainingMs: 240_000 },
     namenodes: ['namenode1', 'namenode2', 'namenode3'].map(member),
     capacity: {
       totalBytes: sum('capacityBytes'),
@@ -79,7 +80,7 @@ function stateOf(nodes: readonly Datanode[], dead: Datanode | undefined, toCopy:
     text: 'Start the datanode with its original data directories.',
     commands: ['rfs datanode'],
   };
-  const healing = `${toCopy.toLocaleString('en')} blocks are being copied, about 4 minutes left.`;
+  const healing = `Re-replication has ${(toCopy / 8).toFixed(2)} GB left to copy, which will take about 4 minutes.`;
   return {
     level: 'warning',
     text: `${safe.text} ${missing} ${healing}`,

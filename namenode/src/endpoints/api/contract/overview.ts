@@ -63,7 +63,7 @@ export const overview = Type.Object({
    * datanodes and racks also if no data is stored.
    */
   tolerance: Type.Object({ namenodes: orNull(count), datanodes: orNull(count), racks: orNull(count), text }),
-  healing: orNull(Type.Object({ blocks: count, blocksPerSecond: number, leftMs: orNull(count) })),
+  healing: orNull(Type.Object({ remainingBytes: count, bytesPerSecond: count, remainingMs: orNull(count) })),
   namenodes: list(member),
   capacity: Type.Object({ totalBytes: count, usedBytes: count, remainingBytes: count, otherBytes: count }),
   /** The deleted files that can be undeleted. Their space counts as used. They are purged early while space is low. */

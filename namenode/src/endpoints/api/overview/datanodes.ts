@@ -1,9 +1,9 @@
 import { formatAddress } from '@rfs/base/address';
+import { counted } from '@rfs/base/text';
 import { type AdminState, StorageType } from '../../../blocks/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { DatanodeJson } from '../contract/datanodes.js';
 import { isFull } from './sentences.js';
-import { counted } from './words.js';
 
 const ADMIN: Readonly<Record<AdminState, DatanodeJson['admin']>> = {
   NORMAL: 'in-service',

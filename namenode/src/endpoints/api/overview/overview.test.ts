@@ -42,16 +42,13 @@ interface Change {
   readonly forecast?: Overview['forecast'];
   readonly neighbours?: Neighbours;
   readonly faulty?: string;
-  readonly lacked?: readonly number[];
 }
 
 /** The overview of a cluster of four datanodes with data, with some facts changed. */
-function overviewWith({ stats, datanodes, snapshot, group, lacked = [], forecast = null, faulty, neighbours }: Change) {
+function overviewWith({ stats, datanodes, snapshot, group, forecast = null, faulty, neighbours }: Change) {
   const all = { ...GROUP, ...group };
   const trends = new Trends();
-  lacked.forEach((blocks, look) => {
-    trends.record(NOW - (lacked.length - 1 - look) * 2000, all, blocks);
-  });
+  for (const atMs of [NOW - 2000, NOW]) trends.record(atMs, all);
   const found = overviewOf({
     scheme: 'http',
     snapshot: {
@@ -140,21 +137,27 @@ test('a dead datanode is shown with its time, and copying with the time that is 
   const missing = { ...DATANODE, alive: false, lastContactMs: 3_600_000 };
   const state = stateOf({
     datanodes: [DATANODE, DATANODE, DATANODE, missing],
-    stats: { lowRedundancyBlocks: 1204, deadDatanodes: 1 },
-    lacked: [1504, 1404, 1304, 1204],
+    stats: {
+      lowRedundancyBlocks: 1204,
+      deadDatanodes: 1,
+      repairRemainingBytes: 3 * 2 ** 30,
+      repairBytesPerSecond: 2 ** 24,
+    },
   });
   assert.equal(state.level, 'warning');
   const name = `${DATANODE.hostName}:${DATANODE.xferPort}`;
   assert.equal(
     state.text,
     `All data is safe. The datanode ${name} has been dead since 2026-11-21 11:20 UTC. ` +
-      '1,204 blocks are being copied, less than a minute left.',
+      'Re-replication has 3 GB left to copy, which will take about 3 minutes.',
   );
   assert.equal(state.sentences[1]?.sinceMs, NOW - 3_600_000);
   assert.deepEqual(state.next, { text: 'See the datanodes', page: 'datanodes', request: null });
-  // Two checks are too few to estimate the remaining time.
-  const early = stateOf({ stats: { lowRedundancyBlocks: 1204, pendingReconstructionBlocks: 8 }, lacked: [1304, 1204] });
-  assert.equal(early.text, 'All data is safe. 1,204 blocks are being copied.');
+  // Without a rate, there is no estimate of the remaining time.
+  const early = stateOf({
+    stats: { lowRedundancyBlocks: 1204, pendingReconstructionBlocks: 8, repairRemainingBytes: 2048 },
+  });
+  assert.equal(early.text, 'All data is safe. Re-replication has 2 KB left to copy.');
   // A datanode that was told to leave does not count as missing.
   assert.equal(stateOf({ datanodes: [DATANODE, { ...missing, adminState: 'DECOMMISSIONED' }] }).level, 'ok');
 });
@@ -200,7 +203,7 @@ test('members that hold back the new version of the log are reported', () => {
 
 test('unreachable members and a missing leader are reported', () => {
   const members = [member(1, true), member(2, false), member(3, true)];
-  const state = stateOf({ group: { members }, lacked: [0, 0] });
+  const state = stateOf({ group: { members } });
   assert.equal(state.sentences[1]?.text, 'nn2 has not responded since {since}. Start it again.');
   assert.equal(state.sentences[1]?.sinceMs, NOW - 2000);
   const alone = stateOf({
@@ -271,7 +274,7 @@ test('a full datanode is reported while others have space, unless it only stops'
 });
 
 test('missing replicas do not count as healing when there are too few datanodes', () => {
-  const state = stateOf({ datanodes: [DATANODE], stats: { lowRedundancyBlocks: 1 }, lacked: [1, 1] });
+  const state = stateOf({ datanodes: [DATANODE], stats: { lowRedundancyBlocks: 1 } });
   assert.equal(
     state.text,
     'All data is safe. One block has fewer replicas than requested, because only 1 datanode is in service. Start more datanodes.',
@@ -279,7 +282,7 @@ test('missing replicas do not count as healing when there are too few datanodes'
 });
 
 test('a block that nobody copies now waits, and the next step shows why', () => {
-  const state = stateOf({ stats: { lowRedundancyBlocks: 1 }, lacked: [1, 1] });
+  const state = stateOf({ stats: { lowRedundancyBlocks: 1 } });
   assert.equal(state.text, 'All data is safe. One block is waiting for re-replication.');
   assert.deepEqual(state.next, { text: 'See why', page: 'problems', request: null });
 });

@@ -6,18 +6,16 @@ import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
 import { otherFacts } from './nameservices.js';
 import { policiesOf } from './policies.js';
-import { blocksAreKnown, type Condition, findingsOf, RANK, toleranceOf } from './sentences.js';
+import { blocksAreKnown, type Condition, findingsOf, RANK, repairProgress, toleranceOf } from './sentences.js';
 
 type Member = Overview['namenodes'][number];
 
 /** The state of the cluster, as this namenode knows it. */
 export function overviewOf(condition: Condition): Overview {
-  const { snapshot, group, trends, neighbours } = condition;
+  const { snapshot, group, neighbours } = condition;
   const { stats, datanodes, nowMs } = snapshot;
   const findings = findingsOf(condition);
   const worst = findings.reduce((a, b) => (RANK[b.level] < RANK[a.level] ? b : a));
-  const lacking = stats.lowRedundancyBlocks;
-  const pace = trends.healedPerSecond;
   const nodes = (test: (node: DatanodeFacts) => boolean): number => datanodes.filter(test).length;
   const elsewhere = (what: 'files' | 'directories' | 'blocks' | 'missingBlocks' | 'retainedBytes'): number =>
     otherFacts(neighbours).reduce((sum, facts) => sum + (facts?.[what] ?? 0), 0);
@@ -38,10 +36,7 @@ export function overviewOf(condition: Condition): Overview {
     },
     blocksKnown: blocksAreKnown(condition),
     tolerance: toleranceOf(condition),
-    healing:
-      lacking === 0
-        ? null
-        : { blocks: lacking, blocksPerSecond: pace, leftMs: pace === 0 ? null : Math.round((lacking / pace) * 1000) },
+    healing: repairProgress(stats),
     namenodes: group.members
       .map((listed) => memberOf(listed, group, condition.scheme))
       .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
@@ -74,7 +69,7 @@ export function overviewOf(condition: Condition): Overview {
         decommissioning: nodes(({ adminState }) => adminState === 'DECOMMISSION_INPROGRESS'),
         maintenance: nodes(({ adminState }) => adminState.endsWith('MAINTENANCE')),
       },
-      blocksUnderReplicated: lacking,
+      blocksUnderReplicated: stats.lowRedundancyBlocks,
       blocksMissing: stats.missingBlocks + elsewhere('missingBlocks'),
       blocksCorrupt: stats.corruptReplicaBlocks,
       blocksPendingReconstruction: stats.pendingReconstructionBlocks,

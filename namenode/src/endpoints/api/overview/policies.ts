@@ -1,6 +1,6 @@
+import { approximateDuration } from '@rfs/base/text';
 import type { NamenodeSnapshot } from '../../http/index.js';
 import type { Level, Overview } from '../contract/overview.js';
-import { about } from './words.js';
 
 /** Policies are reported as outdated after this many missed polls. Occasional failures are normal. */
 const MISSED_POLLS = 3;
@@ -22,7 +22,7 @@ export function policyProblems({
   }
   const problems: ReturnType<typeof policyProblems> = [];
   const ageMs = nowMs - inForce.confirmedMs;
-  const old = `The access policies are ${about(ageMs)} old, and stay in effect.`;
+  const old = `The access policies are ${approximateDuration(ageMs)} old, and stay in effect.`;
   if (source === undefined) problems.push(['policies-unmanaged', 'warning', `${old} No policy source is configured.`]);
   else if (error !== undefined || ageMs > Math.max(60_000, MISSED_POLLS * intervalMs)) {
     problems.push(['policies-old', 'warning', old + cause]);

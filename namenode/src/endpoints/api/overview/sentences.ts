@@ -1,6 +1,7 @@
 import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
 import { binaryPrefix } from '@rfs/base/java-text';
+import { approximateDuration, counted } from '@rfs/base/text';
 import { isUndisputed } from '../../../consensus/integrity/index.js';
 import type { Neighbours } from '../../../federation/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
@@ -11,7 +12,7 @@ import { nameserviceFindings, otherFacts } from './nameservices.js';
 import { policyProblems } from './policies.js';
 import { lowest, toleranceText, toleratedMembers } from './tolerance.js';
 import type { Trends } from './trends.js';
-import { about, counted, countedFirst, datanodeLabel, named } from './words.js';
+import { countedFirst, datanodeLabel, named } from './words.js';
 
 /** The facts from which the cluster's status messages are derived. */
 export interface Condition {
@@ -318,7 +319,9 @@ function backups({ snapshot: { backups, nowMs, safeMode }, group }: Condition): 
   const isOverdue = lastMs !== undefined && nowMs - lastMs > 2 * intervalMs;
   if (error === undefined && !isOverdue) return [];
   const last =
-    lastMs === undefined ? `${directory} has no backup.` : `The last good backup is ${about(nowMs - lastMs)} old.`;
+    lastMs === undefined
+      ? `${directory} has no backup.`
+      : `The last good backup is ${approximateDuration(nowMs - lastMs)} old.`;
   const cause = safeMode === undefined ? '' : ' No backups are taken in safe mode.';
   return [
     finding('backup-late', 'warning', last + (error === undefined ? cause : ` The latest attempt failed: ${error}.`)),
@@ -473,7 +476,7 @@ function space({ snapshot: { stats, datanodes }, forecast }: Condition): Finding
 function fullSoon(forecast: Condition['forecast']): Finding[] {
   if (forecast === null || forecast.fullInMs === null) return [];
   if (forecast.fullInMs >= Math.min(FULL_SOON_MS, EXTRAPOLATION * forecast.basisMs)) return [];
-  const text = `At the current growth rate, the datanodes will be full in ${about(forecast.fullInMs)}.`;
+  const text = `At the current growth rate, the datanodes will be full in ${approximateDuration(forecast.fullInMs)}.`;
   return [finding('full-soon', 'warning', text, openPage('See the space usage', 'space'))];
 }
 
@@ -494,13 +497,21 @@ function fullDatanodes(datanodes: readonly DatanodeFacts[]): Finding[] {
   return [finding('datanode-full', 'warning', text, openPage('Run the balancer', 'datanodes'))];
 }
 
-function healing({ snapshot, trends, replication }: Condition): Finding[] {
+/** The remaining repair work; null if there is none. */
+export function repairProgress(stats: NamenodeSnapshot['stats']): Overview['healing'] {
+  const { repairRemainingBytes: remainingBytes, repairBytesPerSecond: bytesPerSecond } = stats;
+  if (stats.lowRedundancyBlocks + remainingBytes === 0) return null;
+  const remainingMs = bytesPerSecond === 0 ? null : Math.round((1000 * remainingBytes) / bytesPerSecond);
+  return { remainingBytes, bytesPerSecond, remainingMs };
+}
+
+function healing({ snapshot, replication }: Condition): Finding[] {
+  const progress = repairProgress(snapshot.stats);
+  if (progress === null) return [];
   const lacking = snapshot.stats.lowRedundancyBlocks;
-  if (lacking === 0) return [];
-  const pace = trends.healedPerSecond;
   const able = snapshot.datanodes.filter(({ alive, adminState }) => alive && adminState === 'NORMAL').length;
   const blocks = countedFirst(lacking, 'block');
-  const idle = pace === 0 && snapshot.stats.pendingReconstructionBlocks === 0;
+  const idle = progress.remainingMs === null && snapshot.stats.pendingReconstructionBlocks === 0;
   if (idle && able < replication) {
     const text =
       `${countedFirst(lacking, 'block has', 'blocks have')} fewer replicas than requested, because only ` +
@@ -511,8 +522,9 @@ function healing({ snapshot, trends, replication }: Condition): Finding[] {
     const text = `${blocks} ${lacking === 1 ? 'is' : 'are'} waiting for re-replication.`;
     return [finding('waiting', 'healing', text, openPage('See why', 'problems'))];
   }
-  const left = pace === 0 ? '' : `, ${about((lacking / pace) * 1000)} left`;
-  return [finding('healing', 'healing', `${blocks} ${lacking === 1 ? 'is' : 'are'} being copied${left}.`)];
+  const size = binaryPrefix(progress.remainingBytes, 'B', 2);
+  const time = progress.remainingMs === null ? '' : `, which will take ${approximateDuration(progress.remainingMs)}`;
+  return [finding('healing', 'healing', `Re-replication has ${size} left to copy${time}.`)];
 }
 
 function leaving({ snapshot }: Condition): Finding[] {

@@ -1,6 +1,6 @@
 import { minOf } from '@rfs/base/collections';
+import { counted } from '@rfs/base/text';
 import type { Overview } from '../contract/overview.js';
-import { counted } from './words.js';
 
 type Tolerance = Omit<Overview['tolerance'], 'text'>;
 

@@ -37,7 +37,7 @@ export class Watcher {
     this.options = options;
     options.activity.watch((atMs, sample) => {
       void this.probe();
-      this.trends.record(atMs, this.group(), sample.underReplicated);
+      this.trends.record(atMs, this.group());
       const measured = Object.entries(sample).map(([name, value]) => [name, Number.isNaN(value) ? null : value]);
       this.sample = { ...NO_SAMPLE, ...Object.fromEntries(measured), atMs };
     });

@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import { counted } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
@@ -6,7 +7,7 @@ import type { DatanodeAction } from '../../../datanodes/index.js';
 import { done } from '../contract/admin.js';
 import { datanodeRequest, datanodes } from '../contract/datanodes.js';
 import type { Watcher } from '../overview/watcher.js';
-import { counted, named } from '../overview/words.js';
+import { named } from '../overview/words.js';
 import { get, post, type Route } from '../route.js';
 
 /** Sets the admin state of datanodes, identified by their data addresses (ip:port). */

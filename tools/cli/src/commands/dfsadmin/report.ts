@@ -1,4 +1,5 @@
 import { isFailure, orThrow } from '@rfs/base/failure';
+import { approximateDuration } from '@rfs/base/text';
 import type { NamenodeGroup } from '@rfs/client/namenodes';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import {
@@ -91,10 +92,23 @@ function summaryText(facts: Facts): string {
     `DFS Used: ${bytes(stats.used)}`,
     `DFS Used%: ${(present === 0 ? 0 : (stats.used / present) * 100).toFixed(2)}%`,
     ...blockLines(facts),
+    ...(facts.problem === undefined ? repairLines(stats) : []),
     '',
     '-------------------------------------------------',
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** HDFS has no such section, so it is only shown during a repair. */
+function repairLines(stats: GetFsStatsResponseProto): string[] {
+  const { rfsRepairRemainingBytes: remainingBytes = 0, rfsRepairBytesPerSecond: rate = 0 } = stats;
+  if (remainingBytes === 0) return [];
+  return [
+    'Repair:',
+    `\tBytes to copy: ${bytes(remainingBytes)}`,
+    `\tBytes per second: ${bytes(rate)}`,
+    `\tEstimated time: ${rate === 0 ? 'unknown' : approximateDuration((1000 * remainingBytes) / rate)}`,
+  ];
 }
 
 function blockLines({ replicated, erasureCoded, problem }: Facts): string[] {

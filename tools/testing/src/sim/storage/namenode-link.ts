@@ -220,7 +220,7 @@ export class NamenodeLink {
         back(isFailure(response) ? response : { response, term: server.term });
       },
       ({ response, term }) => {
-        this.heartbeatDueMs = nowMs + HEARTBEAT_MS;
+        this.heartbeatDueMs = nowMs + (response.rfsNextHeartbeatMs ?? HEARTBEAT_MS);
         this.leaseId = response.fullBlockReportLeaseId ?? 0n;
         this.datanode.heard(this, { status: response.haStatus, term });
         if (response.rfsWantsReport === true) this.reportToLeader();

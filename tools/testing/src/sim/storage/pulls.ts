@@ -1,5 +1,5 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import type { BlockProto, RfsPullProto } from '@rfs/protocol/messages';
+import type { RfsPullProto } from '@rfs/protocol/messages';
 import type { PullsView, SimDatanode, SimServer, World } from '../world/types.js';
 import type { BlockName, SimReplica } from './replica.js';
 import { call } from './rpc.js';
@@ -20,7 +20,6 @@ interface Offer {
  */
 export class SimPulls implements PullsView {
   readonly isEnabled: boolean;
-  readonly failed: BlockProto[] = [];
   private readonly world: World;
   private readonly node: SimDatanode;
   private readonly damage = new Map<number, { replica: SimReplica; stamp: number; range: number }>();
@@ -62,7 +61,10 @@ export class SimPulls implements PullsView {
   }
 
   /** Carries out an order. */
-  pull({ block: { blockId: id, generationStamp: stamp, numBytes }, sources: holders }: RfsPullProto): void {
+  pull(
+    { block: { blockId: id, generationStamp: stamp, numBytes }, sources: holders }: RfsPullProto,
+    done: (succeeded: boolean) => void,
+  ): void {
     const { world, node } = this;
     const offerOf = (holder: SimDatanode): Offer | null => {
       const text = holder.replicas.get(id)?.text;
@@ -80,8 +82,7 @@ export class SimPulls implements PullsView {
         (back) => holder.serve(node.endpoint, offerOf, back),
         (offer) => {
           if (offer) offers.push(offer);
-          if (--waiting > 0 || this.finish({ id, stamp }, offers, offerOf(node))) return;
-          this.failed.push({ blockId: id, genStamp: stamp });
+          if (--waiting === 0) done(this.finish({ id, stamp }, offers, offerOf(node)));
         },
       );
     }

@@ -1,4 +1,5 @@
 import type { RecoveryInfo } from '@rfs/datanode/store';
+import type { DatanodeIDProto } from '@rfs/protocol/messages';
 
 /** The states of a replica (ReplicaState in the real datanode). */
 export type SimReplicaState = 'FINALIZED' | 'RBW' | 'RWR' | 'RUR' | 'TEMPORARY';
@@ -43,4 +44,11 @@ export function afterRestart(replicas: Map<number, SimReplica>): void {
     if (was === 'TEMPORARY') replicas.delete(id);
     else replica.state = was === 'FINALIZED' ? 'FINALIZED' : 'RWR';
   }
+}
+
+/** The contents of a new replica, and the datanode that must store it. */
+export interface Copy {
+  readonly block: BlockName;
+  readonly text: string;
+  readonly target: DatanodeIDProto;
 }

@@ -27,19 +27,16 @@ import { type ClockFaults, drawWallMs, SimProcess } from '../world/process.js';
 import { hostNameOf } from '../world/racks.js';
 import type { HeartbeatStatus, SimDatanode, World } from '../world/types.js';
 import { SimBlockRecovery } from './block-recovery.js';
-import { decodeInternalBlocks } from './group-reconstruction.js';
 import { NamenodeLink, replicaInfo } from './namenode-link.js';
 import { SimPulls } from './pulls.js';
+import { SimRepairs } from './repairs.js';
 import { afterRestart, type BlockName, type SimReplica, settledState } from './replica.js';
 import { type ReplicaListener, ReplicaWork } from './replica-work.js';
-import { call } from './rpc.js';
 import { SimCache } from './sim-cache.js';
 
 const PORT = 9866;
 const CAPACITY_BYTES = 1 << 30;
-const COPY_TIMEOUT_MS = 5000;
-/** The longest time that a copy or a deletion normally takes. */
-const COPY_MS = 400;
+/** The longest time that a deletion normally takes. */
 const DELETE_MS = 150;
 /** One in this many takes much longer. */
 const SLOW_ONE_IN = 8;
@@ -51,6 +48,7 @@ const APACHE_NUMBER = 3;
 
 /** What a datanode knows about one group of namenodes. */
 interface Nameservice {
+  readonly name: string;
   readonly choice: ActiveNamenodeTracker<NamenodeLink>;
   /** The newest term in which a namenode said that it is the leader. */
   newestTerm: number;
@@ -78,7 +76,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   private readonly clock: ClockFaults;
   private readonly nameservices = new Map<World, Nameservice>();
   private deletions: BlockName[] = [];
-  private copies = 0;
+  private repairs!: SimRepairs;
   /** From a clean stop until the verification: the replicas that the saved map has, but the disk does not. */
   private phantoms: Map<number, SimReplica> | undefined;
 
@@ -123,6 +121,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       }
     });
     this.process = process;
+    this.repairs = new SimRepairs(world, this, this.random);
     afterRestart(this.replicas);
     this.nameservices.clear();
     this.owners = this.noOwners();
@@ -151,7 +150,6 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.process = undefined;
     this.links = [];
     this.deletions = [];
-    this.copies = 0;
     this.cache.clear();
   }
 
@@ -203,6 +201,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     wantsLease: boolean,
   ): HeartbeatRequestProto {
     const { storageId } = this.volume;
+    const { name, choice } = this.nameserviceOf(link);
     const report = {
       storageUuid: storageId,
       failed: false,
@@ -216,8 +215,8 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     return {
       registration,
       reports: [report],
-      xmitsInProgress: this.copies,
-      xceiverCount: this.copies,
+      xmitsInProgress: this.repairs.xmitsInProgress,
+      xceiverCount: this.repairs.xmitsInProgress,
       failedVolumes: 0,
       cacheCapacity: CAPACITY_BYTES,
       cacheUsed: 0,
@@ -225,7 +224,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       slowPeers: [],
       slowDisks: [],
       rfsDigests: [],
-      rfsFailedPulls: link === this.nameserviceOf(link).choice.active ? this.pulls.failed.splice(0) : [],
+      rfsRepairs: this.repairs.status(name, link === choice.active),
     };
   }
 
@@ -260,28 +259,22 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   obey(link: NamenodeLink, command: DatanodeCommandProto, term: number): void {
-    const { choice, newestTerm } = this.nameserviceOf(link);
+    const { name, choice, newestTerm } = this.nameserviceOf(link);
     if (link !== choice.active) return;
     must(
       term >= newestTerm,
       'deposed leader',
       () => `${this.uuid} obeys ${link.member.id}, leader of ${term}, after it has heard of ${newestTerm}`,
     );
+    if (this.repairs.execute(name, command)) return;
     if (command.cmdType === CommandType.BlockRecoveryCommand) {
       for (const task of command.recoveryCmd?.blocks ?? []) {
         new SimBlockRecovery(this.world, this, task, () => choice.active?.member).run();
       }
-    } else if (command.cmdType === CommandType.BlockECReconstructionCommand) {
-      for (const task of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) {
-        decodeInternalBlocks(this.world, this, task, (blockIndex, text, to) => this.copy(blockIndex, text, to));
-      }
-    } else if (command.cmdType === CommandType.RfsPullCommand) {
-      must(this.pulls.isEnabled, 'pulls', () => `${this.uuid} is told to pull, and cannot`);
-      for (const task of command.rfsPullCmd?.pulls ?? []) this.pulls.pull(task);
     } else if (command.blkIdCmd !== undefined) {
       this.cache.obey(command.blkIdCmd);
-    } else if (command.cmdType === CommandType.BlockCommand && command.blkCmd !== undefined) {
-      this.blockCommand(command.blkCmd);
+    } else if (command.blkCmd?.action === Action.INVALIDATE) {
+      this.invalidate(command.blkCmd);
     }
   }
 
@@ -309,7 +302,11 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   private nameserviceOf({ member: { world } }: NamenodeLink): Nameservice {
-    const known = this.nameservices.get(world) ?? { choice: new ActiveNamenodeTracker(), newestTerm: 0 };
+    const known = this.nameservices.get(world) ?? {
+      name: String(this.nameservices.size),
+      choice: new ActiveNamenodeTracker(),
+      newestTerm: 0,
+    };
     this.nameservices.set(world, known);
     return known;
   }
@@ -321,28 +318,14 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.owners.reported(id as BlockId, status === BlockStatus.DELETED);
   }
 
-  private blockCommand({ action, blocks, targets }: BlockCommandProto): void {
-    if (action === Action.INVALIDATE) {
-      for (const { blockId, genStamp } of blocks) this.deletions.push({ id: blockId, stamp: genStamp });
-      if (this.deletions.length === blocks.length) this.deleteNext();
-    } else if (action === Action.TRANSFER) {
-      for (const [i, { blockId, genStamp, numBytes }] of blocks.entries()) {
-        const replica = this.replicas.get(blockId);
-        if (replica === undefined || this.pulls.damagedRange(blockId) !== undefined) continue;
-        const { stamp, text } = replica;
-        if (settledState(replica) !== 'FINALIZED' || stamp !== genStamp || text.length < (numBytes ?? 0)) {
-          this.correct(blockId, replica);
-          continue;
-        }
-        for (const { id } of targets[i]?.datanodes ?? []) {
-          this.copy({ id: blockId, stamp: genStamp }, replica.text, this.world.datanodeAt(id));
-        }
-      }
-    }
+  private invalidate({ blocks }: BlockCommandProto): void {
+    for (const { blockId, genStamp } of blocks) this.deletions.push({ id: blockId, stamp: genStamp });
+    if (this.deletions.length === blocks.length) this.deleteNext();
   }
 
   /** A namenode has ordered something that does not fit the replica, so the namenodes are told about it. */
-  private correct(id: number, replica: SimReplica | undefined): void {
+  reportAgain(id: number): void {
+    const replica = this.replicas.get(id);
     if (replica === undefined || replica.state === 'TEMPORARY') return;
     if (settledState(replica) === 'FINALIZED') this.received(id, replica);
     else this.receiving(id, replica);
@@ -360,7 +343,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       const command = this.deletions.shift();
       if (command === undefined) return;
       const replica = this.replicas.get(command.id);
-      if (replica?.stamp !== command.stamp) this.correct(command.id, replica);
+      if (replica?.stamp !== command.stamp) this.reportAgain(command.id);
       else {
         this.world.blockChecker.deleting(this, command.id, replica);
         this.replicas.delete(command.id);
@@ -368,29 +351,5 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       }
       this.deleteNext();
     });
-  }
-
-  private copy(block: BlockName, text: string, to: SimDatanode): void {
-    this.copies++;
-    const takesMs = this.random.below(COPY_MS);
-    call<boolean>(
-      this.world,
-      { endpoint: this.endpoint, process: this.process! },
-      to.endpoint,
-      COPY_TIMEOUT_MS,
-      (back) =>
-        to.serve(
-          this.endpoint,
-          ({ work, process }) => {
-            const begun = work.beginCopy(block);
-            if (begun) process!.setTimer(takesMs, () => work.endCopy(block, text));
-            return begun;
-          },
-          back,
-        ),
-      () => {
-        this.copies--;
-      },
-    );
   }
 }

@@ -1,0 +1,78 @@
+import type { BlockMap } from '../map/block-map.js';
+
+/** The rate is an exponentially weighted average with this time constant. */
+const RATE_HORIZON_MS = 30_000;
+/** Repairs finish in bursts, so a shorter period gives no reliable rate. */
+const MIN_PERIOD_MS = 3000;
+/** After this time without progress, the repair counts as stalled. */
+const STALL_MS = 120_000;
+/** The number of lacking replicas is stored in one byte. */
+const MAX_REPLICAS = 255;
+
+/** The bytes that the repair still has to write, and the rate at which they shrink. Times are monotonic ms. */
+export class RepairBacklog {
+  remainingBytes = 0;
+  private readonly map: BlockMap;
+  /** The number of replicas or internal blocks that each slot lacks. */
+  private lacking = new Uint8Array(0);
+  /** The start of the period over which the rate is measured. */
+  private startMs = 0;
+  private progressMs = Number.NEGATIVE_INFINITY;
+  /** The weighted sum of the bytes that were repaired until `progressMs`. */
+  private repairedBytes = 0;
+
+  constructor(map: BlockMap) {
+    this.map = map;
+  }
+
+  has(slot: number): boolean {
+    return (this.lacking[slot] ?? 0) > 0;
+  }
+
+  /** Sets the number of replicas that a complete block lacks. A decrease counts as progress. */
+  set(slot: number, replicas: number, nowMs: number): void {
+    const wasEmpty = this.remainingBytes === 0;
+    const addedBytes = this.store(slot, Math.min(replicas, MAX_REPLICAS));
+    if (addedBytes === 0) return;
+    if (wasEmpty || nowMs - this.progressMs > STALL_MS) {
+      this.startMs = addedBytes > 0 ? nowMs : this.progressMs;
+      this.progressMs = nowMs;
+      this.repairedBytes = 0;
+    }
+    if (addedBytes > 0) return;
+    this.repairedBytes = this.repairedBytes * weightAfter(nowMs - this.progressMs) - addedBytes;
+    this.progressMs = nowMs;
+  }
+
+  /** Removes a block that will not be repaired. Must be called before its length changes. */
+  forget(slot: number): void {
+    this.store(slot, 0);
+  }
+
+  /** The recent rate of the repair; 0 if there is none, if it has only just begun, or if it makes no progress. */
+  bytesPerSecond(nowMs: number): number {
+    const periodMs = nowMs - this.startMs;
+    if (this.remainingBytes === 0 || periodMs < MIN_PERIOD_MS || nowMs - this.progressMs > STALL_MS) return 0;
+    const weightedMs = RATE_HORIZON_MS * (1 - weightAfter(periodMs));
+    return Math.round((1000 * this.repairedBytes * weightAfter(nowMs - this.progressMs)) / weightedMs);
+  }
+
+  /** Returns the change of `remainingBytes`. Each internal block counts with the length of the group's first. */
+  private store(slot: number, replicas: number): number {
+    const before = slot < this.lacking.length ? (this.lacking[slot] as number) : 0;
+    if (replicas === before) return 0;
+    if (slot >= this.lacking.length) {
+      const grown = new Uint8Array(2 * this.map.highSlot);
+      grown.set(this.lacking);
+      this.lacking = grown;
+    }
+    this.lacking[slot] = replicas;
+    const addedBytes = (replicas - before) * this.map.internalLength(slot, 0);
+    this.remainingBytes += addedBytes;
+    return addedBytes;
+  }
+}
+
+function weightAfter(ageMs: number): number {
+  return Math.exp(-ageMs / RATE_HORIZON_MS);
+}

@@ -1,0 +1,210 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { indexOf, storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import type { BlockManagerConfig } from '../config.js';
+import { BlockState } from '../types.js';
+
+const MIB = 1024 * 1024;
+const STAMP = 1001 as GenerationStamp;
+
+interface Copy {
+  readonly id: BlockId;
+  readonly lengthBytes: number;
+  readonly source: number;
+  readonly targets: readonly number[];
+}
+
+/** A cluster of rfs datanodes, which list each transfer as in progress until the test ends it. */
+class RepairCluster extends TestCluster {
+  readonly unresponsive = new Set<number>();
+  readonly cancelled: BlockId[] = [];
+  private lastId = 0;
+
+  constructor(datanodes: number, racks = 1, config: Partial<BlockManagerConfig> = {}, isRfs = true) {
+    super({ minPulledCopyBytes: Number.POSITIVE_INFINITY, ...config });
+    this.start(datanodes, racks);
+    for (let i = 0; i < datanodes; i++) {
+      this.register(i, { pulls: isRfs });
+      this.repairsInProgress.set(i, new Set());
+    }
+    this.lead();
+  }
+
+  get stats() {
+    return this.blocks.stats(this.nowMs);
+  }
+
+  add(count: number, lengthBytes: number, replication: number, ...datanodes: number[]): this {
+    for (let i = 0; i < count; i++) {
+      const id = ++this.lastId as BlockId;
+      this.blocks.restore(id, 1 as InodeId, STAMP, lengthBytes, replication, BlockState.COMPLETE, []);
+      this.received(id, STAMP, lengthBytes, ...datanodes);
+    }
+    return this;
+  }
+
+  /** Advances the time, and returns the transfers in the responses to the next heartbeats. */
+  poll(afterMs = 3000): Copy[] {
+    this.advance(afterMs);
+    const copies: Copy[] = [];
+    for (const [source, inProgress] of this.repairsInProgress) {
+      for (const command of this.unresponsive.has(source) ? [] : this.heartbeat(source)) {
+        for (const id of command.kind === 'cancelRepairs' ? command.blocks : []) {
+          inProgress.delete(id);
+          this.cancelled.push(id);
+        }
+        for (const { block, targets } of command.kind === 'transfer' ? command.items : []) {
+          inProgress.add(block.id);
+          copies.push({ ...block, source, targets: targets.map(({ datanode }) => indexOf(datanode)) });
+        }
+      }
+    }
+    return copies;
+  }
+
+  /** Returns the transfers of the next redundancy intervals. */
+  pollFor(intervals: number): Copy[] {
+    return Array.from({ length: intervals }, () => this.poll()).flat();
+  }
+
+  end(copies: readonly Copy[], outcome: 'completed' | 'failed' | 'lost' = 'completed'): void {
+    for (const { id, lengthBytes, source, targets } of copies) {
+      if (outcome === 'completed') this.received(id, STAMP, lengthBytes, ...targets);
+      if (outcome === 'failed') this.failedRepairs.push(id);
+      this.repairsInProgress.get(source)!.delete(id);
+      this.heartbeat(source);
+    }
+  }
+}
+
+test('a datanode gets a few large blocks or many small ones, and no more until some are completed', () => {
+  for (const [lengthBytes, expected] of [
+    [128 * MIB, 2],
+    [512, 208],
+  ] as const) {
+    const cluster = new RepairCluster(3).add(500, lengthBytes, 3, 0, 1);
+    assert.equal(cluster.poll().length, expected);
+    assert.deepEqual(cluster.pollFor(10), []);
+  }
+});
+
+test('completed tasks are replaced before the next interval, and the window follows the throughput', () => {
+  const cluster = new RepairCluster(3).add(500, 128 * MIB, 3, 0, 1);
+  let copies = cluster.poll();
+  assert.equal(cluster.beat(0).nextHeartbeatMs, 200);
+  const sizes = [0, 0, 0, 10, 10].map((intervals) => {
+    cluster.pollFor(intervals);
+    cluster.end(copies);
+    copies = cluster.poll(intervals === 0 ? 200 : 3000);
+    return copies.length;
+  });
+  assert.deepEqual(sizes, [4, 7, 14, 6, 3]);
+});
+
+test('a block with one replica is scheduled although other blocks fill the windows', () => {
+  const cluster = new RepairCluster(3).add(50, 128 * MIB, 3, 0, 1);
+  cluster.poll();
+  assert.deepEqual(
+    cluster
+      .add(1, 128 * MIB, 3, 0)
+      .poll()
+      .map(({ id }) => id),
+    [51],
+  );
+});
+
+test('copies are spread over the sources, and cross no rack that they need not', () => {
+  const copies = new RepairCluster(12, 3).add(100, MIB, 3, 0, 1).poll();
+  for (const i of [0, 1]) assert.ok(copies.filter(({ source }) => source === i).length >= 40);
+  assert.ok(copies.every(({ source, targets }) => targets.every((target) => target % 3 === source % 3)));
+});
+
+test('a failed copy is repeated in the next interval, and one without an outcome after three heartbeats', () => {
+  const cluster = new RepairCluster(2).add(1, MIB, 2, 0);
+  cluster.end(cluster.poll(), 'failed');
+  assert.deepEqual([cluster.stats.pendingReconstructionBlocks, cluster.poll(200)], [0, []]);
+  const repeated = cluster.poll(2800);
+  cluster.end(repeated, 'lost');
+  assert.deepEqual(
+    [repeated, cluster.pollFor(2), cluster.poll()].map(({ length }) => length),
+    [1, 0, 1],
+  );
+});
+
+test('a copy to an unresponsive target is cancelled and goes to another datanode', () => {
+  const cluster = new RepairCluster(3).add(1, MIB, 2, 0);
+  const target = cluster.poll()[0]!.targets[0]!;
+  cluster.unresponsive.add(target);
+  assert.deepEqual(
+    cluster.pollFor(4).map(({ targets }) => targets),
+    [[3 - target]],
+  );
+  assert.deepEqual(cluster.cancelled, [1]);
+  assert.equal(cluster.blocks.evidence.stateOf(storageId(target)), 'unavailable');
+});
+
+test('a copy waits for an unresponsive rack only until that is stale', () => {
+  const cluster = new RepairCluster(3, 2);
+  cluster.unresponsive.add(1);
+  cluster.pollFor(3);
+  assert.deepEqual(cluster.add(1, MIB, 3, 0).pollFor(6), []);
+  assert.deepEqual(cluster.poll()[0]?.targets, [2]);
+});
+
+test('the copies of an unresponsive source go to another source', () => {
+  const cluster = new RepairCluster(3).add(1, MIB, 3, 0, 1);
+  const { source } = cluster.poll()[0]!;
+  cluster.unresponsive.add(source);
+  assert.deepEqual(
+    cluster.pollFor(3).map((copy) => copy.source),
+    [1 - source],
+  );
+});
+
+test('a new leader cancels the tasks of the previous one before it sends its own', () => {
+  const cluster = new RepairCluster(2).add(1, MIB, 2, 0);
+  cluster.poll();
+  for (const leads of [false, true]) cluster.blocks.setLeader(leads, cluster.nowMs);
+  assert.deepEqual([cluster.poll(), cluster.cancelled], [[], [1]]);
+  assert.equal(cluster.poll(200).length, 1);
+});
+
+test("HDFS's limits apply to Apache's datanodes, and to rfs datanodes if they are set", () => {
+  const countWith = (config: Partial<BlockManagerConfig>, isRfs = true) =>
+    new RepairCluster(3, 1, config, isRfs).add(100, 512, 3, 0, 1).poll().length;
+  assert.equal(countWith({}), 100);
+  assert.equal(countWith({}, false), 2 * 2);
+  assert.equal(countWith({ maxReplicationStreams: 0 }), 0);
+  assert.equal(countWith({ maxReplicationStreams: 7 }), 2 * 7);
+  assert.equal(countWith({ maxReplicationStreams: 7 }, false), 3 * 2);
+  assert.equal(countWith({ replicationStreamsHardLimit: 9 }), 2 * 9);
+  assert.equal(countWith({ replicationWorkMultiplier: 5 }), 3 * 5);
+});
+
+test('decommissioning ends soon after the last copy, and heartbeats return to their interval', () => {
+  const cluster = new RepairCluster(2).add(10, MIB, 1, 0);
+  const datanode = cluster.blocks.datanodes.get(uuid(0))!;
+  cluster.blocks.setDecommissioning(datanode, true, cluster.nowMs);
+  cluster.end(cluster.poll());
+  cluster.poll(1000);
+  assert.equal(datanode.adminState, 'DECOMMISSIONED');
+  cluster.poll();
+  assert.equal(cluster.beat(0).nextHeartbeatMs, undefined);
+});
+
+test('the remaining bytes count each lacking replica until it is reported, and deletions are no progress', () => {
+  const cluster = new RepairCluster(3).add(10, MIB, 3, 0);
+  const progress = () => [
+    cluster.stats.repairRemainingBytes / MIB,
+    Math.round(cluster.stats.repairBytesPerSecond / MIB),
+  ];
+  const copies = cluster.poll();
+  assert.deepEqual(progress(), [20, 0]);
+  cluster.blocks.events.blockRemoved(copies[9]!.id);
+  assert.deepEqual(progress(), [18, 0]);
+  cluster.end(copies.slice(0, 6));
+  assert.deepEqual(progress(), [6, 4]);
+  cluster.end(copies.slice(6, 9));
+  assert.deepEqual(progress(), [0, 0]);
+});

@@ -1,0 +1,307 @@
+import { assert } from '@rfs/base/assert';
+import type { BlockId } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import { type BlockManagerConfig, repairLimits } from '../config.js';
+import type { DatanodeCommand } from '../datanodes/commands.js';
+import type { Datanode, RepairTask, RepairWork, Storage } from '../datanodes/datanode.js';
+import type { Topology } from '../datanodes/topology.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { PlacementPolicy, PlacementRequest } from '../placement/index.js';
+import type { HeartbeatReport, RepairStatus } from '../types.js';
+import { type LowRedundancyBlocks, Priority } from './low-redundancy-blocks.js';
+import type { PendingReconstruction } from './pending-reconstruction.js';
+
+/** The cost of a replica in addition to its bytes: a hard disk transfers this much in the time of a seek. */
+const REPLICA_OVERHEAD_BYTES = 1024 * 1024;
+/** Blocks of the highest priority may fill a window this many times, so that they never wait for other blocks. */
+const URGENT_UTILIZATION = 2;
+/** The number of heartbeat intervals for which a datanode may be unresponsive, and a task unconfirmed. */
+const LEASE_HEARTBEATS = 3;
+const MIN_LEASE_MS = 5000;
+/** The shortest interval between the heartbeats of a datanode that repairs, and between rounds of the scheduler. */
+export const MIN_REFILL_MS = 200;
+/** In a large cluster, these heartbeats are less frequent, so that the leader gets at most this many. */
+const MAX_HEARTBEATS_PER_SECOND = 1000;
+
+/** The subset of the block manager's context that RepairTasks needs. */
+interface RepairContext {
+  readonly config: BlockManagerConfig;
+  readonly topology: Topology;
+  readonly placement: PlacementPolicy;
+  readonly map: BlockMap;
+  readonly low: LowRedundancyBlocks;
+  readonly pending: PendingReconstruction;
+  readonly pulls: { failed(slot: number): void };
+  readonly nowMs: number;
+  readonly listeningSinceMs: number;
+}
+
+/**
+ * The transfers, pulls, reconstructions and parity checks that the leader has scheduled, and the admission of new ones
+ * (docs/explanation/repair.md). The *executor* of a task is the datanode that gets the command.
+ *
+ * The task of an rfs executor occupies the windows of its sources and targets until its replicas are reported. Each
+ * heartbeat lists the tasks in progress, so lost, late and repeated messages need no special handling. The task of an
+ * Apache executor is subject to HDFS's limits instead, and is forgotten when it is sent.
+ */
+export class RepairTasks {
+  /** The number of repairs that rfs executors have completed. */
+  completedCount = 0;
+  private readonly context: RepairContext;
+  private readonly tasks = new Set<RepairTask>();
+  /** The tasks of this redundancy interval that count for dfs.namenode.replication.work.multiplier.per.iteration. */
+  private limitedCount = 0;
+  /** The stale rfs datanodes. Placement ignores them, instead of waiting until they are available. */
+  private stale: readonly Datanode[] = [];
+
+  constructor(context: RepairContext) {
+    this.context = context;
+  }
+
+  get size(): number {
+    return this.tasks.size;
+  }
+
+  /** True for a datanode that is dead, and for an rfs datanode that has missed several heartbeats. */
+  isUnresponsive(datanode: Datanode): boolean {
+    return !datanode.alive || (datanode.reportsRepairs && this.hasLapsed(datanode.lastUpdateMs));
+  }
+
+  /** True if a window with this utilization admits a task for the block. */
+  admits(slot: number, utilization: number): boolean {
+    return utilization < (this.isUrgent(slot) ? URGENT_UTILIZATION : 1);
+  }
+
+  /** True if the datanode may be the executor of a transfer of the block, or of its internal block `id`. */
+  canSend(slot: number, datanode: Datanode, id = this.context.map.idOf(slot)): boolean {
+    return this.admits(slot, datanode.sendWindow.utilization) && this.canExecute(slot, datanode, id);
+  }
+
+  /** True if the datanode may be the executor of a pull or a reconstruction of the block. */
+  canFetch(slot: number, datanode: Datanode): boolean {
+    return this.canReceive(slot, datanode) && this.canExecute(slot, datanode, this.context.map.idOf(slot));
+  }
+
+  /** Chooses targets that have room for the block. Returns 'waits' if there are suitable datanodes, but all are busy. */
+  chooseTargets(slot: number, request: PlacementRequest): Storage[] | 'waits' {
+    const { placement, nowMs } = this.context;
+    let isAnyBusy = false;
+    const isAvailable = (datanode: Datanode): boolean => {
+      const hasRoom = this.canReceive(slot, datanode);
+      isAnyBusy ||= !hasRoom;
+      return hasRoom;
+    };
+    const excluded = request.excluded.concat(this.stale);
+    const targets = placement.chooseTargets({ ...request, excluded, isAvailable }, nowMs);
+    return targets.length === 0 && isAnyBusy ? 'waits' : targets;
+  }
+
+  /**
+   * Queues a task for the executor's next heartbeat, and marks its targets as pending.
+   * @param sources each sends one replica's worth of bytes to the first target, which forwards the result to the others
+   */
+  add(
+    slot: number,
+    executor: Datanode,
+    work: RepairWork,
+    sources: readonly Datanode[],
+    targets: readonly Storage[],
+  ): void {
+    const { map, pending, config, nowMs } = this.context;
+    const { id } = work.item.block;
+    assert(!executor.repairTasks.has(id), 'a datanode gets a second repair task for one block');
+    const charges = executor.reportsRepairs ? chargesOf(sources, targets, map.internalLength(slot, 0)) : [];
+    for (const { window, costBytes } of charges) window.acquire(costBytes, nowMs, this.horizonMs);
+    const task: RepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: nowMs };
+    executor.repairTasks.set(id, task);
+    executor.queuedRepairCount++;
+    this.tasks.add(task);
+    if (targets.length === 0) return;
+    if (Number.isFinite(repairLimits(config, executor.reportsRepairs).workMultiplier)) this.limitedCount++;
+    for (const target of targets) if (map.find(slot, target.index) < 0) target.datanode.addScheduled(target.type);
+    pending.add(slot, targets, nowMs, executor);
+  }
+
+  /** Processes the status in an executor's heartbeat. Returns the slots of failed tasks, which must be rechecked. */
+  processStatus(executor: Datanode, { inProgress, failed }: RepairStatus): number[] {
+    const { nowMs } = this.context;
+    const slots: number[] = [];
+    for (const [id, task] of executor.repairTasks) {
+      if (task.state !== 'sent') continue;
+      if (task.targets.length > 0) executor.lastRepairMs = nowMs;
+      if (inProgress.has(id)) task.confirmedMs = nowMs;
+      else if (this.awaitedTargets(task).length === 0) this.remove(task, !failed.has(id));
+      else if (failed.has(id)) slots.push(this.fail(task));
+    }
+    return slots;
+  }
+
+  /**
+   * Returns the commands for a heartbeat response (DatanodeManager.handleHeartbeat). Tasks in progress that this leader
+   * does not know are cancelled: they have expired, or a previous leader has commanded them.
+   */
+  pollCommands(executor: Datanode, { xmitsInProgress, repairs }: HeartbeatReport): DatanodeCommand[] {
+    const { config, nowMs } = this.context;
+    const { streams, hardStreams } = repairLimits(config, executor.reportsRepairs);
+    const freeStreams = (executor.adminState === 'DECOMMISSION_INPROGRESS' ? hardStreams : streams) - xmitsInProgress;
+    const cancelled = [...(repairs?.inProgress ?? [])].filter((id) => executor.repairTasks.get(id)?.state !== 'sent');
+    if (cancelled.length > 0) executor.lastRepairMs = nowMs;
+    const works: RepairWork[] = [];
+    for (const [id, task] of executor.repairTasks) {
+      if (works.length >= freeStreams) break;
+      if (task.state !== 'queued' || repairs?.inProgress.has(id)) continue;
+      if (this.isObsolete(task)) {
+        this.remove(task, false);
+        continue;
+      }
+      works.push(task.work);
+      this.setState(task, 'sent');
+      task.confirmedMs = nowMs;
+      if (!executor.reportsRepairs) this.remove(task, false);
+      else if (task.targets.length > 0) executor.lastRepairMs = nowMs;
+    }
+    return commandsOf(cancelled, works);
+  }
+
+  /** The delay (ms) before the next heartbeat of a datanode that is repairing; undefined for the usual interval. */
+  nextHeartbeatMs({ lastRepairMs }: Datanode): number | undefined {
+    return this.context.nowMs - lastRepairMs < this.horizonMs ? this.refillMs : undefined;
+  }
+
+  /**
+   * Begins a redundancy interval. Removes the tasks that have failed, that have ended without a replica, or whose
+   * executor or target is unresponsive. Returns the slots that must be rechecked.
+   */
+  expire(): number[] {
+    const { topology, config, nowMs } = this.context;
+    this.limitedCount = 0;
+    this.stale = topology.datanodes.filter(
+      (datanode) => datanode.isStale(nowMs, config.staleIntervalMs) && this.isUnresponsive(datanode),
+    );
+    const slots: number[] = [];
+    for (const task of this.tasks) {
+      if (task.state !== 'failed') {
+        if (!this.hasExpired(task)) continue;
+        if (this.awaitedTargets(task).length > 0) slots.push(this.fail(task));
+      }
+      this.remove(task, false);
+    }
+    return slots;
+  }
+
+  /** Drops all tasks, because this node no longer leads. */
+  clear(): void {
+    for (const task of this.tasks) this.remove(task, false);
+  }
+
+  private get refillMs(): number {
+    const { topology, config } = this.context;
+    const sharedMs = Math.ceil((1000 * topology.datanodes.length) / MAX_HEARTBEATS_PER_SECOND);
+    return Math.min(config.heartbeatIntervalMs, Math.max(MIN_REFILL_MS, sharedMs));
+  }
+
+  /** A window holds the work of this time (ms). It covers the wait for an idle executor's heartbeat, and a refill. */
+  private get horizonMs(): number {
+    return this.context.config.heartbeatIntervalMs + 2 * this.refillMs;
+  }
+
+  private isUrgent(slot: number): boolean {
+    return this.context.low.priorityAt(slot) === Priority.HIGHEST;
+  }
+
+  private canReceive(slot: number, datanode: Datanode): boolean {
+    return this.admits(slot, datanode.receiveWindow.utilization) && !this.isUnresponsive(datanode);
+  }
+
+  /** Applies HDFS's limits (BlockManager.chooseSourceDatanodes and computeDatanodeWork). */
+  private canExecute(slot: number, datanode: Datanode, id: BlockId): boolean {
+    const { config, topology } = this.context;
+    if (this.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
+    const { streams, hardStreams, workMultiplier } = repairLimits(config, datanode.reportsRepairs);
+    if (this.limitedCount >= workMultiplier * topology.datanodes.length) return false;
+    return datanode.queuedRepairCount < (this.isUrgent(slot) || !datanode.inService ? hardStreams : streams);
+  }
+
+  /** The time during which this node could not receive heartbeats does not count. */
+  private hasLapsed(sinceMs: number): boolean {
+    const { nowMs, listeningSinceMs, config } = this.context;
+    return (
+      nowMs - Math.max(sinceMs, listeningSinceMs) >=
+      Math.max(MIN_LEASE_MS, LEASE_HEARTBEATS * config.heartbeatIntervalMs)
+    );
+  }
+
+  private hasExpired(task: RepairTask): boolean {
+    if (task.state === 'queued' ? this.isObsolete(task) : this.hasLapsed(task.confirmedMs)) return true;
+    return this.isUnresponsive(task.executor) || task.targets.some(({ datanode }) => this.isUnresponsive(datanode));
+  }
+
+  /** True if the block was removed or reopened, or its reconstruction has timed out. */
+  private isObsolete(task: RepairTask): boolean {
+    return task.targets.length > 0 && this.awaitedTargets(task).length === 0;
+  }
+
+  private slotOf({ work }: RepairTask): number {
+    return this.context.map.slotOf(owningBlockId(work.item.block.id));
+  }
+
+  private awaitedTargets(task: RepairTask): Storage[] {
+    const pending = this.context.pending.targetsOf(this.slotOf(task));
+    return task.targets.filter((target) => pending.includes(target));
+  }
+
+  /**
+   * Stops waiting for the task's replicas, and returns its slot. The task keeps its windows until the next interval.
+   * Otherwise a datanode that fails quickly would always have room, and would attract most of the work.
+   */
+  private fail(task: RepairTask): number {
+    const { map, pending, pulls } = this.context;
+    const slot = this.slotOf(task);
+    for (const target of this.awaitedTargets(task)) {
+      pending.arrived(slot, target.datanode);
+      if (map.find(slot, target.index) < 0) target.datanode.dropScheduled(target.type);
+    }
+    if (task.work.kind === 'pull' && task.state === 'sent') pulls.failed(slot);
+    this.setState(task, 'failed');
+    return slot;
+  }
+
+  private setState(task: RepairTask, state: 'sent' | 'failed'): void {
+    if (task.state === 'queued') task.executor.queuedRepairCount--;
+    task.state = state;
+  }
+
+  private remove(task: RepairTask, isCompleted: boolean): void {
+    const { executor, charges, targets, work } = task;
+    if (task.state === 'queued') executor.queuedRepairCount--;
+    executor.repairTasks.delete(work.item.block.id);
+    this.tasks.delete(task);
+    for (const { window, costBytes } of charges)
+      window.release(costBytes, isCompleted, this.context.nowMs, this.horizonMs);
+    if (isCompleted && targets.length > 0) this.completedCount++;
+  }
+}
+
+function chargesOf(
+  sources: readonly Datanode[],
+  targets: readonly Storage[],
+  lengthBytes: number,
+): RepairTask['charges'] {
+  const costBytes = lengthBytes + REPLICA_OVERHEAD_BYTES;
+  const charges = sources.map(({ sendWindow }) => ({ window: sendWindow, costBytes }));
+  for (const [index, { datanode }] of targets.entries()) {
+    charges.push({ window: datanode.receiveWindow, costBytes: index === 0 ? sources.length * costBytes : costBytes });
+    if (index < targets.length - 1) charges.push({ window: datanode.sendWindow, costBytes });
+  }
+  return charges;
+}
+
+/** Returns one command for each kind of work. */
+function commandsOf(cancelled: readonly BlockId[], works: readonly RepairWork[]): DatanodeCommand[] {
+  const commands: DatanodeCommand[] = cancelled.length === 0 ? [] : [{ kind: 'cancelRepairs', blocks: cancelled }];
+  for (const kind of new Set(works.map((work) => work.kind))) {
+    const items = works.filter((work) => work.kind === kind).map(({ item }) => item);
+    commands.push({ kind, items } as DatanodeCommand);
+  }
+  return commands;
+}
