@@ -45,6 +45,7 @@ import { FullReportProcessor } from './reports/full-report-processor.js';
 import { ReportProcessor } from './reports/report-processor.js';
 import { Watchers } from './reports/watchers.js';
 import { SafeMode } from './safe-mode.js';
+import { SavedMap } from './saved/saved-map.js';
 import type { BlockRef, ClusterStats, DatanodeReportKind, RandomSource, ReplicaWatcher } from './types.js';
 import { BlockState } from './types.js';
 
@@ -65,6 +66,7 @@ export class BlockManager {
   readonly datanodeHandler: DatanodeHandler;
   readonly pool: SharedPool;
   readonly evidence: LossEvidence;
+  readonly savedMap: SavedMap;
   private readonly context: BlockContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly reportProcessor: ReportProcessor;
@@ -111,6 +113,7 @@ export class BlockManager {
     const hints = new LocationHints(context, { datanodes, redundancy, reports, reportProcessor });
     this.updater = new BlockMapUpdater(context, redundancy, reportProcessor, datanodes, recovery, hints);
     this.events = this.updater;
+    this.savedMap = new SavedMap(context, this.updater);
     this.adminManager = new DatanodeAdminManager(context, { datanodes, redundancy, sweeper, recovery });
     const { adminManager } = this;
     this.pool = new SharedPool(context, { datanodes, adminManager, imports: this.updater.imports, hints, safeMode });

@@ -81,6 +81,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.context.rebuilding = true;
     this.early = undefined;
     this.imports.forget();
+    this.context.saved.clear();
     const end = Math.min(map.highSlot, this.forgotten + count);
     for (; this.forgotten < end; this.forgotten++) {
       if (map.inUse(this.forgotten)) this.blockRemoved(map.idOf(this.forgotten));
@@ -208,6 +209,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.early?.blocks.set(block, 0);
     this.reportProcessor.messages.poll(block);
     if (slot < 0) return;
+    this.context.saved.preserve(slot);
     const construction = open.get(slot);
     if (construction !== undefined) this.unschedule(construction);
     for (let ref = map.first(slot); ref >= 0; ref = map.first(slot)) {
@@ -240,6 +242,7 @@ export class BlockMapUpdater implements NamespaceEvents {
   /** The slot of a block that an event changes; -1 when it is not in the map. */
   private slotToChange(block: BlockId): number {
     const slot = this.context.map.slotOf(block);
+    if (slot >= 0) this.context.saved.preserve(slot);
     if (slot >= 0 && !this.context.map.isImported(slot)) return slot;
     // During loading, an imported block may occupy the slot of a block whose own file has not been read yet.
     if (this.early !== undefined) this.early.blocks.set(block, 0);

@@ -24,6 +24,7 @@ import { RepairBacklog } from './redundancy/repair-backlog.js';
 import { RepairTasks } from './redundancy/repair-tasks.js';
 import { SuspectReplicas } from './redundancy/suspect-replicas.js';
 import { FutureReplicas } from './reports/future-replicas.js';
+import { SavedLocations } from './saved/saved-locations.js';
 import type { RandomSource } from './types.js';
 
 /** A datanode that has missed this many heartbeats is no longer considered running. */
@@ -43,6 +44,7 @@ export class BlockContext {
   readonly table = new StorageTable();
   readonly map = new BlockMap();
   readonly replicas: Replicas;
+  readonly saved: SavedLocations;
   /** The blocks that are not complete, by slot. */
   readonly open = new Map<number, UnderConstruction>();
   readonly digests: Digests;
@@ -101,6 +103,7 @@ export class BlockContext {
     this.random = random;
     this.policyOf = policyOf;
     this.replicas = new Replicas(this.map, this.table, config.bucketRangeBits);
+    this.saved = new SavedLocations(this.map, config.bucketRangeBits);
     this.digests = new Digests(this.replicas);
     this.suspects = new SuspectReplicas(this.replicas);
     const forPlacement = random.fork('placement');

@@ -25,18 +25,19 @@ export interface LoaderPace {
 /**
  * Rebuilds the block map from the store after a start, in slices, while the namenode already applies entries and serves
  * calls. The events tell which blocks have changed since the scan began. The files of these blocks are read again.
+ * After a saved map was loaded, only the open files and the blocks that are kept for snapshots are read.
  */
 export class BlockMapLoader implements SlicedWork {
   private readonly machine: StateMachine;
   private readonly blocks: BlockManager;
   private readonly early: EarlyChanges;
-  private readonly scan: BlockScan;
+  private readonly scan: BlockScan | undefined;
   private readonly stepRows: number;
   private readonly present: CurrentBlocks;
   private readonly done: () => void;
   private phase: 'FILES' | 'KEPT' | 'FILLED' | 'STOPPED' = 'FILES';
   /** The files whose blocks must be read again, as they are now. */
-  private readonly unread = new Set<InodeId>();
+  private readonly unread: Set<InodeId>;
   /** The file that was read again last. */
   private lastRead = -1;
   private isCaughtUp = false;
@@ -46,7 +47,9 @@ export class BlockMapLoader implements SlicedWork {
     this.machine = machine;
     this.blocks = blocks;
     this.early = blocks.beginRestoring(machine.state.blockCount);
-    this.scan = machine.blockScan();
+    const openFiles = blocks.savedMap.takeOpenFiles();
+    this.unread = new Set(openFiles);
+    this.scan = openFiles === undefined ? machine.blockScan() : undefined;
     this.stepRows = stepRows;
     this.present = machine.currentBlocks();
     this.done = done;
@@ -105,15 +108,19 @@ export class BlockMapLoader implements SlicedWork {
   }
 
   private stepFiles(): boolean {
-    const { blocks, unread } = this;
+    const { blocks, unread, scan } = this;
     const changed = this.early.blocks;
-    for (const { row, inode, redundancy } of unread.size > 0 ? [] : this.scan.next(this.stepRows)) {
+    for (const { row, inode, redundancy } of unread.size > 0 || scan === undefined ? [] : scan.next(this.stepRows)) {
       if (redundancy !== 0 && (changed.size === 0 || !changed.has(row.id))) {
         blocks.restore(row.id, inode, row.stamp, row.lengthBytes, redundancy, MapState.COMPLETE, NOWHERE);
       } else if (inode !== this.lastRead) unread.add(inode);
     }
-    for (const inode of unread) this.readAgain(inode);
-    if (!this.scan.isDone) return false;
+    let left = this.stepRows;
+    for (const inode of unread) {
+      if (left-- === 0) return false;
+      this.readAgain(inode);
+    }
+    if (scan?.isDone === false) return false;
     // Blocks kept for snapshots are loaded last, because a purge moves blocks from files to that set.
     for (const inode of this.early.receivers) this.readAgain(inode);
     this.phase = 'KEPT';

@@ -2,6 +2,7 @@
 
 export { AppliedFederation } from './applied-federation.js';
 export { BlockChanges } from './block-changes.js';
+export { BLOCK_MAP_FILE, blockMapBinding, encodeBlockMap, loadBlockMap } from './block-map-file.js';
 export { BlockMapLoader, LOADER_STEP_ROWS, type LoaderPace } from './block-map-loader.js';
 export { BlockTicker } from './block-ticker.js';
 export type { CallOrigin } from './call-order.js';

@@ -48,7 +48,7 @@ export {
   RETAINED_ROOT_ID,
   RETAINED_ROOT_NAME,
 } from './inodes/inode.js';
-export { ecPolicyOf } from './inodes/redundancy.js';
+export { decodeRedundancy, ecPolicyOf, encodeRedundancy } from './inodes/redundancy.js';
 export {
   HOT,
   LAZY_PERSIST_POLICY,

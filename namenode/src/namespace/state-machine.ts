@@ -82,6 +82,8 @@ export interface StateMachineOptions {
  * synchronous and deterministic: the same entries give the same bytes in the store, regardless of how they are batched.
  */
 export class StateMachine {
+  /** The number of times that the store's content has been replaced. */
+  replacementCount = 0;
   readonly tree: Tree;
   /** Controls what a read does after a cache miss in a remote store. */
   readonly misses: MissScope;
@@ -139,6 +141,7 @@ export class StateMachine {
    * one.
    */
   reload(prepared: PreparedState): void {
+    this.replacementCount++;
     assert(!this.broken, 'a reload inside a batch');
     this.retries = prepared.retryCache;
     this.reopen(prepared.leases);

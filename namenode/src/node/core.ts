@@ -6,6 +6,7 @@ import { RowMiss, type Store } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { BlockManager, type PolicyOf } from '../blocks/index.js';
 import { type ClusterIdentity, makeIdentity } from '../consensus/replicator/index.js';
+import { blockMapBinding } from '../datanodes/index.js';
 import { NamenodeMetrics } from '../endpoints/index.js';
 import {
   CommandEncoder,
@@ -28,12 +29,14 @@ import { type NameDirectories, openNameDirectories } from './storage/directories
 import { openHistory } from './storage/history-file.js';
 import { openLocalState } from './storage/local-state.js';
 import { openRemoteState } from './storage/remote-state.js';
+import { SavedBlockMap } from './storage/saved-block-map.js';
 import type { NamenodeState, StateListener } from './storage/state.js';
 
 /** A namenode's state, and its membership in the Raft group whose log changes that state. */
 export interface NamenodeCore extends RaftMember {
   readonly directories: NameDirectories;
   readonly blocks: BlockManager;
+  readonly savedBlockMap: SavedBlockMap;
   readonly state: NamenodeState;
   /** The log to which commands are proposed. */
   readonly replicatedLog: ReplicatedLog;
@@ -82,7 +85,10 @@ export async function openCore(
       defectFound: (index, error) =>
         env.log.error('a log entry was refused because of a bug in this program', { index, error }),
     });
-  const openState = config.get(options.store) === '' ? openLocalState : openRemoteState;
+  const savedBlockMap = new SavedBlockMap(env, directories.first, blocks);
+  lifecycle.add('saved block map', () => savedBlockMap.save());
+  const isLocal = config.get(options.store) === '';
+  const openState = isLocal ? openLocalState : openRemoteState;
   const state = await openState({
     config,
     env,
@@ -93,6 +99,7 @@ export async function openCore(
     listener,
     lifecycle,
   });
+  lifecycle.add('binding of the block map', () => savedBlockMap.bind());
   const { machine } = state;
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
@@ -123,6 +130,8 @@ export async function openCore(
     },
   };
   const member = await openGroup(config, env, nodeConfig, base, lifecycle);
+  // With a remote store, a namenode starts from the leader's last checkpoint, and not from the state at its own stop.
+  if (isLocal) await savedBlockMap.load(() => blockMapBinding(machine, state.store, member.group.incarnation?.id));
   const replicatedLog = state.attach(member);
   directories.start();
   const prepareBootstrap = async (): Promise<void> => {
@@ -140,6 +149,7 @@ export async function openCore(
     replicatedLog,
     directories,
     blocks,
+    savedBlockMap,
     machine,
     metrics,
     nodeMetrics,

@@ -64,6 +64,8 @@ export class Services {
   private readonly loaderPace: LoaderPace;
   private readonly appliedListeners: (() => void)[] = [];
   private loader: BlockMapLoader | undefined;
+  /** `StateMachine.replacementCount` when the loader began. */
+  private loadedAfterReplacements = 0;
 
   constructor(deps: ServiceDeps) {
     const { machine, blocks, group, clock, defer, logger, config } = deps;
@@ -178,6 +180,11 @@ export class Services {
     for (const listener of this.appliedListeners) listener();
   }
 
+  /** True if the block map reflects the applied state. It learns of a state transfer only after the store has changed. */
+  get canSaveBlockMap(): boolean {
+    return this.loadedAfterReplacements === this.machine.replacementCount && this.blocks.savedMap.canEncode;
+  }
+
   /** Calls `listener` each time that more of the log was applied. */
   watchApplied(listener: () => void): void {
     this.appliedListeners.push(listener);
@@ -207,6 +214,7 @@ export class Services {
   }
 
   private loadBlockMap(): void {
+    this.loadedAfterReplacements = this.machine.replacementCount;
     this.loader = new BlockMapLoader(this.machine, this.blocks, this.loaderPace, () => {
       this.loader = undefined;
       this.runtime.ticker.wake();

@@ -9,7 +9,7 @@ import {
   isStripedId,
   type Redundancy,
 } from '@rfs/protocol/erasure-coding';
-import type { BlockRef, BlockState } from '../types.js';
+import { type BlockRef, BlockState } from '../types.js';
 import { IdIndex } from './id-index.js';
 import { NO_NODE, OverflowNodes } from './overflow.js';
 import { at8, at16, at32, at64, INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
@@ -122,6 +122,21 @@ export class BlockMap {
     this.prefetched = marks;
   }
 
+  /** Copies the fields of the blocks in the first `count` slots. PERF: the cache misses of this loop overlap. */
+  readAll(slots: Int32Array, count: number, ids: Float64Array, stamps: Float64Array, lengths: Float64Array): void {
+    let marks = 0;
+    for (let at = 0; at < count; at++) {
+      const slot = slots[at] as number;
+      const segment = this.at(slot);
+      const i = at64(slot);
+      ids[at] = segment.ids[i] as number;
+      stamps[at] = segment.stamps[i] as number;
+      lengths[at] = segment.lengths[i] as number;
+      marks |= segment.marks[at8(slot)] as number;
+    }
+    this.prefetched = marks;
+  }
+
   /** Adds a block that is not in the map, without replicas. */
   insert(
     id: BlockId,
@@ -217,6 +232,10 @@ export class BlockMap {
   /** The policy of a block group; undefined for a replicated block. */
   codingOf(slot: number): ErasureCodingPolicy | undefined {
     return this.isGroup(slot) ? this.policies.get(this.replicationOf(slot)) : undefined;
+  }
+
+  redundancyOf(slot: number): Redundancy {
+    return this.codingOf(slot) ?? this.replicationOf(slot);
   }
 
   /** The length of a replica of internal block `blockIndex`, if the block has `lengthBytes`. */
@@ -358,6 +377,34 @@ export class BlockMap {
     const node = this.overflow.allocate(cell, segment.chains[i] as number);
     segment.chains[i] = node;
     return node + INLINE;
+  }
+
+  /**
+   * Adds a replica in the most common case: the block is complete and replicated, has this stamp and length, no mark but
+   * SAFE, a free inline cell, and no replica on the same datanode. Otherwise returns false.
+   * @param owners the datanode of each storage
+   */
+  addPlainReplica(
+    slot: number,
+    stamp: number,
+    lengthBytes: number,
+    storage: number,
+    flags: number,
+    owners: readonly number[],
+  ): boolean {
+    const { marks, stamps, lengths, cells } = this.at(slot);
+    const i = at64(slot);
+    if (((marks[at8(slot)] as number) & ~SAFE) !== BlockState.COMPLETE) return false;
+    if (stamps[i] !== stamp || lengths[i] !== lengthBytes) return false;
+    for (let at = at32(slot), end = at + INLINE; at < end; at++) {
+      const cell = cells[at] as number;
+      if (cell === EMPTY_CELL) {
+        cells[at] = cellOf(storage, 0) | flags;
+        return true;
+      }
+      if (owners[cell >>> STORAGE_SHIFT] === owners[storage]) break;
+    }
+    return false;
   }
 
   /** Removes a replica. The last replica takes its place, so other refs of this block become invalid. */

@@ -58,6 +58,21 @@ export class Replicas {
     return added;
   }
 
+  /** Like `add` for a good replica, if `BlockMap.addPlainReplica` accepts it. Otherwise returns false. */
+  addPlain(slot: number, storage: Storage, id: number, stamp: number, lengthBytes: number, epoch: number): boolean {
+    const { buckets } = storage;
+    if (buckets === undefined) return false;
+    const bucket = bucketOf(id, this.rangeBits);
+    const flags = (epoch - buckets.epochOffsets[bucket]!) & EPOCH_MASK;
+    if (!this.map.addPlainReplica(slot, stamp, lengthBytes, storage.index, flags, this.table.owners)) return false;
+    buckets.hashes.add(bucket, id, stamp, lengthBytes);
+    buckets.counts[bucket]!++;
+    buckets.missingDigestCount++;
+    storage.replicaCount++;
+    count(storage, epoch, 1);
+    return true;
+  }
+
   /** Removes a replica. Afterwards refs of this block are invalid. */
   drop(slot: number, ref: number): void {
     const index = this.map.storageAt(slot, ref);

@@ -84,10 +84,16 @@ export class RedundancyMonitor {
       ((marks & SAFE) !== 0 || config.safeModeMinReplication === 1) &&
       slot >= this.fastPathFrom(storage);
     if (!ordinary) this.refresh(slot, storage.datanode, hint);
-    else if ((marks & SAFE) === 0) {
-      map.setMarks(slot, marks | SAFE);
-      this.safeBlocks++;
-    }
+    else this.markSafe(slot);
+  }
+
+  /** Counts a complete block that has its minimum of replicas for the safe mode. */
+  markSafe(slot: number): void {
+    const { map } = this.context;
+    const marks = map.marksOf(slot);
+    if ((marks & SAFE) !== 0) return;
+    map.setMarks(slot, marks | SAFE);
+    this.safeBlocks++;
   }
 
   /**

@@ -3,10 +3,12 @@ import { RingBuffer } from '@rfs/base/collections';
 import { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import { heartbeatExpiryMs } from '../config.js';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
 import { blockIndexOf, EPOCH_MASK, MAX_STORAGES, RBW } from '../map/block-map.js';
 import { MAX_LOOKUPS } from '../map/id-index.js';
+import type { SavedReplicaReader } from '../saved/saved-locations.js';
 import { type DatanodeRegistration, type FullReport, ReplicaState } from '../types.js';
 import { HashComparisons } from './hash-comparisons.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
@@ -28,6 +30,8 @@ interface Job {
   readonly index: number;
   readonly epoch: number;
   cursor: ReportCursor;
+  /** The saved replicas that the report has confirmed. They follow the listed ones. */
+  readSaved: SavedReplicaReader | undefined;
   onReplica: FullReport['onReplica'];
   sizeBytes: number;
   done: ReportDone;
@@ -52,7 +56,8 @@ interface Job {
  * not reported, and are removed from the map. For each storage, at most one report is being processed and one is
  * waiting. So the two newest epochs are never mistaken for old ones.
  *
- * A report may list only the buckets whose hashes have differed. The other replicas get its epoch when it arrives.
+ * A report may list only the buckets whose hashes have differed. The other replicas get its epoch when it arrives, or
+ * are read from the saved locations.
  *
  * Finding the replicas that were not reported takes a pass over the whole map, so several reports share one pass. The
  * pass begins when no other report waits, or when the other reports have taken as long as the pass will.
@@ -72,6 +77,8 @@ export class FullReportProcessor {
   /** The next slot of the pass; 0 while none runs. */
   private sweep = 0;
   private heldBytes = 0;
+  /** When the saved locations of storages that have not reported are dropped, in monotonic ms. */
+  private savedExpiryMs: number | undefined;
   private readonly entries = new ReportEntries(MAX_LOOKUPS);
   /**
    * The block of each entry, and its slot. Only the log adds and removes blocks, so the slots stay valid during a step.
@@ -105,9 +112,12 @@ export class FullReportProcessor {
   submit(storage: Storage, report: FullReport, done: ReportDone): void {
     const { buckets } = report;
     const comparison = this.comparisons.take(storage);
-    if (buckets === undefined) storage.needsList = false;
+    const readSaved = buckets && comparison?.saved && this.context.saved.readerOf(comparison.saved, buckets);
+    const isPartial = buckets !== undefined && readSaved === undefined;
+    if (!isPartial) storage.needsList = false;
     const received = {
       cursor: new ReportCursor(report),
+      readSaved,
       onReplica: report.onReplica,
       sizeBytes: report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length),
       done,
@@ -126,8 +136,8 @@ export class FullReportProcessor {
     storage.epoch = (storage.epoch + 1) & EPOCH_MASK;
     storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
-    const job = { storage, index, epoch, ...received, started: buckets !== undefined };
-    if (buckets !== undefined) this.context.replicas.touchUnlisted(storage, buckets);
+    const job = { storage, index, epoch, ...received, started: isPartial };
+    if (isPartial) this.context.replicas.touchUnlisted(storage, buckets);
     this.queue.push(job);
     this.newest.set(storage, job);
   }
@@ -149,7 +159,15 @@ export class FullReportProcessor {
       else if (this.isOutdated(job)) this.finish(job, undefined);
       else left = this.processEntries(job, left);
     }
+    if (this.waiting === 0) this.releaseSavedLocations();
     return left;
+  }
+
+  private releaseSavedLocations(): void {
+    const { saved, rebuilding, nowMs, config } = this.context;
+    if (saved.blockCount === 0 || rebuilding) return;
+    this.savedExpiryMs ??= nowMs + heartbeatExpiryMs(config);
+    if (saved.storages.size === 0 || nowMs >= this.savedExpiryMs) saved.clear();
   }
 
   private isOutdated({ index, storage }: Job): boolean {
@@ -161,13 +179,17 @@ export class FullReportProcessor {
     job.started = true;
     try {
       count = job.cursor.read(this.entries, Math.ceil(budget));
+      if (count > 0) this.findSlots(count);
+      else count = job.readSaved?.(this.entries, this.slots, Math.ceil(budget)) ?? 0;
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       this.finish(job, new Failure('IO', `block report of ${job.storage.id}: ${error.message}`));
       return budget;
     }
-    this.findSlots(count);
-    for (let at = 0; at < count; at++) this.processEntry(job, at);
+    const { entries, slots } = this;
+    this.admitEntries(job, count);
+    this.reportProcessor.addPlainReplicas(job.storage, entries, slots, count, job.epoch);
+    for (let at = 0; at < count; at++) if (!Number.isNaN(entries.ids[at])) this.processEntry(job, at);
     if (this.incomplete.size > 0) this.entriesWhileIncomplete += count;
     if (count > 0) return Math.max(budget - count, 0);
     if (unreported(job) === 0) this.succeed(job);
@@ -185,6 +207,16 @@ export class FullReportProcessor {
     this.context.map.slotsOf(blockIds, count, this.slots);
   }
 
+  /** Sets the ids of the replicas that were deleted after the report to NaN, and passes the others to `onReplica`. */
+  private admitEntries({ storage: { deletedSinceMark: deleted }, onReplica }: Job, count: number): void {
+    const { ids } = this.entries;
+    if (!deleted?.size && onReplica === undefined) return;
+    for (let at = 0; at < count; at++) {
+      if (deleted?.has(ids[at]!)) ids[at] = Number.NaN;
+      else if (!Number.isNaN(ids[at])) onReplica?.(ids[at] as BlockId);
+    }
+  }
+
   private processEntry(job: Job, at: number): void {
     const { ids, stamps, lengths, states } = this.entries;
     const id = ids[at] as BlockId;
@@ -193,11 +225,7 @@ export class FullReportProcessor {
     const state = states[at] as ReplicaState;
     const { storage, epoch } = job;
     const { map, replicas, leader } = this.context;
-    if (Number.isNaN(id)) return;
     const slot = this.slots[at] as number;
-    const deleted = storage.deletedSinceMark;
-    if (deleted !== undefined && deleted.size > 0 && deleted.has(id)) return;
-    job.onReplica?.(id);
     if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
     if (slot < 0 && storage.reportCount === 0 && leader && !this.context.isUnissued(stamp)) return;
     if (slot >= 0) {

@@ -1,6 +1,7 @@
 import { BucketHashes, type BucketSet } from '@rfs/protocol/block-reports';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
+import type { SavedStorage } from '../saved/saved-locations.js';
 import type { DatanodeRegistration } from '../types.js';
 
 const EMPTY = new BucketHashes();
@@ -8,6 +9,8 @@ const EMPTY = new BucketHashes();
 /** The result of comparing the hashes of a storage, and the conditions under which it holds. */
 interface Comparison {
   readonly differing: BucketSet;
+  /** Defined if the hashes were compared with the saved map, and not with the present one. */
+  readonly saved: SavedStorage | undefined;
   readonly leaseId: number;
   readonly registration: DatanodeRegistration;
   readonly index: number;
@@ -17,7 +20,8 @@ interface Comparison {
 
 /**
  * Compares the bucket hashes of storages with the block map, and keeps the results until the differing buckets are
- * listed. A hash matches only if processing the bucket's list at that moment would have changed nothing.
+ * listed. A hash matches only if processing the bucket's list at that moment would have changed nothing. The first
+ * report after a planned restart is compared with the saved locations instead.
  */
 export class HashComparisons {
   private readonly context: BlockContext;
@@ -31,11 +35,12 @@ export class HashComparisons {
 
   /** Returns the buckets that the storage must list; undefined for all. */
   compare(storage: Storage, hashes: BucketHashes, leaseId: number): BucketSet | undefined {
-    if (!this.isComparable(storage)) return undefined;
-    const differing = hashes.differences(storage.buckets?.hashes ?? EMPTY);
+    const saved = this.context.saved.storages.get(storage.id);
+    if (saved === undefined && !this.isComparable(storage)) return undefined;
+    const differing = hashes.differences((saved ?? storage.buckets)?.hashes ?? EMPTY);
     const freshIn = storage.heartbeatSinceTakeover ? this.period : undefined;
     const { index, datanode } = storage;
-    this.byStorage.set(storage, { differing, leaseId, registration: datanode.registration, index, freshIn });
+    this.byStorage.set(storage, { differing, saved, leaseId, registration: datanode.registration, index, freshIn });
     return differing;
   }
 
@@ -46,15 +51,17 @@ export class HashComparisons {
       comparison?.leaseId === leaseId &&
       comparison.registration === storage.datanode.registration &&
       comparison.index === storage.index &&
+      comparison.saved === this.context.saved.storages.get(storage.id) &&
       listed.includes(comparison.differing)
     );
   }
 
   /** Ends the storage's comparison, because a report has arrived. Undefined if there is none. */
-  take(storage: Storage): { readonly isFresh: boolean } | undefined {
+  take(storage: Storage): { readonly isFresh: boolean; readonly saved: SavedStorage | undefined } | undefined {
     const comparison = this.byStorage.get(storage);
     this.byStorage.delete(storage);
-    return comparison && { isFresh: comparison.freshIn === this.period };
+    this.context.saved.storages.delete(storage.id);
+    return comparison && { isFresh: comparison.freshIn === this.period, saved: comparison.saved };
   }
 
   /** Keeps the comparisons so far from clearing the stale flag of their storages. */

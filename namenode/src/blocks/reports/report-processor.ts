@@ -10,6 +10,7 @@ import type { BlockRef, Fingerprint, IncrementalEntry } from '../types.js';
 import { BlockState, isCommitted, ReplicaState } from '../types.js';
 import { MAX_LEAD } from './future-replicas.js';
 import { PendingDatanodeMessages, type QueuedMessage } from './pending-messages.js';
+import type { ReportEntries } from './report-cursor.js';
 import type { Watchers } from './watchers.js';
 
 /**
@@ -94,6 +95,31 @@ export class ReportProcessor {
         return;
       case 'finalized':
         this.finalized(slot, storage, blockIndex, ref, stamp, lengthBytes, epoch, hint, fingerprint);
+    }
+  }
+
+  /**
+   * Does the work of `processReplica` for the entries of a full report that only add a good replica to an ordinary
+   * block, and sets their ids to NaN. PERF: after a start that is nearly every entry, and this is several times faster.
+   */
+  addPlainReplicas(storage: Storage, entries: ReportEntries, slots: Int32Array, count: number, epoch: number): void {
+    const { replicas, pending, config } = this.context;
+    const { ids, stamps, lengths, states } = entries;
+    if (config.safeModeMinReplication !== 1) return;
+    const fromSlot = this.redundancy.fastPathFrom(storage);
+    const isAwaited = this.messages.count + pending.size > 0 || !this.watchers.isEmpty;
+    for (let at = 0; at < count; at++) {
+      const id = ids[at] as BlockId;
+      const stamp = stamps[at] as GenerationStamp;
+      const slot = slots[at]!;
+      if (Number.isNaN(id) || slot < fromSlot || states[at] !== ReplicaState.FINALIZED || this.isAhead(stamp)) continue;
+      if (!replicas.addPlain(slot, storage, id, stamp, lengths[at]!, epoch)) continue;
+      ids[at] = Number.NaN;
+      this.redundancy.markSafe(slot);
+      if (!isAwaited) continue;
+      this.messages.supersede(id, storage, stamp);
+      pending.arrived(slot, storage.datanode);
+      this.watchers.wake(id);
     }
   }
 

@@ -72,7 +72,7 @@ async function runMember(
       : withFlight(config, env.log, () =>
           startNamenode(config, { ...env, roleChanged }, loaded, switches.has('bootstrap')),
         );
-  const code = await runInForeground(start, refusal, env.clock, terminal);
+  const code = await runInForeground(start, refusal, env.clock, terminal, config.get(namenodeOptions.closeTimeoutMs));
   await env.tracer?.close();
   env.flush();
   env.endIfHeld();

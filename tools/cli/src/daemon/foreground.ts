@@ -20,12 +20,14 @@ const LAST_WORDS_MS = 200;
  * @param start starts the daemon; calling `end` stops it like a signal, and `changed` tells `rfs up` that its role has
  * changed
  * @param reasonOf describes for the operator why the daemon could not start
+ * @param timeoutMs the time for a stop
  */
 export async function runInForeground(
   start: (end: () => void, changed: () => void) => Promise<Running>,
   reasonOf: (error: unknown) => string,
   clock: Clock,
   terminal: Terminal,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<number> {
   let end: () => void = () => undefined;
   const asked = new Promise<void>((resolve) => {
@@ -52,7 +54,7 @@ export async function runInForeground(
   process.send?.({ ready: true });
   notifyStarted();
   await asked;
-  const deadline = clock.setTimer(TIMEOUT_MS, () => process.exit(1));
+  const deadline = clock.setTimer(timeoutMs, () => process.exit(1));
   await running.close();
   deadline.cancel();
   if (process.connected) process.disconnect();

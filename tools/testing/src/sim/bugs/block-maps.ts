@@ -4,7 +4,9 @@ import {
   earlyReportsOf,
   pullsOf,
   reconstructionSchedulerOf,
+  replicasOf,
   reportProcessorOf,
+  savedLocationsOf,
 } from '../members/inside.js';
 import type { SimMember } from '../world/types.js';
 
@@ -27,6 +29,35 @@ export function trustSavedMaps({ running }: SimMember): void {
       reports.map((report) => ({ ...report, isUnverified: false })),
       ...rest,
     );
+}
+
+/** Takes the hashes of a storage whose replicas it knows for equal. */
+export function trustHashes({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks === undefined) return;
+  const { datanodeHandler: handler, datanodes } = blocks;
+  const compare = handler.compareHashes.bind(handler);
+  handler.compareHashes = (uuid, reports, ...rest) =>
+    compare(
+      uuid,
+      reports.map(({ storage, hashes }) => ({
+        storage,
+        hashes: datanodes.storage(uuid, storage.id)?.buckets?.hashes ?? hashes,
+      })),
+      ...rest,
+    );
+}
+
+/** Treats the replicas of matching buckets as not reported. */
+export function dropMatchingBuckets({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) replicasOf(blocks).touchUnlisted = () => {};
+}
+
+/** Does not add the saved locations that a storage has confirmed. */
+export function dropSavedLocations({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) savedLocationsOf(blocks).readerOf = () => () => 0;
 }
 
 /** Drops reports about blocks that this replica’s log does not have yet. */

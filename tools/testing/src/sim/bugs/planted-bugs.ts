@@ -3,6 +3,8 @@ import type { BugHooks } from '../world/types.js';
 import { countInternalBlockTwice, deleteAnyInternalBlock, leaveOutSource, swapDecodedBlocks } from './block-groups.js';
 import {
   dropEarlyReports,
+  dropMatchingBuckets,
+  dropSavedLocations,
   forgetAbsentStorages,
   keepCached,
   keepDeleted,
@@ -10,6 +12,7 @@ import {
   neverFinalize,
   spareNothing,
   stopAtHopelessBlock,
+  trustHashes,
   trustReports,
   trustSavedMaps,
 } from './block-maps.js';
@@ -237,6 +240,30 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 150_000,
     options: { faultMs: 3000, focus: ['restart a datanode'], losesDisks: false, datanodes: 6, clients: 12 },
     bugHooks: { inside: trustSavedMaps },
+  },
+  {
+    name: 'differing bucket hashes count as equal',
+    events: 60_000,
+    options: { faultMs: 3000, focus: ['restart a datanode'], datanodes: 5, clients: 12 },
+    bugHooks: { inside: trustHashes },
+  },
+  {
+    name: 'replicas with matching bucket hashes are dropped',
+    events: 60_000,
+    options: { faultMs: 3000, focus: ['transfer'], datanodes: 5, clients: 12 },
+    bugHooks: { inside: dropMatchingBuckets },
+  },
+  {
+    name: 'the locations of a saved block map are dropped',
+    events: 60_000,
+    options: { faultMs: 3000, focus: ['restart'], datanodes: 5, clients: 12 },
+    bugHooks: { inside: dropSavedLocations },
+  },
+  {
+    name: 'an outdated saved block map is loaded',
+    events: 60_000,
+    options: { faultMs: 3000, focus: ['restart', 'crash'], datanodes: 5, clients: 12 },
+    bugHooks: { ignoresMapBinding: true },
   },
   {
     name: 'fsck does not wait for an absent datanode',

@@ -52,6 +52,7 @@ export class Nemesis {
     const { random } = this;
     const faults: readonly Fault[] = [
       { name: 'crash', weight: 12, strike: () => this.crash(this.pick()) },
+      { name: 'restart', weight: 10, strike: () => this.restart(this.pick()) },
       { name: 'crash leader', weight: 6, strike: () => this.crash(world.leader() ?? this.pick()) },
       { name: 'power failure of all', weight: 3, strike: () => this.crashAll() },
       { name: 'crash at a disk operation', weight: 8, strike: () => this.cutPower(this.pick()) },
@@ -295,6 +296,11 @@ export class Nemesis {
 
   private crash(member: SimMember, withinMs = 6000): void {
     if (member.isOn) this.world.crash(member, 20 + this.random.below(withinMs));
+  }
+
+  private restart(member: SimMember): void {
+    member.prepareStop();
+    this.crash(member);
   }
 
   private crashAll(): void {

@@ -132,6 +132,16 @@ export function executorOf(machine: StateMachine): { execute: (entry: unknown) =
   return machine as unknown as ReturnType<typeof executorOf>;
 }
 
+/** The part of a block manager that keeps the locations from a saved map. */
+export function savedLocationsOf(blocks: BlockManager): { readerOf: () => () => number } {
+  return (blocks as unknown as { context: { saved: ReturnType<typeof savedLocationsOf> } }).context.saved;
+}
+
+/** The part of a block manager that maintains the epochs and hashes of replicas. */
+export function replicasOf(blocks: BlockManager): { touchUnlisted: () => void } {
+  return (blocks as unknown as { context: { replicas: ReturnType<typeof replicasOf> } }).context.replicas;
+}
+
 /** The part of a block manager that judges reported replicas. */
 export function reportProcessorOf(blocks: BlockManager): { unfinalized: () => void } {
   return (blocks as unknown as { reportProcessor: { unfinalized: () => void } }).reportProcessor;

@@ -40,6 +40,7 @@ import { ImageStore } from './image-store.js';
 import { insideOf } from './inside.js';
 import type { MemberState } from './member-state.js';
 import { remoteState } from './remote-state.js';
+import { SimSavedMap } from './saved-map.js';
 import { NamenodeProcess } from './server.js';
 import { slowRebuild } from './slow-rebuild.js';
 import { SimSnapshotTransport } from './snapshot-transport.js';
@@ -82,6 +83,7 @@ export class MemberMachine implements SimMember {
   readonly world: World;
   private readonly random: Random;
   private readonly clock: ClockFaults;
+  private readonly savedMap: SimSavedMap;
   private starts = 0;
 
   constructor(world: World, endpoint: number, isJournalNode: boolean) {
@@ -94,6 +96,7 @@ export class MemberMachine implements SimMember {
       rate: 1 + (this.random.below(2001) - 1000) / 100_000,
       wallMs: drawWallMs(this.random),
     };
+    this.savedMap = new SimSavedMap(world, world.random.fork(`saved map ${endpoint}`));
     this.pace = new DiskPace(world.scheduler, this.random);
     this.disk = new SimulatedDisk(this.diskOptions());
   }
@@ -140,6 +143,12 @@ export class MemberMachine implements SimMember {
       if (installed === undefined) this.begin(process, disk, undefined);
       else this.recoverInstalledSnapshot(process, disk, installed);
     });
+  }
+
+  prepareStop(): void {
+    if (this.running === undefined) return;
+    this.keepImage(this.running);
+    this.savedMap.save(this.running);
   }
 
   crash(): void {
@@ -351,6 +360,7 @@ export class MemberMachine implements SimMember {
     this.running = { process, replicator, machine, store, verified, integrity, membershipManager, source, server };
     this.id = replicator.self;
     if (!this.hasLostWrites) world.raftChecker.restarted(this.id, insideOf(replicator).journal);
+    this.savedMap.load(this.running, blocks);
     integrity.start();
     server?.services.start();
     if (replicator.mustJoin) this.askToJoin(process);

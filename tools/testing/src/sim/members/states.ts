@@ -89,6 +89,8 @@ export function reopen(store: Store, machine: StateMachine): void {
   const prepared = new PreparedState(store, machine);
   while (!prepared.step());
   machine.reload(prepared);
+  // The content is the same, so the block map stays valid.
+  machine.replacementCount--;
 }
 
 /** Removes the states in `directory` and in its subdirectories. */

@@ -156,6 +156,8 @@ export interface SimMember {
   readonly isOn: boolean;
   /** Starts the program with the data on the disk. */
   start(): void;
+  /** Flushes the store and saves the block map, as a clean stop does. `crash` must follow. */
+  prepareStop(): void;
   /** The power fails. Any part of the unsynced data may survive. */
   crash(): void;
   /** Replaces the disk by an empty one. The member has no identity then. */
@@ -370,6 +372,8 @@ export type ForwardedCall = Pick<Parameters<LeaderForwarder['forward']>[1], 'met
 
 /** The places at which a planted bug can interfere. A correct cluster uses none of them. */
 export interface BugHooks {
+  /** A saved block map is loaded whatever state it belongs to. */
+  readonly ignoresMapBinding?: boolean;
   /** Between the journal and its disk. */
   readonly disk?: (disk: SimulatedDisk, scheduler: Scheduler) => Disk;
   /** Before a program opens its journal. */

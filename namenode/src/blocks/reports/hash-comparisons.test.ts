@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import fc from 'fast-check';
+import { storageId, TestCluster, type TestReplica, uuid } from '../cluster.fixture.js';
+import { TestGroup } from '../groups/group.fixture.js';
+import { ReplicaState } from '../types.js';
+import { HashedReport, reportHashes, written } from './hashes.fixture.js';
+
+const IDS = [2, 3, 4, 5, 6];
+
+/** Blocks 2 and 3 share a bucket, and so do 4 and 5. */
+function filled(): TestCluster {
+  const cluster = new TestCluster({ bucketRangeBits: 1 }).start(5).lead();
+  for (const id of IDS) cluster.write(id, 2, 0, 1);
+  return cluster;
+}
+
+function failOver(cluster: TestCluster): void {
+  cluster.blocks.setLeader(false, cluster.nowMs);
+  cluster.blocks.setLeader(true, cluster.nowMs);
+  cluster.heartbeat(0);
+}
+
+test('only the buckets that differ are listed, and the other replicas stay through all epochs', () => {
+  const cluster = filled();
+  const group = new TestGroup(cluster).write();
+  for (let round = 0; round < 5; round++)
+    assert.deepEqual(reportHashes(cluster, 1, [...written(...IDS), group.blockIndex(1)]), []);
+  assert.deepEqual(reportHashes(cluster, 1, [...written(2, 3, 5, 6), group.blockIndex(1)]), [5]);
+  assert.deepEqual(
+    IDS.filter((id) => cluster.where(id).includes(1)),
+    [2, 3, 5, 6],
+  );
+  assert.match(group.where(), /1@1/);
+});
+
+test('hashes from before a failover leave the storage stale', () => {
+  const cluster = filled();
+  const report = new HashedReport(cluster, 0, written(2, 3));
+  failOver(cluster);
+  assert.equal(report.finish(), undefined);
+  cluster.settle();
+  assert.equal(cluster.wantsReport(0), true);
+  assert.deepEqual(reportHashes(cluster, 0, written(2, 3)), []);
+  assert.equal(cluster.wantsReport(0), false);
+});
+
+test('a list of buckets is refused after a registration or another report', () => {
+  const cluster = filled();
+  for (const interrupt of [() => cluster.register(0), () => cluster.fullReport(0, written(...IDS))]) {
+    const report = new HashedReport(cluster, 0, written(2, 3));
+    interrupt();
+    assert.equal(report.finish()?.code, 'INVALID_REPORT_LEASE');
+  }
+});
+
+test('a report removes the replicas that a queued report has confirmed by their hashes', () => {
+  const cluster = filled();
+  new HashedReport(cluster, 0, written(...IDS)).finish();
+  assert.deepEqual(reportHashes(cluster, 0, written(2, 3)), [2, 3]);
+  assert.deepEqual(cluster.where(4), [1]);
+});
+
+const KINDS = [
+  'report',
+  'report',
+  'change',
+  'tell',
+  'lose',
+  'blame',
+  'append',
+  'close',
+  'reduce',
+  'remove',
+  'role',
+] as const;
+
+test('hashes have the same effect as complete lists', () => {
+  const step = fc.tuple(fc.constantFrom(...KINDS), fc.nat(2), fc.constantFrom(...IDS), fc.nat(5));
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {
+      assert.deepEqual(run(steps, true), run(steps, false));
+    }),
+    { numRuns: 40 },
+  );
+});
+
+/** Returns the commands and the state of all replicas after each step. */
+function run(steps: readonly [(typeof KINDS)[number], number, number, number][], usesHashes: boolean): unknown[] {
+  const cluster = filled();
+  const { blocks } = cluster;
+  const disks = [IDS, IDS, []].map((ids) => new Map(written(...ids).map((replica) => [replica.id, replica])));
+  return steps.map(([kind, i, number, variant]) => {
+    const disk = disks[i]!;
+    const id = number as BlockId;
+    const block = { id, stamp: (blocks.inspect(id)?.stamp ?? 1001) as GenerationStamp, lengthBytes: 100 };
+    const next = (block.stamp + 1) as GenerationStamp;
+    const replica: TestReplica = {
+      ...block,
+      ...[{ stamp: next }, { lengthBytes: 99 }, { state: ReplicaState.RBW }][variant],
+    };
+    const actions = {
+      report: () =>
+        usesHashes ? reportHashes(cluster, i, [...disk.values()]) : cluster.fullReport(i, [...disk.values()]),
+      change: () => disk.set(id, replica),
+      tell: () => cluster.incremental(i, 'RECEIVED', replica),
+      lose: () => disk.delete(id),
+      blame: () => blocks.reportBadBlock(block, uuid(i), storageId(i)),
+      append: () => blocks.events.blockReopened(id, next, 100, [{ datanodeUuid: uuid(i), storageId: storageId(i) }]),
+      close: () => blocks.events.blockCompleted(id, block.stamp, 100),
+      reduce: () => blocks.events.replicationChanged(id, 1),
+      remove: () => variant === 0 && blocks.events.blockRemoved(id),
+      role: () => blocks.setLeader(variant > 2, cluster.nowMs),
+    };
+    actions[kind]();
+    cluster.settle();
+    const replicas = IDS.map((each) =>
+      blocks
+        .inspect(each as BlockId)
+        ?.replicas.map(({ storage, good, reason }) => [storage.id, storage.contentsStale, good, reason]),
+    );
+    return [replicas, cluster.heartbeat(i).filter((command) => command.kind === 'invalidate')];
+  });
+}
