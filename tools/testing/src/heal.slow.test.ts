@@ -23,9 +23,6 @@ const QUICK = {
   'dfs.namenode.heartbeat.recheck-interval': '100',
   'dfs.namenode.redundancy.interval.seconds': '200ms',
   'dfs.namenode.reconstruction.pending.timeout-sec': '5',
-  'dfs.namenode.replication.max-streams': '8',
-  'dfs.namenode.replication.max-streams-hard-limit': '8',
-  'dfs.namenode.replication.work.multiplier.per.iteration': '16',
   'dfs.blocksize': `${BLOCK_BYTES}`,
   'dfs.replication': '2',
 };

@@ -43,7 +43,7 @@ says() { "${@:2}" > "$work/says" 2>&1 || true; grep -E "$1" "$work/says" > /dev/
 # By default, a datanode re-replicates less than one block per second.
 install() {
   h install rfs "$chart" --set image.repository=localhost/rfs --set={namenode,datanode}.resources.requests.cpu=100m \
-    --set-string=settings.dfs\\.namenode\\.replication\\.{max-streams,max-streams-hard-limit,work\\.multiplier\\.per\\.iteration}=40 "$@" > "$work/notes"
+    "$@" > "$work/notes"
   settle "the installation"
 }
 change() { h upgrade rfs "$chart" --reuse-values "$@"; }

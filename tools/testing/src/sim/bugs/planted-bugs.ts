@@ -46,6 +46,7 @@ import { ignoreLostWrite, neverWithdraw, skipComparison, trustRows } from './int
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
 import { RACK_BUGS } from './racks.js';
 import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
+import { ignoreRepairs } from './repairs.js';
 import {
   askBlockMap,
   expireByClock,
@@ -379,6 +380,18 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       faultMs: 700,
     },
     bugHooks: { inside: stopAtHopelessBlock },
+  },
+  {
+    name: 'repair tasks that have failed are not noticed',
+    events: 60_000,
+    options: DAMAGE,
+    bugHooks: { inside: ignoreRepairs('failed') },
+  },
+  {
+    name: 'repair tasks that the leader does not know keep running',
+    events: 60_000,
+    options: DAMAGE,
+    bugHooks: { inside: ignoreRepairs('inProgress') },
   },
   {
     name: 'no repair is scheduled when all replicas are damaged',

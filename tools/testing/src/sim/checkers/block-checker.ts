@@ -2,13 +2,18 @@ import type { BlockId } from '@rfs/base/ids';
 import { unlessDamaged } from '@rfs/base/store';
 import { checkStorageReports } from '@rfs/namenode/clients';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
-import { BlockCommandProto_Action as Action, type DatanodeCommandProto } from '@rfs/protocol/messages';
+import {
+  BlockCommandProto_Action as Action,
+  type HeartbeatRequestProto,
+  type HeartbeatResponseProto,
+} from '@rfs/protocol/messages';
 import type { ModelBlock } from '../model/model-files.js';
 import { isWhole, type SimReplica, settledState } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { Running, SimDatanode, SimServer, World } from '../world/types.js';
 import type { GroupChecker } from './group-checker.js';
 import { rackDisorder } from './rack-checker.js';
+import { checkRepairStatus, unfinishedRepair } from './repair-checker.js';
 
 /** A disk may be lost only if each of its replicas has this many good copies on other datanodes. */
 const SPARE_REPLICAS = 2;
@@ -78,8 +83,14 @@ export class BlockChecker {
    * A leader has sent orders to a datanode. It may order the deletion of good replicas only after a full report in its
    * term.
    */
-  scheduled(server: SimServer, node: SimDatanode, commands: readonly DatanodeCommandProto[]): void {
-    for (const { blkCmd } of commands) {
+  scheduled(
+    server: SimServer,
+    node: SimDatanode,
+    request: HeartbeatRequestProto,
+    response: HeartbeatResponseProto,
+  ): void {
+    checkRepairStatus(server, request, response);
+    for (const { blkCmd } of response.cmds) {
       if (blkCmd?.action !== Action.INVALIDATE) continue;
       for (const { blockId, genStamp } of blkCmd.blocks) {
         const block = this.world.history.blocks.byId.get(blockId);
@@ -320,6 +331,8 @@ export class BlockChecker {
     const { blocks, name } = server!;
     const stats = blocks.stats(process.monotonicMs());
     if (stats.postponedBlocks + stats.pendingReconstructionBlocks > 0) return `${name} waits: ${JSON.stringify(stats)}`;
+    const repair = unfinishedRepair(server!, process.monotonicMs());
+    if (repair !== undefined) return repair;
     for (const block of this.world.history.blocks.byId.values()) {
       const known = this.isUnfinished(block) ? undefined : blocks.inspect(block.id as BlockId);
       const bad = known?.replicas.find(({ good }) => !good);

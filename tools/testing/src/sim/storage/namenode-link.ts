@@ -216,7 +216,7 @@ export class NamenodeLink {
       (server, back) => {
         this.datanode.pulls.scan(server);
         const response = server.services.datanodes.heartbeat(request, this.datanode.ip);
-        if (!isFailure(response)) this.world.blockChecker.scheduled(server, this.datanode, response.cmds);
+        if (!isFailure(response)) this.world.blockChecker.scheduled(server, this.datanode, request, response);
         back(isFailure(response) ? response : { response, term: server.term });
       },
       ({ response, term }) => {

@@ -20,6 +20,7 @@ import type {
   DatanodeIDProto,
   DatanodeRegistrationProto,
   HeartbeatRequestProto,
+  HeartbeatResponseProto,
   NamespaceInfoProto,
   NNHAStatusHeartbeatProto,
   ReceivedDeletedBlockInfoProto,
@@ -296,7 +297,12 @@ interface BlockCheckerView {
   contentOf(id: number, length: number): string | undefined;
   willComplete(id: number, stamp: number, text: string): void;
   read(id: number, text: string, beganMs: number): void;
-  scheduled(server: SimServer, node: SimDatanode, commands: readonly DatanodeCommandProto[]): void;
+  scheduled(
+    server: SimServer,
+    node: SimDatanode,
+    request: HeartbeatRequestProto,
+    response: HeartbeatResponseProto,
+  ): void;
   deleting(node: SimDatanode, id: number, replica: SimReplica): void;
   isLastExpectedLocation(node: SimDatanode): boolean;
   isTied(node: SimDatanode): boolean;

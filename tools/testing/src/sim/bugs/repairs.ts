@@ -1,0 +1,19 @@
+import type { RepairStatus } from '@rfs/namenode/blocks';
+import type { SimMember } from '../world/types.js';
+
+/** Hides one list of the repair status in each heartbeat from the namenode. */
+export function ignoreRepairs(list: keyof RepairStatus): (member: SimMember) => void {
+  return ({ running }) => {
+    const handler = running?.server?.blocks.datanodeHandler;
+    if (handler === undefined) return;
+    const heartbeat = handler.heartbeat.bind(handler);
+    handler.heartbeat = (uuid, ip, port, report, nowMs) =>
+      heartbeat(
+        uuid,
+        ip,
+        port,
+        { ...report, repairs: report.repairs && { ...report.repairs, [list]: new Set() } },
+        nowMs,
+      );
+  };
+}
