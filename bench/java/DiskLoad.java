@@ -1,4 +1,5 @@
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.InputStreamReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ import org.apache.hadoop.fs.Path;
  * background loads after a "+", which run until the first load ends. Each line of the output has the first load's result as JSON.
  *
  * Operation number i uses the file NAME + i % FILES, of LENGTH bytes, and transfers SIZE bytes. A load has THREADS threads, starts
- * at most RATE operations per second, and ends after COUNT operations or SECONDS.
+ * at most RATE operations per second, and ends after COUNT operations or SECONDS, or when the local file WHILE is removed.
  */
 public class DiskLoad {
   static final byte[] DATA = new byte[1 << 20];
@@ -55,7 +56,7 @@ public class DiskLoad {
   }
 
   boolean isRunning() {
-    return System.nanoTime() < deadlineNs;
+    return System.nanoTime() < deadlineNs && (!keys.containsKey("while") || new File(keys.get("while")).exists());
   }
 
   void work() {

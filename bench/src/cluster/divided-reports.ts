@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { ReportingDatanode } from '../fake-datanodes/index.js';
+import { type FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
 import { Load } from '../load/index.js';
 import { makeFilesWithBlocks, mkdirs, trueReply } from '../operations/index.js';
 import { BOTH_CORES, cpuMs, type Daemon, inScratch, PROGRAM, rfsUp, runProgram, sleep } from '../peers/index.js';
@@ -42,14 +42,13 @@ for (const count of values.groups.split(',').map(Number)) {
     const { description, stop } = await rfsUp(layout, BOTH_CORES);
     const namenodes = description.namenodes as readonly Daemon[];
     const addresses = namenodes.map(({ rpc }) => rpc);
-    const datanodes: ReportingDatanode[] = [];
+    const datanodes: FakeDatanode[] = [];
     try {
       const loads = await Promise.all(namenodes.map(mountPointOf));
-      for (let index = 0; index < REPLICAS; index++)
-        datanodes.push(await ReportingDatanode.start(addresses, index, join(scratch, `data${index}`)));
+      datanodes.push(...(await startFakeDatanodes(addresses, REPLICAS)));
       rows.push([`${count}`, ...(await measure(namenodes, loads, datanodes))]);
     } finally {
-      await Promise.all(datanodes.map((datanode) => datanode.stop()));
+      for (const datanode of datanodes) datanode.stop();
       await stop();
     }
   });
@@ -73,7 +72,7 @@ async function mountPointOf({ rpc }: Daemon, at: number): Promise<Load> {
 async function measure(
   namenodes: readonly Daemon[],
   loads: readonly Load[],
-  datanodes: readonly ReportingDatanode[],
+  datanodes: readonly FakeDatanode[],
 ): Promise<string[]> {
   const reported = () => datanodes.reduce((sum, { reportedReplicas }) => sum + reportedReplicas, 0);
   const usedMs = () => namenodes.map(({ pid }) => cpuMs(pid));

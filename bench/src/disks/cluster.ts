@@ -9,7 +9,7 @@ import { exitOf, hasExited, RequestFailed, type Testbed } from './testbed.js';
 const LOAD = resolve(import.meta.dirname, '../../java/DiskLoad.java');
 const START_TIMEOUT_MS = 240_000;
 const POLL_MS = 100;
-const APACHE_CLASSES = {
+export const APACHE_CLASSES = {
   namenode: 'org.apache.hadoop.hdfs.server.namenode.NameNode',
   datanode: 'org.apache.hadoop.hdfs.server.datanode.DataNode',
 };
@@ -51,7 +51,7 @@ export class Cluster {
     this.peer = peer;
     this.settings = settings;
     this.jars = jars;
-    this.load = testbed.startCoprocess('client', [...this.java(), '-XX:TieredStopAtLevel=1', LOAD]);
+    this.load = startClient(testbed, jars);
   }
 
   /**
@@ -144,9 +144,14 @@ export class Cluster {
   }
 }
 
+/** Starts Hadoop's client with the class path `jars`. Returns a function that runs a request of bench/java/DiskLoad.java. */
+export function startClient(testbed: Testbed, jars: string): (request: string) => Promise<LoadResult> {
+  return testbed.startCoprocess('client', ['java', '-Xmx1500m', '-cp', jars, '-XX:TieredStopAtLevel=1', LOAD]);
+}
+
 /** Returns the directory. Each file is replaced in one step, because a program may be starting. */
-function writeConfiguration(testbed: Testbed, settings: Settings): string {
-  const directory = testbed.subdirectory('conf');
+export function writeConfiguration(testbed: Testbed, settings: Settings, subdirectory = 'conf'): string {
+  const directory = testbed.subdirectory(subdirectory);
   const properties = Object.entries(settings).map(
     ([name, value]) => `<property><name>${name}</name><value>${value}</value></property>\n`,
   );

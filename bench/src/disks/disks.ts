@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { parsePeer } from '../peers/index.js';
 import { table } from '../report/index.js';
 import type { Settings } from './cluster.js';
-import type { Speed } from './model-disk.js';
+import { HARD_DISK, type Speed } from './model-disk.js';
 import { type Plan, ROWS, type RowName } from './rows.js';
 import { fourDisks, oneDisk, restart } from './scenes.js';
 import { Testbed } from './testbed.js';
@@ -22,8 +22,7 @@ const { values } = parseArgs({
   },
 });
 const DISKS = {
-  // A third of a real hard disk's speed, so that the processor is not the limit.
-  hdd: { iops: 50, megabytesPerSecond: 50, kind: 'hdd' },
+  hdd: HARD_DISK,
   // The baseline of Amazon's gp3.
   cloud: { iops: 3000, megabytesPerSecond: 125, kind: 'cloud' },
 } satisfies Record<string, Speed>;

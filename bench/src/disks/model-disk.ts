@@ -19,6 +19,8 @@ export interface Speed {
   readonly kind: 'hdd' | 'cloud';
 }
 
+/** A third of a real hard disk's speed, so that the processor is not the limit. */
+export const HARD_DISK: Speed = { iops: 50, megabytesPerSecond: 50, kind: 'hdd' };
 export const NO_DELAYS: Speed = { iops: 0, megabytesPerSecond: 0, kind: 'hdd' };
 
 /** The seconds that a disk needs at least for `bytes` in this many separate ranges. */

@@ -1,270 +1,226 @@
-import { randomUUID } from 'node:crypto';
 import { userInfo } from 'node:os';
+import type { Clock } from '@rfs/base/env';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { type Logger, silentLogger } from '@rfs/base/log';
+import { systemClock, systemRandom } from '@rfs/base/system';
+import { BlockPoolService, NamenodeActor, RepairQueue, type RepairQueueOptions } from '@rfs/datanode/reports';
+import type { ReplicaStore } from '@rfs/datanode/store';
 import {
-  BlockCommandProto_Action as BlockAction,
+  BlockCommandProto_Action as Action,
   type BlockProto,
-  DatanodeCommandProto_Type as CommandType,
-  type DatanodeRegistrationProto,
-  type DatanodeStorageProto,
-  type HeartbeatResponseProto,
-  type RegisterDatanodeResponseProto,
-  ReceivedDeletedBlockInfoProto_BlockStatus as Status,
-  type StorageReportProto,
-  StorageTypeProto,
-  type VersionResponseProto,
+  type BlockReceivedAndDeletedRequestProto,
+  type DatanodeCommandProto,
 } from '@rfs/protocol/messages';
-import { protocols } from '@rfs/protocol/rpc';
-import { type EncodedCalls, LoadConnection } from '../load/index.js';
-import { EncodedReplicas } from './encoded-replicas.js';
+import { ClientIdentity, protocols, ReconnectingRpcClient, type RpcCaller } from '@rfs/protocol/rpc';
+import { sleep } from '../peers/index.js';
+import { FakeStore, type StoreOptions } from './fake-store.js';
+import { Link } from './network.js';
 
-const HEARTBEAT_MS = 1000;
-/** Datanodes start in groups, because a namenode accepts only so many connections at a time. */
-const STARTED_AT_A_TIME = 50;
-/** The pause before a datanode of rfs tries to reach a namenode again. */
-const RECONNECT_MS = 75;
-const CAPACITY_BYTES = 2 ** 50;
+/** The default settings of a datanode. */
+const TIMES = {
+  heartbeatMs: 3000,
+  fullReportMs: 21_600_000,
+  fullReportDelayMs: 0,
+  incrementalMs: 0,
+  splitThreshold: 1e6,
+};
+const REPAIR_LIMITS = { maxReconstructions: 8, xmitsWeight: 0.5 };
 /** Any port will do: nobody connects to a fake datanode. */
 const FIRST_PORT = 1001;
-/** Only the user that runs the cluster may run datanodes. */
-const USER = userInfo().username;
+/** The transfers of clients that every datanode claims to serve. */
+const CLIENT_TRANSFERS = 4;
+const POLL_MS = 2;
+/** Multiples of the golden ratio are spread evenly over an interval. */
+const GOLDEN_RATIO = 0.618034;
+const random = systemRandom();
+const ignore = (): void => undefined;
+/** The reporting code retries after any error. A TypeError means that the fake store lacks a member, so it is fatal. */
+const log: Logger = {
+  ...silentLogger,
+  warn: (_message, facts) => {
+    if (facts?.error instanceof TypeError) throw facts.error;
+  },
+};
 
-/** What the datanodes of a large cluster have in addition. */
-interface FakeOptions {
-  readonly heartbeatMs?: number;
-  /** The local address of its connections. Datanodes with the same one have the same identity, so each can serve one namenode. */
+export interface DatanodeOptions extends StoreOptions {
+  /** The loopback address that it connects from. A namenode finds the rack by this. */
   readonly host?: string;
-  /** Gives the replicas for each full report, in place of those that it holds. Such reports wait for a lease. */
-  readonly computeReplicas?: () => EncodedReplicas;
-  /** Is called for each copy that the namenode orders, with the address of the target. */
-  readonly copy?: (block: BlockProto, host: string) => void;
+  readonly rack?: number;
 }
 
 /**
- * A datanode without data. It registers, sends heartbeats, and reports the replicas that it is told to have. After a
- * restart of the namenode it behaves like a real datanode: it registers again and reports everything.
+ * A datanode without data. Registration, heartbeats, reports and the queue of repair tasks are the real datanode's code.
+ * Like that one, it uses only HDFS's commands and reports with an Apache namenode.
  */
 export class FakeDatanode {
   readonly uuid: string;
-  readonly storageId: string;
-  /** The number of full reports that the namenode has answered. */
-  fullReports = 0;
-  private readonly address: string;
-  private readonly options: FakeOptions;
-  /** Encoded while replicas are added, so that no time is spent on that when they are reported. */
-  private readonly held = new EncodedReplicas();
-  private report: 'none' | 'needs lease' | 'sent' = 'none';
-  private prepared: EncodedCalls | undefined;
-  private reports: LoadConnection | undefined;
-  private beats: LoadConnection | undefined;
-  private registration: DatanodeRegistrationProto;
-  private poolId = '';
-  private timer: NodeJS.Timeout | undefined;
-  private stopped = false;
+  readonly host: string;
+  readonly store: FakeStore;
+  readonly link: Link;
+  /** The number of entries in its incremental reports to all namenodes. */
+  reportedReplicas = 0;
+  /** Called when a replica was added or deleted at run time. */
+  onChange: (blockId: number, isPresent: boolean) => void = ignore;
+  private readonly service: BlockPoolService;
+  private readonly repairs: RepairQueue;
+  /** Its own phase keeps the datanodes from sending their heartbeats at the same moment. */
+  private readonly clock: Clock;
+  private readonly clients: ReconnectingRpcClient[] = [];
+  private xmits = 0;
+  private waitingCalls = 0;
 
-  private constructor(address: string, index: number, options: FakeOptions) {
-    this.uuid = options.host === undefined ? randomUUID() : `datanode-${options.host}`;
-    this.storageId = `DS-${this.uuid}`;
-    this.address = address;
-    this.options = options;
-    this.registration = {
-      datanodeID: {
-        ipAddr: options.host ?? '127.0.0.1',
+  /** The identity depends only on `index`, so that a namenode recognizes the datanode in a later run. */
+  constructor(index: number, options: DatanodeOptions, run: RepairQueueOptions['run']) {
+    const phaseMs = ((index * GOLDEN_RATIO) % 1) * TIMES.heartbeatMs;
+    const port = FIRST_PORT + 3 * index;
+    const ports = { transferPort: port, infoPort: port + 1, infoSecurePort: 0, ipcPort: port + 2 };
+    this.uuid = `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;
+    this.host = options.host ?? '127.0.0.1';
+    this.store = new FakeStore(this.uuid, options);
+    this.link = new Link(options.rack ?? 0);
+    this.clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + phaseMs };
+    this.repairs = new RepairQueue({
+      ...REPAIR_LIMITS,
+      run,
+      volumeCount: () => this.store.volumes.length,
+      onLoad: (_gauge, change) => {
+        this.xmits += change;
+      },
+    });
+    this.service = new BlockPoolService({
+      log,
+      nowMs: this.clock.monotonicMs,
+      address: () => ({
+        ipAddress: this.host,
         hostName: options.host ?? 'localhost',
         datanodeUuid: this.uuid,
-        xferPort: FIRST_PORT + 3 * index,
-        infoPort: FIRST_PORT + 3 * index + 1,
-        ipcPort: FIRST_PORT + 3 * index + 2,
+        ...ports,
+      }),
+      open: async () => this.store as unknown as ReplicaStore,
+      execute: (command, _findIssuer, nameservice) => this.execute(command, nameservice),
+      addKeys: ignore,
+      isPendingDeletion: () => false,
+      verify: ignore,
+      followTrial: ignore,
+      fatal: (error) => {
+        throw error;
       },
-      storageInfo: { layoutVersion: -57, namespceID: 0, clusterID: '', cTime: 0 },
-      keys: {
-        isBlockTokenEnabled: false,
-        keyUpdateInterval: 0,
-        tokenLifeTime: 0,
-        currentKey: { keyId: 0, expiryDate: 0 },
-        allKeys: [],
-      },
-      softwareVersion: '3.4.1',
-    };
-  }
-
-  /** Registers and reports an empty storage. */
-  static async start(address: string, index: number, options: FakeOptions = {}): Promise<FakeDatanode> {
-    const datanode = new FakeDatanode(address, index, options);
-    await datanode.join();
-    return datanode;
-  }
-
-  /** The block pool that this datanode serves. */
-  get pool(): string {
-    return this.poolId;
-  }
-
-  /** Adds finalized replicas and reports them to the namenode in an incremental report. */
-  async received(blocks: readonly BlockProto[]): Promise<void> {
-    this.hold(blocks);
-    await this.reports?.call('blockReceivedAndDeleted', {
-      registration: this.registration,
-      blockPoolId: this.poolId,
-      blocks: [
-        {
-          storageUuid: this.storageId,
-          storage: this.storage(),
-          blocks: blocks.map((block) => ({ block, status: Status.RECEIVED })),
-        },
-      ],
     });
   }
 
-  /** Adds finalized replicas without reporting them; the next full report contains them. */
-  hold(blocks: Iterable<BlockProto>): void {
-    for (const { blockId, numBytes = 0, genStamp } of blocks) this.held.add(blockId, numBytes, genStamp);
+  /** Serves the namenode at `address` (host:port) until `stop`, also across that namenode's restarts. */
+  connect(address: string): void {
+    const { hostname: host, port } = new URL(`hdfs://${address}`);
+    const { clock } = this;
+    const client = new ReconnectingRpcClient({
+      host,
+      port: Number(port),
+      bindAddress: this.host,
+      user: userInfo().username,
+      protocol: protocols.datanode,
+      identity: new ClientIdentity(random),
+      clock,
+    });
+    const latency = { observe: ignore } as never;
+    const actor = new NamenodeActor(this.service, {
+      name: address,
+      caller: this.counting(client),
+      clock,
+      random,
+      log,
+      times: TIMES,
+      latencies: { heartbeat: latency, incremental: latency, full: latency },
+      load: () => ({ copies: this.xmits, transfers: CLIENT_TRANSFERS, readBytes: 0, writtenBytes: 0, slowPeers: [] }),
+      repairs: () => this.repairs,
+      cache: { capacityBytes: 0, usedBytes: 0, version: 0, blocks: new Set() },
+      failedDirectories: () => [],
+      defer: setImmediate,
+      onNamenodeList: ignore,
+    });
+    this.link.isUp = true;
+    this.clients.push(client);
+    this.service.add(actor);
+    actor.start();
   }
 
-  /** Reports every replica. */
-  async fullReport(leaseId = 0n): Promise<void> {
-    const calls = this.prepared ?? this.encodeFullReport(leaseId);
-    this.prepared = undefined;
-    await (this.reports as LoadConnection).send(calls, 1, () => null, new Float64Array(1));
-    this.fullReports++;
-  }
-
-  /**
-   * Encodes the next full report now. For ten million replicas this takes a second, which a real datanode would not take from
-   * the namenode's machine.
-   */
-  prepareFullReport(): void {
-    this.prepared = this.encodeFullReport(0n);
-  }
-
+  /** Closes the connections without notice, and fails all copies from and to this datanode. */
   stop(): void {
-    this.stopped = true;
-    clearTimeout(this.timer);
-    this.disconnect();
-  }
-
-  private encodeFullReport(leaseId: bigint): EncodedCalls {
-    const replicas = this.options.computeReplicas?.() ?? this.held;
-    const message = {
-      registration: this.registration,
-      blockPoolId: this.poolId,
-      reports: [
-        {
-          storage: this.storage(),
-          blocks: [],
-          numberOfBlocks: replicas.count,
-          blocksBuffers: replicas.buffers,
-        },
-      ],
-      context: { totalRpcs: 1, curRpc: 0, id: process.hrtime.bigint(), leaseId },
-    };
-    return (this.reports as LoadConnection).encode(1, () => ({ method: 'blockReport', message }));
-  }
-
-  private async join(): Promise<void> {
-    this.reports = await LoadConnection.open(this.address, protocols.datanode, USER, this.options.host);
-    this.beats = await LoadConnection.open(this.address, protocols.datanode, USER, this.options.host);
-    await this.register();
-    this.beats.onClosed = () => this.rejoinLater();
-    this.beatLater();
-  }
-
-  private async register(): Promise<void> {
-    const { info } = await (this.reports as LoadConnection).call<VersionResponseProto>('versionRequest', {});
-    this.poolId = info.blockPoolID;
-    this.registration = { ...this.registration, storageInfo: { ...info.storageInfo, layoutVersion: -57 } };
-    const reply = await (this.reports as LoadConnection).call<RegisterDatanodeResponseProto>('registerDatanode', {
-      registration: this.registration,
-    });
-    this.registration = reply.registration;
-    await this.beat();
-    if (this.options.computeReplicas === undefined) await this.fullReport();
-    else this.report = 'needs lease';
-  }
-
-  private beatLater(): void {
-    if (this.stopped) return;
-    this.timer = setTimeout(() => {
-      this.beat()
-        .then((answer) => this.obey(answer))
-        .then(
-          () => this.beatLater(),
-          () => this.rejoinLater(),
-        );
-    }, this.options.heartbeatMs ?? HEARTBEAT_MS);
-  }
-
-  private rejoinLater(): void {
-    this.disconnect();
-    clearTimeout(this.timer);
-    if (this.stopped) return;
-    this.timer = setTimeout(() => this.join().catch(() => this.rejoinLater()), RECONNECT_MS);
-  }
-
-  /** A namenode that does not know the datanode, or no longer knows it, says so in its answer to a heartbeat. */
-  private async obey({ cmds, fullBlockReportLeaseId = 0n, rfsWantsReport }: HeartbeatResponseProto): Promise<void> {
-    if (cmds.some(({ cmdType }) => cmdType === CommandType.RegisterCommand)) return this.register();
-    for (const { blkCmd } of cmds) {
-      if (blkCmd?.action !== BlockAction.TRANSFER) continue;
-      for (const [at, block] of blkCmd.blocks.entries())
-        for (const { id } of blkCmd.targets[at]?.datanodes ?? []) this.options.copy?.(block, id.ipAddr);
+    this.link.isUp = false;
+    for (const actor of this.service.namenodes) {
+      void actor.stop();
+      this.service.remove(actor);
     }
-    if (this.report === 'needs lease' && fullBlockReportLeaseId !== 0n) void this.reportWith(fullBlockReportLeaseId);
-    else if (this.report === 'none' && rfsWantsReport && this.options.computeReplicas) this.report = 'needs lease';
+    for (const client of this.clients.splice(0)) client.close();
   }
 
-  /** Heartbeats go on meanwhile. A report that fails is repeated with another lease. */
-  private async reportWith(leaseId: bigint): Promise<void> {
-    this.report = 'sent';
-    this.report = await this.fullReport(leaseId).then(
-      () => 'none',
-      () => 'needs lease',
+  /** True if each of its namenodes has accepted a full report that began after `sinceMs`, a time of `performance.now`. */
+  hasReported(sinceMs: number): boolean {
+    return this.service.namenodes.every(
+      ({ contact: { reportMs } }) => reportMs !== undefined && reportMs <= performance.now() - sinceMs,
     );
   }
 
-  private beat(): Promise<HeartbeatResponseProto> {
-    const report: StorageReportProto = {
-      storageUuid: this.storageId,
-      failed: false,
-      capacity: CAPACITY_BYTES,
-      dfsUsed: 0,
-      remaining: CAPACITY_BYTES,
-      blockPoolUsed: 0,
-      storage: this.storage(),
-      nonDfsUsed: 0,
+  /** Sends the periodic full report now. */
+  triggerBlockReport(): void {
+    for (const actor of this.service.namenodes) actor.triggerBlockReport();
+  }
+
+  /** Sends a heartbeat now, and waits for the response. */
+  heartbeat(): Promise<void> {
+    for (const actor of this.service.namenodes) actor.triggerHeartbeat();
+    return this.untilIdle();
+  }
+
+  /** A client has written these replicas. Resolves when they are reported. */
+  received(blocks: readonly BlockProto[]): Promise<void> {
+    for (const block of blocks) {
+      this.service.owners.writing(block.blockId as BlockId, block.genStamp);
+      this.finalize(block);
+    }
+    return this.untilIdle();
+  }
+
+  /** Adds a replica, and queues its incremental report. */
+  finalize(block: BlockProto): void {
+    const { service, store } = this;
+    const { blockId, genStamp, numBytes: lengthBytes = 0 } = block;
+    const replica = {
+      poolId: service.poolId,
+      blockId: blockId as BlockId,
+      generationStamp: genStamp as GenerationStamp,
+      lengthBytes,
     };
-    return (this.beats as LoadConnection).call('sendHeartbeat', {
-      registration: this.registration,
-      reports: [report],
-      xmitsInProgress: 0,
-      xceiverCount: 1,
-      failedVolumes: 0,
-      cacheCapacity: 0,
-      cacheUsed: 0,
-      requestFullBlockReportLease: this.report === 'needs lease',
-      slowPeers: [],
-      slowDisks: [],
-      rfsDigests: [],
-    });
+    store.add(block);
+    service.received(replica, store.volumeOf(blockId), null, '');
+    this.onChange(blockId, true);
   }
 
-  private storage(): DatanodeStorageProto {
-    return { storageUuid: this.storageId, state: 0, storageType: StorageTypeProto.DISK };
+  private execute(command: DatanodeCommandProto, nameservice: string): void {
+    if (this.repairs.execute(nameservice, command) || command.blkCmd?.action !== Action.INVALIDATE) return;
+    for (const { blockId, genStamp } of command.blkCmd.blocks) {
+      this.store.delete(blockId);
+      this.service.deleted(blockId, genStamp, this.store.volumeOf(blockId));
+      this.onChange(blockId, false);
+    }
   }
 
-  private disconnect(): void {
-    this.reports?.close();
-    this.beats?.close();
+  private async untilIdle(): Promise<void> {
+    do await sleep(POLL_MS);
+    while (this.waitingCalls > 0);
   }
-}
 
-/** Starts `count` fake datanodes. */
-export async function startFakeDatanodes(address: string, count: number): Promise<FakeDatanode[]> {
-  const datanodes: FakeDatanode[] = [];
-  while (datanodes.length < count) {
-    const group = Array.from({ length: Math.min(STARTED_AT_A_TIME, count - datanodes.length) }, (_, at) =>
-      FakeDatanode.start(address, datanodes.length + at),
-    );
-    datanodes.push(...(await Promise.all(group)));
+  private counting(client: RpcCaller): RpcCaller {
+    return {
+      call: (protocol, method, request, done) => {
+        if (method === 'blockReceivedAndDeleted')
+          for (const { blocks } of (request as BlockReceivedAndDeletedRequestProto).blocks)
+            this.reportedReplicas += blocks.length;
+        this.waitingCalls++;
+        client.call(protocol, method, request, (...response) => {
+          this.waitingCalls--;
+          done(...response);
+        });
+      },
+    };
   }
-  return datanodes;
 }

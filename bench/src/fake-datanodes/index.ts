@@ -1,3 +1,3 @@
-export { EncodedReplicas } from './encoded-replicas.js';
-export { FakeDatanode, startFakeDatanodes } from './fake-datanode.js';
-export { ReportingDatanode } from './reporting-datanode.js';
+export type { FakeDatanode } from './fake-datanode.js';
+export { Fleet, startFakeDatanodes } from './fleet.js';
+export { COPY_OVERHEAD_BYTES, LINK_BYTES_PER_SECOND } from './network.js';

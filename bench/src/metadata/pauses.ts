@@ -2,7 +2,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import type { BlockProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Fleet } from '../fake-datanodes/index.js';
 import { Load, LoadConnection } from '../load/index.js';
 import { besideAClient, makeFilesWithBlocks, makeHome, mkdirs, remove, trueReply } from '../operations/index.js';
 import { NamenodeProcess, pinLoad, sleep } from '../peers/index.js';
@@ -27,23 +27,33 @@ try {
   const startPauseMs = (await namenode.longestPauseMs()).toFixed(1);
   await makeHome(namenode.rpc, USER);
   const load = await Load.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
-  const datanodes = await startFakeDatanodes(namenode.rpc, 1);
+  const fleet = new Fleet([{}]);
+  fleet.connect(namenode.rpc);
+  await fleet.untilReported();
   await load.run({ count: 1, make: () => mkdirs('/bench/other'), check: trueReply });
-  await makeFilesWithBlocks(load, datanodes, files, (index) => `/bench/big/d${Math.floor(index / 1000)}/f${index}`);
+  await makeFilesWithBlocks(
+    load,
+    fleet.datanodes,
+    files,
+    (index) => `/bench/big/d${Math.floor(index / 1000)}/f${index}`,
+  );
   const rows = [['while', 'took ms', 'longest getFileInfo ms', 'p99 ms', 'longest pause so far ms']];
   rows.push(['the start', '-', '-', '-', startPauseMs]);
   rows.push(['the making of the files', '-', '-', '-', (await namenode.longestPauseMs()).toFixed(1)]);
   rows.push(['nothing', '-', ...(await watched(() => sleep(SETTLE_MS)))]);
   rows.push([`a delete of ${files} files`, ...(await timed(() => deleteAll()))]);
   rows.push(['their purge and invalidation', '-', ...(await watched(() => sleep(3 * SETTLE_MS)))]);
-  const reporter = await FakeDatanode.start(namenode.rpc, datanodes.length);
-  reporter.hold(orphans(replicas));
-  reporter.prepareFullReport();
-  rows.push([`a first full report of ${replicas} replicas`, ...(await timed(() => reporter.fullReport()))]);
+  const reporter = fleet.add({});
+  for (const block of orphans(replicas)) reporter.store.add(block);
+  const report = (): Promise<void> => {
+    reporter.connect(namenode.rpc);
+    return fleet.untilReported();
+  };
+  rows.push([`a first full report of ${replicas} replicas`, ...(await timed(report))]);
   rows.push(['what follows from it', '-', ...(await watched(() => sleep(SETTLE_MS)))]);
   process.stdout.write(table(rows));
   load.close();
-  for (const datanode of [...datanodes, reporter]) datanode.stop();
+  fleet.stop();
 } finally {
   await namenode.stop();
 }
@@ -55,7 +65,7 @@ async function deleteAll(): Promise<void> {
   connection.close();
 }
 
-/** Blocks that belong to no file: the namenode must look up each of them and have it deleted. */
+/** Blocks that belong to no file: the namenode must look up each of them. */
 function* orphans(count: number): Generator<BlockProto> {
   for (let index = 0; index < count; index++) yield { blockId: 2 ** 40 + index, genStamp: 1001, numBytes: 1000 };
 }

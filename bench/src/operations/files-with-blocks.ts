@@ -3,6 +3,7 @@ import { internalBlockId } from '@rfs/protocol/erasure-coding';
 import { AddBlockResponseProto, type BlockProto, type ExtendedBlockProto } from '@rfs/protocol/messages';
 import type { FakeDatanode } from '../fake-datanodes/index.js';
 import type { Load } from '../load/index.js';
+import { sleep } from '../peers/index.js';
 import { addBlock, BLOCK_BYTES, complete, create } from './calls.js';
 import { fileStatusReply, trueReply } from './checks.js';
 
@@ -10,13 +11,14 @@ import { fileStatusReply, trueReply } from './checks.js';
 const REPORT_BATCH = 500;
 /** How many files are made at a time: the encoded calls must fit into memory. */
 const CHUNK = 20_000;
+const COMPLETE_ATTEMPTS = 20;
+const RETRY_MS = 400;
 const REPLICAS = 3;
 const DATA_UNITS = 6;
 const UNITS = 9;
 
-type Datanode = Pick<FakeDatanode, 'received'> & { readonly uuid: string };
 /** The datanodes with their UUIDs. */
-type Datanodes = ReadonlyMap<string, Datanode>;
+type Datanodes = ReadonlyMap<string, FakeDatanode>;
 
 /**
  * Makes `count` files of `blocks` blocks each. The datanodes that the namenode chooses report the replicas, three for
@@ -24,7 +26,7 @@ type Datanodes = ReadonlyMap<string, Datanode>;
  */
 export async function makeFilesWithBlocks(
   load: Load,
-  datanodes: readonly Datanode[],
+  datanodes: readonly FakeDatanode[],
   count: number,
   path: (index: number) => string,
   blocks = 1,
@@ -46,7 +48,21 @@ async function makeChunk(
   await load.run({ count, make: (index) => create(path(index)), check: fileStatusReply });
   const last: ExtendedBlockProto[] = [];
   for (let block = 0; block < blocks; block++) await addBlocks(load, datanodes, count, path, last);
-  await load.run({ count, make: (index) => complete(path(index), last[index]), check: trueReply });
+  // Apache processes incremental reports after its response, so a file may not be complete at the first attempt.
+  for (let open = [...Array(count).keys()], attempt = 1; open.length > 0; attempt++) {
+    const files = open;
+    open = [];
+    await load.run({
+      count: files.length,
+      make: (at) => complete(path(files[at]!), last[files[at]!]),
+      check: (reader, end, at) => {
+        const problem = trueReply(reader, end, at);
+        if (problem !== null) open.push(files[at]!);
+        return attempt < COMPLETE_ATTEMPTS ? null : problem;
+      },
+    });
+    if (open.length > 0) await sleep(RETRY_MS);
+  }
 }
 
 /** Adds one block to each file. `last` has the last block of each file. */
@@ -75,10 +91,10 @@ async function addBlocks(
       return locs.length === (blockIndices ? UNITS : expected) ? null : `${locs.length} targets`;
     },
   });
-  await Promise.all([...received].map(([uuid, replicas]) => report(datanodes.get(uuid) as Datanode, replicas)));
+  await Promise.all([...received].map(([uuid, replicas]) => report(datanodes.get(uuid) as FakeDatanode, replicas)));
 }
 
-async function report(datanode: Datanode, replicas: readonly BlockProto[]): Promise<void> {
+async function report(datanode: FakeDatanode, replicas: readonly BlockProto[]): Promise<void> {
   for (let from = 0; from < replicas.length; from += REPORT_BATCH) {
     await datanode.received(replicas.slice(from, from + REPORT_BATCH));
   }

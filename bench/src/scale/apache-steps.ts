@@ -52,6 +52,7 @@ export class ApacheSteps implements ScalePeer {
     await untilRoom(this.logs, { diskBytes: IMAGE_BYTES_PER_FILE * files, memoryBytes: heapBytes });
     await writeNameDirectory(join(directory, 'name'), files);
     const words = await this.commandLine(heapBytes);
+    namenode.prepareDatanodes();
     await meter.startClient(namenode.rpc);
     await meter.phase('start: first response', () => {
       meter.watch(namenode.start(words));

@@ -5,6 +5,8 @@ export const FILES_PER_TABLE = 200;
 export const TABLES_PER_DATABASE = 1000;
 export const FILE_BYTES = 50_000_000;
 export const REPLICAS = 3;
+/** The erasure coding policy of striped files, RS-6-3-1024k. */
+export const GROUP = { policyId: 1, dataUnits: 6, width: 9 };
 export const DATANODES = 2000;
 export const RACK_SIZE = 40;
 

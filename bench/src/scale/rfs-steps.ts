@@ -14,6 +14,8 @@ import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './n
 const BYTES_PER_FILE = { image: 80, store: 175, importMemory: 35, memory: 64 };
 const RFS = [process.execPath, ...nodeFlags(), PROGRAM];
 const IDLE_MS = 15_000;
+/** This file exists from a clean stop of the first namenode until the next start. */
+const STOPPED_CLEANLY = 'stopped-cleanly';
 
 type MemberId = 'nn1' | 'nn2' | 'jn1';
 
@@ -27,6 +29,7 @@ export class RfsSteps implements ScalePeer {
     backup: (meter: Meter) => this.backup(meter),
     fsck: (meter: Meter) => this.fsck(meter),
     rack: (meter: Meter) => this.loseRack(meter),
+    'planned-restart': (meter: Meter) => this.plannedRestart(meter),
   };
   private readonly directory: string;
   private readonly logs: string;
@@ -76,21 +79,51 @@ export class RfsSteps implements ScalePeer {
     writeFileSync(join(directory, 'imported'), '');
   }
 
-  private async restart(meter: Meter): Promise<void> {
+  /** Starts the first namenode, and waits until it knows all locations. */
+  private async startAfter(event: string, meter: Meter): Promise<void> {
     const { nn1 } = this.members;
     if (!existsSync(join(this.directory, 'imported'))) await this.unmeasured(this.steps.import);
     await this.stop();
     await untilRoom(this.logs, { memoryBytes: BYTES_PER_FILE.memory * this.files });
     if (existsSync(join(this.directory, 'jn1'))) this.start('jn1');
     this.leader = nn1;
+    nn1.prepareDatanodes();
     await meter.startClient(nn1.rpc);
-    await meter.phase('start after kill -9: first response', () => {
+    await meter.phase(`start after ${event}: first response`, () => {
       meter.watch(this.start('nn1'));
       return nn1.untilItAnswers();
     });
     await this.learnLocations(nn1, meter);
+  }
+
+  /** It ends with a clean stop, so a repetition needs no preparation. */
+  private async plannedRestart(meter: Meter): Promise<void> {
+    if (!existsSync(join(this.directory, STOPPED_CLEANLY))) {
+      if (this.members.nn1.process === undefined) await this.unmeasured((unused) => this.startAfter('kill -9', unused));
+      await this.stopCleanly();
+    }
+    await this.startAfter('a clean stop', meter);
+    await this.notePause(this.members.nn1, meter, 'the planned restart');
+    await meter.close();
+    const startMs = performance.now();
+    await this.stopCleanly();
+    meter.facts['a clean stop, s'] = (performance.now() - startMs) / 1000;
+  }
+
+  private async stopCleanly(): Promise<void> {
+    await this.members.nn1.terminate();
+    await this.stop();
+    writeFileSync(join(this.directory, STOPPED_CLEANLY), '');
+  }
+
+  private async restart(meter: Meter): Promise<void> {
+    const { nn1 } = this.members;
+    // This start consumes the saved block map.
+    if (existsSync(join(this.directory, STOPPED_CLEANLY)))
+      await this.unmeasured((unused) => this.startAfter('a clean stop', unused));
+    await this.startAfter('kill -9', meter);
     await meter.phase('... first change, after the safe mode', () => nn1.untilItChanges());
-    await meter.phase('... all blocks are checked', () => this.untilIdle(nn1));
+    await meter.phase('... all blocks are checked', () => nn1.untilIdle());
     await meter.phase(`... ${IDLE_MS / 1000} s with heartbeats only`, () => sleep(IDLE_MS));
     await this.notePause(nn1, meter, 'the restart');
   }
@@ -130,6 +163,7 @@ export class RfsSteps implements ScalePeer {
     if (jn1.process === undefined) this.join('jn1');
     await this.watchLeader(meter);
     const applied = async ({ http }: Namenode): Promise<number> => (await readMetrics(http))('rfs_applied_index');
+    nn2.prepareDatanodes();
     const goal = await applied(nn1);
     await meter.phase('a new member: it has the namespace', () => {
       meter.watch(this.join('nn2'));
@@ -156,7 +190,7 @@ export class RfsSteps implements ScalePeer {
       return next.untilItChanges(10);
     });
     await meter.phase('... all datanodes have reported again', () => next.untilReported());
-    await meter.phase('... all blocks are checked', () => this.untilIdle(next));
+    await meter.phase('... all blocks are checked', () => next.untilIdle());
     await this.notePause(next, meter, 'the failover, new leader');
   }
 
@@ -185,10 +219,6 @@ export class RfsSteps implements ScalePeer {
     await meter.phase('... all locations are known', () => namenode.untilReported());
   }
 
-  private untilIdle(namenode: Namenode): Promise<void> {
-    return namenode.until(async () => (await readMetrics(namenode.http))('rfs_background_tasks') === 0);
-  }
-
   private async notePause({ http }: Namenode, meter: Meter, end: string): Promise<void> {
     const seconds = (await readMetrics(http))('rfs_event_loop_delay_max_seconds');
     meter.facts[`longest pause of the process up to the end of ${end}, ms`] = 1000 * seconds;
@@ -212,6 +242,7 @@ export class RfsSteps implements ScalePeer {
   }
 
   private start(id: MemberId, ...flags: string[]): ChildProcess {
+    rmSync(join(this.directory, STOPPED_CLEANLY), { force: true });
     return this.members[id].start([
       ...RFS,
       id === 'jn1' ? 'journalnode' : 'namenode',

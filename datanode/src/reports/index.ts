@@ -10,7 +10,7 @@ export { type DatanodeLoad, type FailedDirectory, failureSummary } from './heart
 export { type DatanodeAddress, SOFTWARE_VERSION } from './identity.js';
 export { IncrementalReports, incrementalProto, type ReportedVolume } from './incremental.js';
 export { NamenodeActor } from './namenode-actor.js';
-export { type RepairLimits, RepairQueue, type RepairTask } from './repair-queue.js';
+export { type RepairLimits, RepairQueue, type RepairQueueOptions, type RepairTask } from './repair-queue.js';
 export { ReplicaOwners } from './replica-owners.js';
 export { type Recheck, ReportScope } from './report-scope.js';
 export { SchedulingDelay } from './scheduling-delay.js';

@@ -42,7 +42,7 @@ export { openStore } from './open-store.js';
 export { isPinned, isShared, pinReplica } from './pinning.js';
 export { maxKeptReplicas, ReplicaFileCache } from './replica-file-cache.js';
 export { locate, type PortableView, portable, type ReadRequest, type ReplicaLocation } from './replica-location.js';
-export type { FoundReplica } from './replica-map.js';
+export { type FoundReplica, ReplicaMap } from './replica-map.js';
 export {
   type LastChunk,
   type ReadableReplica,

@@ -1,4 +1,4 @@
-// large-image.js DIRECTORY FILES writes the namespace of bench/src/scale, and prints the size of the image in bytes.
+// main.js DIRECTORY FILES GROUPS REPLICA_BYTES writes the namespace of bench/src/scale, and prints the size of the image in bytes.
 
 import { createHash } from 'node:crypto';
 import { closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
@@ -6,14 +6,15 @@ import { join } from 'node:path';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import {
   blockIdOf,
-  FILE_BYTES,
   FILES_PER_TABLE,
+  GROUP,
   IMAGE,
   nameOf,
   REPLICAS,
   stampOf,
   TABLES_PER_DATABASE,
 } from '@rfs/bench/scale';
+import { groupId } from '@rfs/protocol/erasure-coding';
 import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
 import {
   CachesHeader,
@@ -30,6 +31,9 @@ import {
 const VERSION =
   'namespaceID=1 clusterID=CID-bench cTime=1 storageType=NAME_NODE blockpoolID=BP-1-127.0.0.1-1 layoutVersion=-67';
 const TIME_MS = 1_700_000_000_000;
+/** BlockTypeProto.STRIPED */
+const STRIPED = 1;
+const [groups = 0, replicaBytes = 0] = process.argv.slice(4).map(Number);
 
 /** Writes an Apache name directory with the given number of files. Returns the size of the image in bytes. */
 function writeNameDirectory(directory: string, files: number): number {
@@ -67,10 +71,14 @@ function writeSections(writer: ImageWriter, files: number): void {
     writer.add(ImageInode, { type: ImageInodeType.DIRECTORY, id, name: Buffer.from(name), directory });
   };
   const addFile = (number: number): void => {
-    const blocks = [{ blockId: blockIdOf(number), genStamp: stampOf(number), numBytes: FILE_BYTES }];
+    const isStriped = number < groups;
+    const [blockId, units] = isStriped ? [groupId(number + 1), GROUP.dataUnits] : [blockIdOf(number), 1];
+    const blocks = [{ blockId, genStamp: stampOf(number), numBytes: units * replicaBytes }];
     const [modificationTime, accessTime] = [TIME_MS + number, TIME_MS + number];
     const file = {
-      replication: REPLICAS,
+      ...(isStriped
+        ? ({ blockType: STRIPED, erasureCodingPolicyID: GROUP.policyId } as const)
+        : { replication: REPLICAS }),
       modificationTime,
       accessTime,
       preferredBlockSize: 128 << 20,
@@ -83,7 +91,12 @@ function writeSections(writer: ImageWriter, files: number): void {
   const addChildren = (parent: number, children: number[]): void =>
     writer.add(ImageChildren, { parent, children, refChildren: [] });
 
-  const counters = { genstampV1: 1000, genstampV2: stampOf(files), lastAllocatedBlockId: blockIdOf(files) };
+  const counters = {
+    genstampV1: 1000,
+    genstampV2: stampOf(files),
+    lastAllocatedBlockId: blockIdOf(files),
+    lastAllocatedStripedBlockId: groupId(groups + 1),
+  };
   writer.section('NS_INFO', () => writer.add(NamespaceHeader, { ...counters, transactionId: 1 }));
   writer.section('INODE', () => {
     writer.add(InodesHeader, { lastInodeId: tableId(tables), numInodes: 1 + databases.length + tables + files });
@@ -95,7 +108,7 @@ function writeSections(writer: ImageWriter, files: number): void {
     }
   });
   writer.section('INODE_DIR', () => {
-    addChildren(ROOT_INODE_ID, databases.map(databaseId));
+    if (files > 0) addChildren(ROOT_INODE_ID, databases.map(databaseId));
     for (const database of databases)
       addChildren(databaseId(database), membersOf(database, TABLES_PER_DATABASE, tables).map(tableId));
     for (let table = 0; table < tables; table++) addChildren(tableId(table), filesOf(table).map(fileId));

@@ -1,0 +1,112 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import process from 'node:process';
+import { DatanodeReportTypeProto, type GetDatanodeReportResponseProto } from '@rfs/protocol/messages';
+import { describeWork, HARD_DISK, ModelDisk, type Settings, startClient, writeConfiguration } from '../disks/index.js';
+import { classPath } from '../peers/index.js';
+import { REPLICAS } from '../scale/index.js';
+import { Cluster } from './cluster.js';
+import { MB, type Run, repairTuning, type Scene, secondsUntil, sum } from './scene.js';
+
+const NAMES = ['dn0', 'dn1', 'dn2', 'dn3', 'dn4'];
+const START_SECONDS = 240;
+const TINY = { files: 2000, bytes: 512, watchedSeconds: 20 };
+const READ_BYTES = 1024 * MB;
+const READERS = 8;
+const DIRTY_LIMIT_BYTES = 32 * MB;
+/** The data would fit into the page cache, which that of a real datanode does not. */
+const UNCACHED: Settings = {
+  'dfs.datanode.drop.cache.behind.reads': true,
+  'dfs.datanode.drop.cache.behind.writes': true,
+};
+
+export const tiny: Scene = { play: copyTinyBlocks, tuning: repairTuning(100) };
+export const readers: Scene = { play: repairBesideReaders, tuning: repairTuning(20) };
+
+async function copyTinyBlocks(run: Run): Promise<void> {
+  const cluster = await startWithFiles(
+    run,
+    NAMES.map((name) => run.testbed.subdirectory(name)),
+    TINY,
+  );
+  const lost = await cluster.killDatanode();
+  const seconds = await secondsUntil(cluster.isRedundant, TINY.watchedSeconds);
+  const copied = lost - (await cluster.missingReplicas());
+  run.record('tiny blocks that four real datanodes copy per second', copied / Math.min(seconds, TINY.watchedSeconds));
+}
+
+async function repairBesideReaders(run: Run): Promise<void> {
+  const { testbed, blockBytes: bytes } = run;
+  const files = Math.ceil(READ_BYTES / bytes);
+  if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
+  const disks = NAMES.map(
+    (name) => new ModelDisk(testbed, name, { type: 'ext4', readaheadKb: 4096 }, DIRTY_LIMIT_BYTES),
+  );
+  const cluster = await startWithFiles(
+    run,
+    disks.map(({ mountPoint }) => join(mountPoint, 'data')),
+    { files, bytes },
+    UNCACHED,
+  );
+  for (const disk of disks) {
+    await disk.evictReplicas();
+    await disk.setSpeed(HARD_DISK);
+  }
+  const readDuring = async (action: () => Promise<number>) => {
+    const flag = join(testbed.directory, 'reading');
+    writeFileSync(flag, '');
+    const [{ megabytesPerSecond }, { result, work }] = await Promise.all([
+      cluster.load(`read files=${files} threads=${READERS} while=${flag}`),
+      disks
+        .at(-1)!
+        .during(action)
+        .finally(() => rmSync(flag)),
+    ]);
+    process.stderr.write(`${run.system.name}: one disk was ${describeWork(work)}\n`);
+    return { result, megabytesPerSecond };
+  };
+  // Until the datanode is declared dead, the readers have the same four disks as during the repair.
+  const before = await readDuring(cluster.killDatanode);
+  const during = await readDuring(() => secondsUntil(cluster.isRedundant, run.patienceSeconds));
+  run.record('one of five real datanodes is killed while clients read: full redundancy, s', during.result);
+  run.record('... MB to copy', (before.result * bytes) / 1e6);
+  run.record('... readers before the repair, MB/s', before.megabytesPerSecond);
+  run.record('... readers during the repair, MB/s', during.megabytesPerSecond);
+}
+
+/** Starts a real datanode on each directory. Hadoop's client then writes files of one block. */
+async function startWithFiles(
+  run: Run,
+  directories: readonly string[],
+  { files, bytes }: { files: number; bytes: number },
+  settings: Settings = {},
+) {
+  const { testbed } = run;
+  const cluster = await Cluster.start(run, {
+    files: 0,
+    settings: { 'dfs.block.scanner.volume.bytes.per.second': 0, ...settings },
+  });
+  const [victim] = await Promise.all(NAMES.map((name, at) => cluster.startDatanode(name, directories[at]!)));
+  const load = startClient(testbed, await classPath(writeConfiguration(testbed, cluster.settings)));
+  const { leader } = cluster;
+  const report = { method: 'getDatanodeReport', message: { type: DatanodeReportTypeProto.LIVE } };
+  const live = async () => (await leader.call<GetDatanodeReportResponseProto>(report)).di;
+  const missingReplicas = async (): Promise<number> =>
+    REPLICAS * files - sum((await live()).map(({ numBlocks = 0 }) => numBlocks));
+  const isRedundant = async (): Promise<boolean> => (await missingReplicas()) <= 0;
+  const areReady = async (): Promise<boolean> =>
+    (await live()).filter(({ capacity }) => capacity).length === NAMES.length;
+  if (!Number.isFinite(await secondsUntil(areReady, START_SECONDS))) throw testbed.exitError(NAMES[0]!);
+  await cluster.leaveSafeMode();
+  await load(`write length=${bytes} count=${files} threads=8`);
+  await leader.until(isRedundant);
+  /** Resolves to the number of lost replicas, when the namenode has declared the datanode dead. */
+  const killDatanode = async (): Promise<number> => {
+    const before = await live();
+    victim!.kill('SIGKILL');
+    await leader.until(async () => (await live()).length < NAMES.length, 100);
+    const left = (await live()).map(({ id }) => id.datanodeUuid);
+    return before.find(({ id }) => !left.includes(id.datanodeUuid))!.numBlocks!;
+  };
+  return { load, killDatanode, missingReplicas, isRedundant };
+}

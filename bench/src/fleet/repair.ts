@@ -1,0 +1,127 @@
+import type { BlockId } from '@rfs/base/ids';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
+import { COPY_OVERHEAD_BYTES, type FakeDatanode, type Fleet, LINK_BYTES_PER_SECOND } from '../fake-datanodes/index.js';
+import { cpuMs } from '../peers/index.js';
+import { GROUP, REPLICAS } from '../scale/index.js';
+import { Cluster } from './cluster.js';
+import { createFleet, type Layout } from './layout.js';
+import { MB, type Run, repairTuning, type Scene, secondsUntil, sum } from './scene.js';
+
+const FIFTY: Layout = { racks: 10, rackSize: 5, files: 4000, groups: 200, replicaBytes: 128 * MB };
+const THOUSAND: Layout = { racks: 25, rackSize: 40, files: 100_000, groups: 0, replicaBytes: 128 * MB };
+/** The leader is killed when this fraction of the replicas has been copied. */
+const FAILOVER_AT = 0.3;
+
+export const rack: Scene = { play: (run) => loseRack(run, FIFTY), tuning: repairTuning(20), isConcurrent: true };
+export const thousand: Scene = { play: (run) => loseRack(run, THOUSAND), tuning: repairTuning(20) };
+export const decommission: Scene = { play: decommissionOne, tuning: repairTuning(100), isConcurrent: true };
+
+/** The true locations of the blocks that some datanodes take with them, whatever the namenode believes. */
+class AffectedBlocks {
+  readonly remaining: readonly FakeDatanode[];
+  /** One entry for each replica that must be replaced. */
+  readonly lostIds: readonly number[];
+  private readonly locations = new Map<number, Set<FakeDatanode>>();
+
+  constructor(fleet: Fleet, leaving: readonly FakeDatanode[]) {
+    this.remaining = fleet.datanodes.filter((datanode) => !leaving.includes(datanode));
+    this.lostIds = leaving.flatMap(({ store }) => store.blockIds());
+    for (const id of this.lostIds) this.locations.set(id, new Set());
+    for (const datanode of this.remaining) {
+      datanode.onChange = (id, isPresent) => this.locations.get(id)?.[isPresent ? 'add' : 'delete'](datanode);
+      for (const id of datanode.store.blockIds()) datanode.onChange(id, true);
+    }
+  }
+
+  /** True when each internal block exists, and each other block has all replicas, on at least two racks. */
+  isRepaired(): boolean {
+    for (const [id, datanodes] of this.locations) {
+      if (isStriped(id) ? datanodes.size === 0 : datanodes.size < REPLICAS || rackCount(datanodes) < 2) return false;
+    }
+    return true;
+  }
+
+  hasSingleReplicas(): boolean {
+    for (const [id, { size }] of this.locations) if (size === 1 && !isStriped(id)) return true;
+    return false;
+  }
+
+  /** The number of replicas that must cross racks, if the leaving datanodes cannot be read. */
+  minCrossRackReplicas(): number {
+    return sum(
+      [...this.locations].map(([id, datanodes]) =>
+        isStriped(id) ? GROUP.dataUnits : Number(rackCount(datanodes) < 2),
+      ),
+    );
+  }
+
+  /** The seconds that the remaining datanodes need to receive this many replicas. */
+  minSeconds(replicas: number, replicaBytes: number): number {
+    return (replicas * (replicaBytes + COPY_OVERHEAD_BYTES)) / (this.remaining.length * LINK_BYTES_PER_SECOND);
+  }
+}
+
+/** Times count from when the namenode declares the datanodes dead. */
+async function loseRack(run: Run, layout: Layout): Promise<void> {
+  const { fleet, cluster } = await start(run, layout);
+  const blocks = new AffectedBlocks(fleet, fleet.inRack(0));
+  const reads = sum(blocks.lostIds.map((id) => (isStriped(id) ? GROUP.dataUnits : 1)));
+  const minCrossRackBytes = blocks.minCrossRackReplicas() * layout.replicaBytes;
+  const { leader } = cluster;
+  await fleet.stopRack(0);
+  await leader.until(async () => (await leader.bean()).NumDeadDataNodes! > 0);
+  const cpuBeforeMs = cpuMs(leader.process!.pid!);
+  const [seconds, urgentSeconds] = await Promise.all([
+    watchRepair(run, cluster, fleet, blocks),
+    secondsUntil(() => !blocks.hasSingleReplicas(), run.patienceSeconds),
+  ]);
+  const sent = blocks.remaining.map(({ link }) => link.sentBytes);
+  const title = `a rack of 128 MB blocks is lost among ${fleet.datanodes.length.toLocaleString('en')} datanodes, s`;
+  run.record(title, seconds, blocks.minSeconds(reads, layout.replicaBytes));
+  run.record('... until no block has a single replica, s', urgentSeconds);
+  run.record('... replicas copied', fleet.copies, blocks.lostIds.length);
+  run.record('... GB across racks', fleet.network.crossRackBytes / 1e9, minCrossRackBytes / 1e9);
+  run.record('... bytes of the busiest source, relative to the mean', (Math.max(...sent) * sent.length) / sum(sent), 1);
+  if (!run.failsOver) run.record("... the namenode's CPU time, s", (cpuMs(leader.process!.pid!) - cpuBeforeMs) / 1000);
+}
+
+async function decommissionOne(run: Run): Promise<void> {
+  const { fleet, cluster } = await start(run, { ...FIFTY, replicaBytes: MB });
+  const leaving = fleet.datanodes[0]!;
+  const blocks = new AffectedBlocks(fleet, [leaving]);
+  await cluster.decommission(leaving);
+  const seconds = await watchRepair(run, cluster, fleet, blocks);
+  const isDone = async (): Promise<boolean> => (await cluster.leader.bean()).NumDecomLiveDataNodes === 1;
+  run.record('a datanode with 1 MB blocks is decommissioned: all are copied, s', seconds);
+  run.record(
+    '... until the namenode reports it as decommissioned, s',
+    seconds + (await secondsUntil(isDone, run.patienceSeconds - seconds)),
+  );
+}
+
+async function start(run: Run, layout: Layout): Promise<{ fleet: Fleet; cluster: Cluster }> {
+  const fleet = createFleet(layout);
+  // The first reports are not measured, so none needs to wait for a lease.
+  const settings = { 'dfs.namenode.max.full.block.report.leases': fleet.datanodes.length };
+  const cluster = await Cluster.start(run, { ...layout, fleet, settings, isReplicated: run.failsOver });
+  await cluster.connect(fleet);
+  return { fleet, cluster };
+}
+
+/** Resolves to the seconds until all blocks are repaired. */
+async function watchRepair(run: Run, cluster: Cluster, fleet: Fleet, blocks: AffectedBlocks): Promise<number> {
+  const repair = secondsUntil(() => blocks.isRepaired(), run.patienceSeconds);
+  if (run.failsOver) {
+    await secondsUntil(() => fleet.copies >= FAILOVER_AT * blocks.lostIds.length, run.patienceSeconds);
+    await cluster.failOver();
+  }
+  return repair;
+}
+
+function isStriped(id: number): boolean {
+  return isStripedId(id as BlockId);
+}
+
+function rackCount(datanodes: Iterable<FakeDatanode>): number {
+  return new Set(Array.from(datanodes, ({ link }) => link.rack)).size;
+}

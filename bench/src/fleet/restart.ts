@@ -1,0 +1,39 @@
+import { cpuMs, sleep } from '../peers/index.js';
+import { Cluster } from './cluster.js';
+import { createFleet, type Layout } from './layout.js';
+import { MB, type Run, type Scene } from './scene.js';
+
+const LAYOUT: Layout = { racks: 10, rackSize: 10, files: 1_000_000, groups: 0, replicaBytes: 128 * MB };
+/** Apache scans all blocks after the safe mode, and has no metric for the end of that scan. */
+const APACHE_SCAN_MS = 8000;
+
+/** The namenode's CPU time for a planned restart, and for the periodic full reports. */
+export const restart: Scene = { play };
+
+async function play(run: Run): Promise<void> {
+  const fleet = createFleet(LAYOUT);
+  const cluster = await Cluster.start(run, { ...LAYOUT, fleet });
+  const { leader } = cluster;
+  const cpuSeconds = (): number => cpuMs(leader.process!.pid!) / 1000;
+  // Apache's first start is like any other: it loads an image, and has no edits to replay.
+  if (!run.system.isApache) {
+    await cluster.connect(fleet);
+    await leader.untilIdle();
+    await leader.terminate();
+    fleet.stop();
+    await cluster.startNamenode(leader);
+  }
+  fleet.connect(leader.rpc);
+  await leader.until(() => fleet.haveReported());
+  const restartSeconds = cpuSeconds();
+  await leader.checkLocations(LAYOUT.files);
+  await cluster.leaveSafeMode();
+  await (run.system.isApache ? sleep(APACHE_SCAN_MS) : leader.untilIdle());
+
+  const beforeSeconds = cpuSeconds();
+  fleet.forgetReports();
+  for (const datanode of fleet.datanodes) datanode.triggerBlockReport();
+  await leader.until(() => fleet.haveReported());
+  run.record('a million files: all datanodes report again, CPU s', cpuSeconds() - beforeSeconds);
+  run.record('... from a planned restart until all locations are known, CPU s', restartSeconds);
+}

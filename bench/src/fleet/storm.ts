@@ -1,0 +1,52 @@
+import { isFailure } from '@rfs/base/failure';
+import { systemClock, systemRandom } from '@rfs/base/system';
+import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { USER } from '../scale/index.js';
+import { Cluster } from './cluster.js';
+import { createFleet, type Layout } from './layout.js';
+import { MB, type Run, type Scene } from './scene.js';
+
+const LAYOUT: Layout = { racks: 2, rackSize: 3, files: 20_000, groups: 0, replicaBytes: 128 * MB };
+const CLIENTS = 5000;
+const random = systemRandom();
+
+/** Many clients connect at once and make one call, while fsck runs repeatedly. */
+export const storm: Scene = { play, tuning: { 'ipc.server.listen.queue.size': 4096 } };
+
+async function play(run: Run): Promise<void> {
+  const fleet = createFleet(LAYOUT);
+  const cluster = await Cluster.start(run, { ...LAYOUT, fleet });
+  await cluster.connect(fleet);
+  const { leader } = cluster;
+  let isOver = false;
+  const fsck = (): Promise<Response> => fetch(`http://${leader.http}/fsck?ugi=${USER}&path=%2F`);
+  // This also opens the connection for the later runs, which therefore do not wait for the storm.
+  await (await fsck()).text();
+  const checking = (async () => {
+    while (!isOver) await (await fsck()).text();
+  })();
+  const startMs = performance.now();
+  const clients = Array.from({ length: CLIENTS }, (_, index) => clientOf(leader.rpc, index));
+  const responses = await Promise.all(
+    clients.map((client) => callAsync(client, protocols.client, 'getFileInfo', { src: '/' })),
+  );
+  run.record('clients that fail, of 5,000 that connect during fsck', responses.filter(isFailure).length, 0);
+  run.record('... until all are served or have failed, s', (performance.now() - startMs) / 1000);
+  isOver = true;
+  for (const client of clients) client.close();
+  await checking;
+}
+
+/** A client with Hadoop's default timeouts, on one of about a thousand hosts. It connects at its first call. */
+function clientOf(address: string, index: number): ReconnectingRpcClient {
+  const { hostname, port } = new URL(`hdfs://${address}`);
+  return new ReconnectingRpcClient({
+    host: hostname,
+    port: Number(port),
+    bindAddress: `127.3.${index % 4}.${1 + (index % 249)}`,
+    user: USER,
+    protocol: protocols.client,
+    identity: new ClientIdentity(random),
+    clock: systemClock,
+  });
+}
