@@ -25,40 +25,53 @@ export class KnownStorages {
     return countersIn(this.tree.store).count;
   }
 
+  /** While this number is unchanged, every storage stays in the table, and with the same datanode. */
+  get removalCount(): number {
+    return countersIn(this.tree.store).removalCount ?? 0;
+  }
+
   find(storageId: string): KnownStorage | undefined {
     return readRow(this.tree.store, keyOf(storageId), KnownStorage);
   }
 
   /** All storages, sorted by id. */
   all(): readonly KnownStorage[] {
-    const { store } = this.tree;
-    const { updateCount } = countersIn(store);
-    if (updateCount !== this.cached.updateCount) {
-      const rows: KnownStorage[] = [];
-      store.range(...tableBounds(Table.KNOWN_STORAGES), (key, value) => {
-        if (key.length > COUNTERS_KEY.length) rows.push(KnownStorage.decode(new ByteReader(value), value.length));
-        return true;
-      });
-      this.cached = { updateCount, rows };
-    }
+    const { updateCount } = countersIn(this.tree.store);
+    if (updateCount !== this.cached.updateCount)
+      this.cached = { updateCount, rows: this.after('', Number.POSITIVE_INFINITY) };
     return this.cached.rows;
+  }
+
+  /** Up to `limit` storages whose ids follow `storageId`, sorted by id. */
+  after(storageId: string, limit: number): KnownStorage[] {
+    const rows: KnownStorage[] = [];
+    const [, end] = tableBounds(Table.KNOWN_STORAGES);
+    this.tree.store.range(keyOf(`${storageId}\0`), end, (_key, value) => {
+      rows.push(KnownStorage.decode(new ByteReader(value), value.length));
+      return rows.length < limit;
+    });
+    return rows;
   }
 }
 
 /** Removes, adds and replaces rows. Idempotent, except for the counter of updates. */
 export function updateKnownStorages(writer: StoreWriter, { added, removedIds }: UpdateKnownStoragesCommand): void {
-  let { count, updateCount } = countersIn(writer);
+  let { count, updateCount, removalCount = 0 } = countersIn(writer);
   for (const key of removedIds.map(keyOf)) {
     if (writer.get(key) === undefined) continue;
     writer.delete(key);
     count--;
+    removalCount++;
   }
   for (const storage of added) {
     const key = keyOf(storage.storageId);
-    if (writer.get(key) === undefined) count++;
+    const before = readRow(writer, key, KnownStorage);
+    if (before === undefined) count++;
+    else if (before.datanodeUuid !== storage.datanodeUuid) removalCount++;
     writer.put(key, encoded(KnownStorage, storage));
   }
-  writer.put(COUNTERS_KEY, encoded(KnownStorageCounters, { count, updateCount: updateCount + 1 }));
+  const counters = { count, updateCount: updateCount + 1, removalCount: removalCount || undefined };
+  writer.put(COUNTERS_KEY, encoded(KnownStorageCounters, counters));
 }
 
 function countersIn(store: StoreReader): KnownStorageCounters {

@@ -142,6 +142,7 @@ export class Datanode {
   private readonly scheduledNow = new Int32Array(TYPE_COUNT);
   private readonly scheduledBefore = new Int32Array(TYPE_COUNT);
   private rolledMs = 0;
+  private foundAt = -1;
 
   constructor(index: number, registration: DatanodeRegistration, rack: Rack, nowMs: number) {
     this.index = index;
@@ -209,8 +210,12 @@ export class Datanode {
     return nowMs - this.lastUpdateMs >= staleIntervalMs;
   }
 
+  /** PERF: messages list the storages in a constant order, so the search begins after the previous result. */
   storage(id: string): Storage | undefined {
-    for (const storage of this.storages) if (storage.id === id) return storage;
+    for (let left = this.storages.length; left > 0; left--) {
+      this.foundAt = (this.foundAt + 1) % this.storages.length;
+      if (this.storages[this.foundAt]?.id === id) return this.storages[this.foundAt];
+    }
     return undefined;
   }
 

@@ -41,6 +41,9 @@ export function checkStorages(
   datanode: Datanode,
   storages: readonly StorageDescription[],
 ): Failure | undefined {
+  // PERF: a heartbeat usually lists the same storages as the previous one.
+  const own = datanode.storages;
+  if (storages.every(({ id, health }, i) => own[i]?.id === id && own[i].health === health)) return undefined;
   const { table } = context;
   const seen = new Set<string>();
   let added = 0;

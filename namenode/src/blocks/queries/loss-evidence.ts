@@ -1,6 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
 import { BlockState } from '../../namespace/index.js';
 import type { BlockContext } from '../context.js';
+import type { Storage } from '../datanodes/datanode.js';
 import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import { newerReplicas } from './newer-replicas.js';
 
@@ -25,15 +26,18 @@ export class LossEvidence {
     this.messages = messages;
   }
 
-  stateOf(storageId: string): StorageState {
-    const { table, repairs, nowMs, config } = this.context;
-    const storage = table.withId(storageId);
-    if (storage === undefined || storage.health === 'FAILED') return 'unavailable';
-    const { datanode } = storage;
+  /** False for a storage in the state `unavailable`. */
+  isAvailable({ health, datanode }: Storage): boolean {
+    const { nowMs, config, repairs } = this.context;
     // An unresponsive datanode may have completed a copy for which the namenode no longer waits.
-    if (repairs.isUnresponsive(datanode) || datanode.isShuttingDown || datanode.isStale(nowMs, config.staleIntervalMs))
-      return 'unavailable';
-    if (datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
+    if (health === 'FAILED' || repairs.isUnresponsive(datanode)) return false;
+    return !datanode.isShuttingDown && !datanode.isStale(nowMs, config.staleIntervalMs);
+  }
+
+  stateOf(storageId: string): StorageState {
+    const storage = this.context.table.withId(storageId);
+    if (storage === undefined || !this.isAvailable(storage)) return 'unavailable';
+    if (storage.datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
     if (storage.hasSkippedReplicas) return 'incomplete';
     if (storage.isUnverified) return 'unverified';
     return storage.reportCount === 0 || storage.contentsStale ? 'unreported' : 'reported';

@@ -70,6 +70,7 @@ export class MachineView implements NamenodeView {
     // The status of a damaged namenode must stay readable.
     const root = unlessDamaged(() => machine.tree.root());
     const { snapshots } = machine.tree;
+    let datanodes: DatanodeFacts[] | undefined;
     const { syncSeconds, ...journal } = fixed.journal();
     return {
       role: fixed.role(),
@@ -118,7 +119,11 @@ export class MachineView implements NamenodeView {
       maxObjects: fixed.maxObjects,
       nameDirs: fixed.nameDirs(),
       stats: blocks.stats(monotonicMs),
-      datanodes: blocks.datanodeReport('ALL').map((node) => datanodeFacts(node, monotonicMs, staleIntervalMs)),
+      // PERF: health checks do not read this.
+      get datanodes() {
+        datanodes ??= blocks.datanodeReport('ALL').map((node) => datanodeFacts(node, monotonicMs, staleIntervalMs));
+        return datanodes;
+      },
     };
   }
 
@@ -176,22 +181,27 @@ function datanodeFacts(node: Datanode, nowMs: number, staleIntervalMs: number): 
     blockPoolUsedBytes: node.blockPoolUsedBytes,
     cacheCapacityBytes: node.cacheCapacityBytes,
     cacheUsedBytes: node.cacheUsedBytes,
-    blocks: node.replicaCount(),
+    get blocks() {
+      return node.replicaCount();
+    },
     scheduledBlocks: STORAGE_TYPES.reduce((sum, type) => sum + node.scheduled(type), 0),
     transfers: node.xceiverCount,
     readBytesPerSecond: node.traffic.readBytesPerSecond,
     writtenBytesPerSecond: node.traffic.writtenBytesPerSecond,
     stops: node.isShuttingDown,
     maintenanceLeftMs: node.underMaintenance ? node.maintenanceUntilMs - nowMs : undefined,
-    storages: storages.map((storage) => ({
-      id: storage.id,
-      type: storage.type,
-      health: storage.health,
-      capacityBytes: storage.capacityBytes,
-      usedBytes: storage.usedBytes,
-      remainingBytes: storage.remainingBytes,
-      blocks: storage.replicaCount,
-    })),
+    // PERF: the console asks for a snapshot every two seconds, and needs nothing about single storages.
+    get storages() {
+      return storages.map((storage) => ({
+        id: storage.id,
+        type: storage.type,
+        health: storage.health,
+        capacityBytes: storage.capacityBytes,
+        usedBytes: storage.usedBytes,
+        remainingBytes: storage.remainingBytes,
+        blocks: storage.replicaCount,
+      }));
+    },
     failedVolumes: node.failedVolumes,
     failures: node.failures,
     slowDisks: node.slowDisks,
@@ -205,9 +215,13 @@ function datanodeFacts(node: Datanode, nowMs: number, staleIntervalMs: number): 
             outOfServiceOnlyBlocks: leaving.outOfServiceOnlyBlocks,
             forMs: Math.trunc(nowMs - leaving.sinceMs),
           },
-    staleStorages: storages.filter((storage) => storage.contentsStale).length,
-    storagePercents: storages.map(({ blockPoolUsedBytes, capacityBytes }) =>
-      capacityBytes <= 0 ? 0 : percentUsed(blockPoolUsedBytes, capacityBytes),
-    ),
+    get staleStorages() {
+      return storages.filter((storage) => storage.contentsStale).length;
+    },
+    get storagePercents() {
+      return storages.map(({ blockPoolUsedBytes, capacityBytes }) =>
+        capacityBytes <= 0 ? 0 : percentUsed(blockPoolUsedBytes, capacityBytes),
+      );
+    },
   };
 }

@@ -175,7 +175,8 @@ export interface Datanode {
   readonly bytesWrittenPerSecond: number | null;
   readonly failedVolumes: number;
   readonly failedDirectories: readonly string[];
-  readonly volumes: readonly Volume[];
+  /** Only in the response for a single datanode. */
+  readonly volumes?: readonly Volume[];
   /** Why it is called slow, in a sentence. */
   readonly slow: string | null;
   readonly leavingServiceStatus: {

@@ -114,7 +114,7 @@ function ProcessFacts({
 
 function Disks({ node, disks }: { readonly node: Datanode; readonly disks: NodeDetails['disks'] }) {
   // Only the datanode knows the paths. The namenode knows the same disks by their storage ids.
-  const known = node.volumes
+  const known = (node.volumes ?? [])
     .filter(({ state }) => state !== 'failed')
     .map((volume) => ({ ...volume, path: volume.id }));
   return (

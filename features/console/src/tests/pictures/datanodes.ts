@@ -67,7 +67,7 @@ function healthy(index: number, nowMs: number, next: () => number): Datanode {
 }
 
 function withFailedDisk(node: Datanode): Datanode {
-  const [first, ...others] = node.volumes;
+  const [first, ...others] = node.volumes ?? [];
   if (first === undefined) return node;
   return {
     ...node,

@@ -54,7 +54,7 @@ export function mockDetails(datanode: Datanode | undefined, nowMs: number): Node
     memoryBytes: 2.1e9,
     openFiles: 612,
     term: datanode ? null : 7,
-    disks: datanode?.volumes.map((volume, index) => ({ ...volume, path: `/data/${index + 1}/rfs` })) ?? [],
+    disks: datanode?.volumes?.map((volume, index) => ({ ...volume, path: `/data/${index + 1}/rfs` })) ?? [],
   };
 }
 

@@ -34,7 +34,7 @@ const datanode = Type.Object({
   bytesWrittenPerSecond: orNull(number),
   failedVolumes: count,
   failedDirectories: list(text),
-  volumes: list(volume),
+  volumes: Type.Optional(list(volume)),
   slow: orNull(text),
   leavingServiceStatus: orNull(
     Type.Object({

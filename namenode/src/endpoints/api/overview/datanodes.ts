@@ -24,13 +24,23 @@ const LATE_MS = 10_000;
 const BUSY_TIMES = 4;
 const BUSY = 32;
 
-/** All datanodes, sorted by rack and name. */
-export function datanodesOf({ nowMs, datanodes }: NamenodeSnapshot): {
+/** All datanodes without their volumes, sorted by rack and name, or the datanode named `only` with its volumes. */
+export function datanodesOf(
+  { nowMs, datanodes }: NamenodeSnapshot,
+  only = '',
+): {
   readonly atMs: number;
   readonly datanodes: readonly DatanodeJson[];
 } {
   const alive = datanodes.filter((node) => node.alive).map(({ transfers }) => transfers);
   const middle = alive.sort((a, b) => a - b)[alive.length >> 1] ?? 0;
+  if (only !== '') {
+    const named = datanodes.filter((node) => datanodeName(node) === only);
+    return {
+      atMs: nowMs,
+      datanodes: named.map((node) => ({ ...datanodeOf(node, nowMs, middle), volumes: volumesOf(node) })),
+    };
+  }
   const shown = datanodes.map((node) => datanodeOf(node, nowMs, middle));
   const key = ({ rack, name }: DatanodeJson): string => `${rack} ${name}`;
   return { atMs: nowMs, datanodes: shown.sort((a, b) => (key(a) < key(b) ? -1 : 1)) };
@@ -39,6 +49,14 @@ export function datanodesOf({ nowMs, datanodes }: NamenodeSnapshot): {
 /** How the API names a datanode. */
 export function datanodeName({ ipAddr, xferPort }: DatanodeFacts): string {
   return `${ipAddr}:${xferPort}`;
+}
+
+function volumesOf({ storages }: DatanodeFacts) {
+  return storages.map(({ type, health, ...rest }) => ({
+    ...rest,
+    type: TYPES.get(type) ?? 'DISK',
+    state: HEALTH[health],
+  }));
 }
 
 function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): DatanodeJson {
@@ -65,15 +83,6 @@ function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): Datanod
     bytesWrittenPerSecond: node.writtenBytesPerSecond ?? null,
     failedVolumes: node.failedVolumes,
     failedDirectories: node.failures?.directories ?? [],
-    volumes: node.storages.map((storage) => ({
-      id: storage.id,
-      type: TYPES.get(storage.type) ?? 'DISK',
-      state: HEALTH[storage.health],
-      capacityBytes: storage.capacityBytes,
-      usedBytes: storage.usedBytes,
-      remainingBytes: storage.remainingBytes,
-      blocks: storage.blocks,
-    })),
     slow: slowness(node, middle),
     leavingServiceStatus:
       leaving === undefined

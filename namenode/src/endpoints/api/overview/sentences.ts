@@ -136,7 +136,7 @@ export function toleranceOf(condition: Condition): Overview['tolerance'] {
 /** In a federation, any datanode may have replicas of another nameservice. */
 function staleWithReplicas(snapshot: NamenodeSnapshot, neighbours: Neighbours | undefined): DatanodeFacts[] {
   return expectedDatanodes(snapshot).filter(
-    ({ alive, stale, blocks }) => alive && stale && (blocks > 0 || neighbours !== undefined),
+    (node) => node.alive && node.stale && (node.blocks > 0 || neighbours !== undefined),
   );
 }
 

@@ -67,8 +67,8 @@ export class Watcher {
     });
   }
 
-  datanodes(): ReturnType<typeof datanodesOf> {
-    return datanodesOf(this.options.view.snapshot());
+  datanodes(only = ''): ReturnType<typeof datanodesOf> {
+    return datanodesOf(this.options.view.snapshot(), only);
   }
 
   updates(): Updates {

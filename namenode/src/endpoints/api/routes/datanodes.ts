@@ -29,14 +29,13 @@ const ACTIONS = {
 export function datanodeRoutes(watcher: Watcher, deps: DatanodeAdmin, replication: number): readonly Route[] {
   return [
     get('/datanodes', {
-      summary: 'All datanodes with their volumes, and the progress of decommissioning and maintenance.',
+      summary: 'All datanodes, and the progress of decommissioning and maintenance.',
       by: 'leader if any',
-      query: { name: Type.String({ default: '', description: 'Return only this datanode (ip:port).' }) },
-      reply: datanodes,
-      run: ({ query: { name } }) => {
-        const all = watcher.datanodes();
-        return { ...all, datanodes: all.datanodes.filter((node) => name === '' || node.name === name) };
+      query: {
+        name: Type.String({ default: '', description: 'Return only this datanode (ip:port), with its volumes.' }),
       },
+      reply: datanodes,
+      run: ({ query: { name } }) => watcher.datanodes(name),
     }),
     post('/datanodes', {
       summary: 'Decommissions datanodes, puts them into maintenance for a while, or takes them back into service.',
