@@ -56,8 +56,16 @@ export class BucketHashes {
   /** Adds a replica to its bucket, or removes it if `sign` is -1. */
   add(bucket: number, id: number, stamp: number, lengthBytes: number, sign: 1 | -1 = 1): void {
     const { sums } = this;
-    sums[2 * bucket] = (sums[2 * bucket]! + Math.imul(sign, hashOf(0x9e3779b1 | 0, id, stamp, lengthBytes))) | 0;
-    sums[2 * bucket + 1] = (sums[2 * bucket + 1]! + Math.imul(sign, hashOf(0x27d4eb2f, id, stamp, lengthBytes))) | 0;
+    const idHigh = Math.floor(id / TWO_32);
+    const stampHigh = Math.floor(stamp / TWO_32);
+    const lengthHigh = Math.floor(lengthBytes / TWO_32);
+    for (let lane = 0; lane < 2; lane++) {
+      const seed = lane === 0 ? 0x9e3779b1 | 0 : 0x27d4eb2f;
+      let hash = mix((seed + (id | 0) + Math.imul(idHigh, seed)) | 0);
+      hash = mix((hash + (stamp | 0) + Math.imul(stampHigh, seed)) | 0);
+      hash = mix((hash + (lengthBytes | 0) + Math.imul(lengthHigh, seed)) | 0);
+      sums[2 * bucket + lane] = (sums[2 * bucket + lane]! + Math.imul(sign, hash)) | 0;
+    }
   }
 
   /** The sums in big-endian order. */
@@ -84,14 +92,9 @@ export class BucketHashes {
   }
 }
 
-function hashOf(seed: number, id: number, stamp: number, lengthBytes: number): number {
-  return absorb(absorb(absorb(seed, seed, id), seed, stamp), seed, lengthBytes);
-}
-
-/** Mixes both halves of an integer into `state`, with the finalizer of MurmurHash3. */
-function absorb(state: number, seed: number, value: number): number {
-  let hash = (state + (value | 0) + Math.imul(Math.floor(value / TWO_32), seed)) | 0;
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+/** The finalizer of MurmurHash3. */
+function mix(value: number): number {
+  let hash = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return hash ^ (hash >>> 16);
 }

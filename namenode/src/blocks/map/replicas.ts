@@ -60,8 +60,8 @@ export class Replicas {
 
   /** Like `add` for a good replica, if `BlockMap.addPlainReplica` accepts it. Otherwise returns false. */
   addPlain(slot: number, storage: Storage, id: number, stamp: number, lengthBytes: number, epoch: number): boolean {
+    storage.buckets ??= new StorageBuckets();
     const { buckets } = storage;
-    if (buckets === undefined) return false;
     const bucket = bucketOf(id, this.rangeBits);
     const flags = (epoch - buckets.epochOffsets[bucket]!) & EPOCH_MASK;
     if (!this.map.addPlainReplica(slot, stamp, lengthBytes, storage.index, flags, this.table.owners)) return false;

@@ -20,7 +20,8 @@ import { connectToStore } from './copy-state.js';
 import { localSource } from './state-ends.js';
 
 /** The entries of a name directory that a restore replaces. The cluster secret and the logs stay. */
-export const STATE_FILES = /^(?:journal|store|state-|installed-state|copies|integrity|remote-store|out-of-date)/;
+export const STATE_FILES =
+  /^(?:journal|store|state-|installed-state|copies|integrity|block-map|remote-store|out-of-date)/;
 
 /** Runs `work`, and then closes what it has opened. Throws StartRefused on a journal node. */
 export async function whileStopped<Result>(
