@@ -1,3 +1,4 @@
+import { ByteWriter } from '@rfs/base/bytes';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import type { BlockManager } from '@rfs/namenode/blocks';
@@ -27,8 +28,9 @@ export class SimSavedMap {
     const { server } = running;
     const binding = server?.services.canSaveBlockMap ? this.bindingOf(running) : undefined;
     if (server === undefined || binding === undefined) return;
-    const records = Array.from(encodeBlockMap(server.blocks, binding), (pieces) => Buffer.concat(pieces));
-    this.file = { bytes: Buffer.concat(records), binding };
+    const writer = new ByteWriter();
+    for (const pieces of encodeBlockMap(server.blocks, binding)) for (const piece of pieces) writer.bytes(piece);
+    this.file = { bytes: writer.copy(), binding };
   }
 
   load(running: Running, blocks: BlockManager): void {
