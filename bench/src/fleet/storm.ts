@@ -1,3 +1,4 @@
+import process from 'node:process';
 import { isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
@@ -30,7 +31,9 @@ async function play(run: Run): Promise<void> {
   const responses = await Promise.all(
     clients.map((client) => callAsync(client, protocols.client, 'getFileInfo', { src: '/' })),
   );
-  run.record('clients that fail, of 5,000 that connect during fsck', responses.filter(isFailure).length, 0);
+  const failures = responses.filter((response) => isFailure(response));
+  if (failures.length > 0) process.stderr.write(`${run.system.name}: the first failure: ${failures[0]!.message}\n`);
+  run.record('clients that fail, of 5,000 that connect during fsck', failures.length, 0);
   run.record('... until all are served or have failed, s', (performance.now() - startMs) / 1000);
   isOver = true;
   for (const client of clients) client.close();
