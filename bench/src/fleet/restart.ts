@@ -1,11 +1,11 @@
 import { cpuMs, sleep } from '../peers/index.js';
 import { Cluster } from './cluster.js';
 import { createFleet, type Layout } from './layout.js';
-import { MB, type Run, type Scene } from './scene.js';
+import { MB, type Run, type Scene, secondsUntil } from './scene.js';
 
 const LAYOUT: Layout = { racks: 10, rackSize: 10, files: 1_000_000, groups: 0, replicaBytes: 128 * MB };
-/** Apache scans all blocks after the safe mode, and has no metric for the end of that scan. */
-const APACHE_SCAN_MS = 8000;
+/** A namenode counts as idle when it uses less than this share of a core for a whole period. */
+const IDLE = { share: 0.08, periodSeconds: 2, limitSeconds: 30 };
 
 /** The namenode's CPU time for a planned restart, and for the periodic full reports. */
 export const restart: Scene = { play };
@@ -18,7 +18,6 @@ async function play(run: Run): Promise<void> {
   // Apache's first start is like any other: it loads an image, and has no edits to replay.
   if (!run.system.isApache) {
     await cluster.connect(fleet);
-    await leader.untilIdle();
     await leader.terminate();
     fleet.stop();
     await cluster.startNamenode(leader);
@@ -28,7 +27,12 @@ async function play(run: Run): Promise<void> {
   const restartSeconds = cpuSeconds();
   await leader.checkLocations(LAYOUT.files);
   await cluster.leaveSafeMode();
-  await (run.system.isApache ? sleep(APACHE_SCAN_MS) : leader.untilIdle());
+  // Both systems scan all blocks after the safe mode.
+  await secondsUntil(async () => {
+    const startSeconds = cpuSeconds();
+    await sleep(1000 * IDLE.periodSeconds);
+    return cpuSeconds() - startSeconds < IDLE.share * IDLE.periodSeconds;
+  }, IDLE.limitSeconds);
 
   const beforeSeconds = cpuSeconds();
   fleet.forgetReports();
