@@ -21,6 +21,12 @@ import {
 import { canDecode } from './surplus-internal-blocks.js';
 
 /**
+ * The mean utilization of a decoding's sources may exceed the usual limit by this factor. Replicated blocks keep each
+ * window slightly overfull, so block groups would otherwise wait until those are all repaired.
+ */
+const DECODING_HEADROOM = 1.4;
+
+/**
  * Schedules the reconstruction of block groups (ErasureCodingWork). An unreadable internal block is decoded from the
  * others. An internal block that only has to move is copied like a replica. A block group has at most one pending
  * command, so two commands never target the same internal block.
@@ -71,9 +77,8 @@ export class GroupReconstruction {
   private decode(slot: number, sources: readonly InternalBlockReplica[], lost: readonly number[]): Outcome {
     const { map, repairs } = this.context;
     const senders = sources.slice(0, this.internalBlocks.minimum).map(({ storage }) => storage.datanode);
-    // The mean decides. Otherwise replicated blocks would take each window before all senders have room at once.
     const utilization = senders.reduce((sum, { sendWindow }) => sum + sendWindow.utilization, 0) / senders.length;
-    if (!repairs.admits(slot, utilization)) return 'waits';
+    if (!repairs.admits(slot, utilization / DECODING_HEADROOM)) return 'waits';
     const storages = this.targets(slot, lost.length, placedInternalBlocks(this.context, slot, this.internalBlocks));
     if (storages === 'waits') return 'waits';
     const executor = storages[0]?.datanode;

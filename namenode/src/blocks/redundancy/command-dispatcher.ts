@@ -1,4 +1,5 @@
 import { assert } from '@rfs/base/assert';
+import { pushAll } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
@@ -37,7 +38,7 @@ export class CommandDispatcher {
     const commands: DatanodeCommand[] = [];
     const recoveries = this.recovery.pollCommands(datanode);
     if (recoveries.length > 0) commands.push({ kind: 'recover', items: recoveries });
-    commands.push(...this.context.repairs.pollCommands(datanode, report));
+    pushAll(commands, this.context.repairs.pollCommands(datanode, report));
     const { removed, trashed } = this.invalidates(datanode, nowMs);
     if (removed.length > 0) commands.push({ kind: 'invalidate', blocks: removed, toTrash: false });
     if (trashed.length > 0) commands.push({ kind: 'invalidate', blocks: trashed, toTrash: true });

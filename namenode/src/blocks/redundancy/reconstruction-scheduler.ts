@@ -138,7 +138,9 @@ export class ReconstructionScheduler {
     const repair = live.length < serving && this.counts.corrupt > 0 ? pulls.scheduleRepair(slot) : 'no target';
     if (repair === 'ordered') this.redundancy.refresh(slot);
     if (repair !== 'no target') return repair;
-    const targets = this.targets(slot, source, [...live, ...onTheWay], wanted);
+    // All endangered blocks get a second replica before any gets a third. HDFS's limits favour a pipeline instead.
+    const count = source.reportsRepairs && low.priorityAt(slot) === Priority.HIGHEST ? 1 : wanted;
+    const targets = this.targets(slot, source, [...live, ...onTheWay], count);
     if (targets === 'waits') return 'waits';
     if (targets.length === 0) {
       if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';

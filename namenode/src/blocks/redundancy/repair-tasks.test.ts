@@ -114,6 +114,17 @@ test('a block with one replica is scheduled although other blocks fill the windo
   );
 });
 
+test('a block with one replica gets a second on another rack, and only then a third', () => {
+  const cluster = new RepairCluster(6, 2).add(1, MIB, 3, 0);
+  const copies = cluster.pollFor(2);
+  assert.deepEqual(
+    copies.flatMap(({ targets }) => targets.map((target) => target % 2)),
+    [1],
+  );
+  cluster.end(copies);
+  assert.deepEqual([cluster.stats.repairRemainingBytes, cluster.poll(200).length], [MIB, 1]);
+});
+
 test('copies are spread over the sources, and cross no rack that they need not', () => {
   const copies = new RepairCluster(12, 3).add(100, MIB, 3, 0, 1).poll();
   for (const i of [0, 1]) assert.ok(copies.filter(({ source }) => source === i).length >= 40);
@@ -194,7 +205,7 @@ test('decommissioning ends soon after the last copy, and heartbeats return to th
 });
 
 test('the remaining bytes count each lacking replica until it is reported, and deletions are no progress', () => {
-  const cluster = new RepairCluster(3).add(10, MIB, 3, 0);
+  const cluster = new RepairCluster(3).add(10, 2 * MIB, 3, 0, 1);
   const progress = () => [
     cluster.stats.repairRemainingBytes / MIB,
     Math.round(cluster.stats.repairBytesPerSecond / MIB),

@@ -14,7 +14,7 @@ import type { PendingReconstruction } from './pending-reconstruction.js';
 /** The cost of a replica in addition to its bytes: a hard disk transfers this much in the time of a seek. */
 const REPLICA_OVERHEAD_BYTES = 1024 * 1024;
 /** Blocks of the highest priority may fill a window this many times, so that they never wait for other blocks. */
-const URGENT_UTILIZATION = 2;
+const URGENT_UTILIZATION = 4;
 /** The number of heartbeat intervals for which a datanode may be unresponsive, and a task unconfirmed. */
 const LEASE_HEARTBEATS = 3;
 const MIN_LEASE_MS = 5000;
