@@ -7,7 +7,7 @@ test('fake datanodes report to a real namenode, and copy the blocks of a datanod
   const testbed = new Testbed();
   const figures: number[] = [];
   const record = (_row: string, figure: number): number => figures.push(figure);
-  const options = { system: { name: 'rfs', isApache: false }, settings: {}, patienceSeconds: 400, failsOver: false };
+  const options = { system: { name: 'rfs', isApache: false }, settings: {}, timeoutSeconds: 400, failsOver: false };
   await decommission.play({ testbed, record, blockBytes: 0, ...options }).finally(testbed.close);
   assert.deepEqual(figures.map(Number.isFinite), [true, true]);
 });

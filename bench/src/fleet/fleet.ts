@@ -28,7 +28,7 @@ const { values } = parseArgs({
   options: {
     peers: { type: 'string', default: `rfs,apache,${TUNED}` },
     scenes: { type: 'string', default: Object.keys(SCENES).join() },
-    patience: { type: 'string', default: '120' },
+    timeout: { type: 'string', default: '120' },
     'block-mb': { type: 'string', default: '16' },
     failover: { type: 'boolean', default: false },
     define: { type: 'string', short: 'D', multiple: true, default: [] },
@@ -63,7 +63,7 @@ async function playOnAll({ play, tuning, isConcurrent }: Scene): Promise<string[
     const testbed = new Testbed();
     const settings = { ...(system.name === TUNED && tuning), ...defined };
     const options = {
-      patienceSeconds: Number(values.patience),
+      timeoutSeconds: Number(values.timeout),
       blockBytes: Number(values['block-mb']) * MB,
       failsOver: values.failover,
     };
@@ -76,6 +76,6 @@ async function playOnAll({ play, tuning, isConcurrent }: Scene): Promise<string[
 }
 
 function format(figure: number): string {
-  if (figure === Number.POSITIVE_INFINITY) return `over ${values.patience}`;
+  if (figure === Number.POSITIVE_INFINITY) return `over ${values.timeout}`;
   return figure.toLocaleString('en', { maximumFractionDigits: figure < 2 ? 2 : Number(figure < 100) });
 }

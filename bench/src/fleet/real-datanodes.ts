@@ -67,7 +67,7 @@ async function repairBesideReaders(run: Run): Promise<void> {
   };
   // Until the datanode is declared dead, the readers have the same four disks as during the repair.
   const before = await readDuring(cluster.killDatanode);
-  const during = await readDuring(() => secondsUntil(cluster.isRedundant, run.patienceSeconds));
+  const during = await readDuring(() => secondsUntil(cluster.isRedundant, run.timeoutSeconds));
   run.record('one of five real datanodes is killed while clients read: full redundancy, s', during.result);
   run.record('... MB to copy', (before.result * bytes) / 1e6);
   run.record('... readers before the repair, MB/s', before.megabytesPerSecond);

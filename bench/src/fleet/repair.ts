@@ -73,7 +73,7 @@ async function loseRack(run: Run, layout: Layout): Promise<void> {
   const cpuBeforeMs = cpuMs(leader.process!.pid!);
   const [seconds, urgentSeconds] = await Promise.all([
     watchRepair(run, cluster, fleet, blocks),
-    secondsUntil(() => !blocks.hasSingleReplicas(), run.patienceSeconds),
+    secondsUntil(() => !blocks.hasSingleReplicas(), run.timeoutSeconds),
   ]);
   const sent = blocks.remaining.map(({ link }) => link.sentBytes);
   const title = `a rack of 128 MB blocks is lost among ${fleet.datanodes.length.toLocaleString('en')} datanodes, s`;
@@ -95,7 +95,7 @@ async function decommissionOne(run: Run): Promise<void> {
   run.record('a datanode with 1 MB blocks is decommissioned: all are copied, s', seconds);
   run.record(
     '... until the namenode reports it as decommissioned, s',
-    seconds + (await secondsUntil(isDone, run.patienceSeconds - seconds)),
+    seconds + (await secondsUntil(isDone, run.timeoutSeconds - seconds)),
   );
 }
 
@@ -110,9 +110,9 @@ async function start(run: Run, layout: Layout): Promise<{ fleet: Fleet; cluster:
 
 /** Resolves to the seconds until all blocks are repaired. */
 async function watchRepair(run: Run, cluster: Cluster, fleet: Fleet, blocks: AffectedBlocks): Promise<number> {
-  const repair = secondsUntil(() => blocks.isRepaired(), run.patienceSeconds);
+  const repair = secondsUntil(() => blocks.isRepaired(), run.timeoutSeconds);
   if (run.failsOver) {
-    await secondsUntil(() => fleet.copies >= FAILOVER_AT * blocks.lostIds.length, run.patienceSeconds);
+    await secondsUntil(() => fleet.copies >= FAILOVER_AT * blocks.lostIds.length, run.timeoutSeconds);
     await cluster.failOver();
   }
   return repair;

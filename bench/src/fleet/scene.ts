@@ -16,13 +16,13 @@ export interface Run {
   /** They override those of the scene. */
   readonly settings: Settings;
   /** How long a repair is watched. */
-  readonly patienceSeconds: number;
+  readonly timeoutSeconds: number;
   /** The length of the blocks on the modelled disks. */
   readonly blockBytes: number;
   /** True if the leader of three namenodes is to be killed during a repair. */
   readonly failsOver: boolean;
   /**
-   * Records a cell of the table. An infinite figure means that the patience has run out.
+   * Records a cell of the table. An infinite figure means that the timeout has expired.
    * @param limit the best figure that the modelled hardware allows
    */
   record(row: string, figure: number, limit?: number): void;
