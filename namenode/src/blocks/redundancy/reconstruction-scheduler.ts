@@ -17,7 +17,7 @@ import { isSuspect } from './suspect-replicas.js';
 /** A round leaves a queue when it has skipped this many blocks. The next round continues after them. */
 const MAX_SKIPS = 1000;
 /** Each scheduled block makes up for this many skips, so a round goes on while a fair share of the datanodes has room. */
-const SKIPS_PER_BLOCK = 20;
+const SKIPS_PER_BLOCK = 4;
 /** The maximum number of repair tasks in the cluster. */
 const MAX_TASKS = 100_000;
 /** The cost of choosing targets for a block, in budget entries. */
@@ -138,10 +138,10 @@ export class ReconstructionScheduler {
     const repair = live.length < serving && this.counts.corrupt > 0 ? pulls.scheduleRepair(slot) : 'no target';
     if (repair === 'ordered') this.redundancy.refresh(slot);
     if (repair !== 'no target') return repair;
-    // All endangered blocks get a second replica before any gets a third. HDFS's limits favour a pipeline instead.
-    const count = source.reportsRepairs && low.priorityAt(slot) === Priority.HIGHEST ? 1 : wanted;
-    const targets = this.targets(slot, source, [...live, ...onTheWay], count);
-    if (targets === 'waits') return 'waits';
+    const pipeline = this.targets(slot, source, [...live, ...onTheWay], wanted);
+    if (pipeline === 'waits') return 'waits';
+    // All endangered blocks get a second replica, the farthest, before any gets a third. HDFS's limits favour a pipeline.
+    const targets = source.reportsRepairs && low.priorityAt(slot) === Priority.HIGHEST ? pipeline.slice(-1) : pipeline;
     if (targets.length === 0) {
       if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';
       // An outdated replica may have been kept for a repair that is no longer possible.

@@ -205,7 +205,7 @@ test('decommissioning ends soon after the last copy, and heartbeats return to th
 });
 
 test('the remaining bytes count each lacking replica until it is reported, and deletions are no progress', () => {
-  const cluster = new RepairCluster(3).add(10, 2 * MIB, 3, 0, 1);
+  const cluster = new RepairCluster(3).add(10, 2 * MIB, 2, 0);
   const progress = () => [
     cluster.stats.repairRemainingBytes / MIB,
     Math.round(cluster.stats.repairBytesPerSecond / MIB),
