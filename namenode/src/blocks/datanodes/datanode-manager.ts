@@ -137,6 +137,7 @@ export class DatanodeManager {
     this.restarting.add(datanode);
     if (registration.guardsGroups !== true) this.unguarded.add(datanode);
     this.context.topology.add(datanode);
+    this.context.placement.datanodeAdded?.();
     return datanode;
   }
 

@@ -87,6 +87,8 @@ export interface ReplicaMove {
  * RandomSource.
  */
 export interface PlacementPolicy {
+  /** Called after each registration, so that the first placement need not prepare all datanodes at once. */
+  datanodeAdded?(): void;
   /** Returns storages of different datanodes in pipeline order; fewer than requested when there are no more. */
   chooseTargets(request: PlacementRequest, nowMs: number): Storage[];
   /**

@@ -1,6 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
 import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
+import { MAX_LISTED } from '../datanodes/writable-datanodes.js';
 import { DefaultPlacement, rackLimit } from './default-placement.js';
 import { chooseToDelete, mostCrowded } from './delete-choice.js';
 import { PlacementAttempt, type PlacementWorld } from './placement-attempt.js';
@@ -20,6 +21,10 @@ import { positionOf, Ring } from './ring.js';
  */
 export class RingPlacement extends DefaultPlacement {
   private readonly ring = new Ring(this.world.topology);
+
+  datanodeAdded(): void {
+    if (this.world.topology.datanodes.length > MAX_LISTED) this.ring.updateIndex();
+  }
 
   override chooseToDelete(request: DeleteRequest): Storage[] {
     return chooseToDelete(request, (deletable, left) => this.leastWanted(request.blockId, deletable, left));

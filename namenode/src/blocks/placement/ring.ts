@@ -76,7 +76,7 @@ export class Ring {
   }
 
   /** Adds new datanodes to the index. A removed datanode stays in it until its `index` is reused. */
-  private updateIndex(): void {
+  updateIndex(): void {
     if (this.indexedAdditions === this.topology.additions) return;
     this.indexedAdditions = this.topology.additions;
     if (this.heads.length === 0) this.heads = new Int32Array(ARCS).fill(-1);
