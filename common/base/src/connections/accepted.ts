@@ -2,7 +2,8 @@ import { plainAddress } from '../address/index.js';
 import { descriptorLimit } from '../disk/index.js';
 import { ConnectionLimit } from './limit.js';
 
-const MAX_ANONYMOUS = 4096;
+/** All datanodes of a large cluster log in at once after a restart. */
+const MAX_ANONYMOUS = 16_384;
 const MAX_OF_USERS = 100_000;
 /**
  * The fractions of a process's descriptors that callers may use. The rest is for its files and outgoing connections.
