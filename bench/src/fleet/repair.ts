@@ -12,8 +12,8 @@ const THOUSAND: Layout = { racks: 25, rackSize: 40, files: 100_000, groups: 0, r
 /** The leader is killed when this fraction of the replicas has been copied. */
 const FAILOVER_AT = 0.3;
 
-export const rack: Scene = { play: (run) => loseRack(run, FIFTY), tuning: repairTuning(20), isConcurrent: true };
-export const thousand: Scene = { play: (run) => loseRack(run, THOUSAND), tuning: repairTuning(20) };
+export const rack: Scene = { play: (run) => loseRack(run, FIFTY), tuning: repairTuning(8, 8), isConcurrent: true };
+export const thousand: Scene = { play: (run) => loseRack(run, THOUSAND), tuning: repairTuning(8, 8) };
 export const decommission: Scene = { play: decommissionOne, tuning: repairTuning(100), isConcurrent: true };
 
 /** The true locations of the blocks that some datanodes take with them, whatever the namenode believes. */

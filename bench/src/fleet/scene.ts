@@ -37,10 +37,10 @@ export interface Scene {
 }
 
 /** Settings with which each Apache datanode may run this many copies at a time. */
-export function repairTuning(streams: number): Settings {
+export function repairTuning(streams: number, hardLimit = 2 * streams): Settings {
   return {
     'dfs.namenode.replication.max-streams': streams,
-    'dfs.namenode.replication.max-streams-hard-limit': 2 * streams,
+    'dfs.namenode.replication.max-streams-hard-limit': hardLimit,
     'dfs.namenode.replication.work.multiplier.per.iteration': streams,
     'dfs.namenode.redundancy.interval.seconds': 1,
   };
