@@ -14,6 +14,8 @@ x-daemon: &daemon
   stop_grace_period: 15s
 x-namenode: &namenode
   <<: *daemon
+  # Saving a large block map takes minutes. A namenode that makes no progress exits by itself.
+  stop_grace_period: 15m
   healthcheck:
     test: >-
       node -e "fetch('http://127.0.0.1:9870/health').then((r) => process.exit(r.ok ? 0 : 1), () => process.exit(1))"

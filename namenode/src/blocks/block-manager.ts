@@ -96,9 +96,7 @@ export class BlockManager {
     this.reports = new FullReportProcessor(context, this.reportProcessor);
     const leases = new BlockReportLeaseManager(
       random.fork('report-leases'),
-      config.maxReportLeases,
-      config.reportLeaseMs,
-    );
+config    );
     this.datanodes = new DatanodeManager(context, {
       indexLost: (index) => this.sweeper.add(index, context.table.get(index)?.replicaCount === 0),
       datanodeLost: (datanode) => {

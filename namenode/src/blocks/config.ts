@@ -57,6 +57,8 @@ export interface BlockManagerConfig {
   readonly deletesFromMs: number;
   /** dfs.namenode.max.full.block.report.leases */
   readonly maxReportLeases: number;
+  /** Replaces `maxReportLeases` for the requests of rfs datanodes, which mostly send hashes. */
+  readonly maxRfsReportLeases?: number | undefined;
   /** dfs.namenode.full.block.report.lease.length.ms */
   readonly reportLeaseMs: number;
   /** dfs.namenode.redundancy.considerLoad and .factor; with a factor of 0 the load is ignored. */
@@ -75,6 +77,8 @@ export interface BlockManagerConfig {
   readonly safeModeMinDatanodes: number;
   /** dfs.namenode.safemode.extension */
   readonly safeModeExtensionMs: number;
+  /** True if the extension applies even after all storages of a saved block map have reported. */
+  readonly alwaysExtendsSafeMode: boolean;
   /**
    * The maximum number of queued reports about blocks that the applied log does not contain yet. Additional reports are
    * dropped, and their storage is marked stale.
@@ -117,6 +121,7 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   minBlocksForWrite: 1,
   safeModeThreshold: 0.999,
   safeModeMinDatanodes: 0,
+  alwaysExtendsSafeMode: false,
   safeModeExtensionMs: 0,
   pendingMessageLimit: 1_000_000,
   bucketRangeBits: 10,

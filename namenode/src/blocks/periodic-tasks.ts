@@ -79,6 +79,9 @@ export class PeriodicTasks {
       get mayTakeOver() {
         return !context.leader && safeBlocks >= completeBlocks && datanodes.haveReported();
       },
+      get hasAllReports() {
+        return context.saved.haveAllReported && datanodes.haveReported();
+      },
     };
   }
 

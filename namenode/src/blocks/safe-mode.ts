@@ -10,6 +10,8 @@ export interface SafeModeFacts {
   readonly liveDatanodes: number;
   /** True if this node is a follower that knows the locations of all replicas on live datanodes. */
   readonly mayTakeOver: boolean;
+  /** True if all storages from before a planned restart have reported, so that no other report is expected. */
+  readonly hasAllReports: boolean;
 }
 
 const LEAVE_HINT = 'Use "hdfs dfsadmin -safemode leave" to turn safe mode off.';
@@ -161,7 +163,8 @@ export class SafeMode {
    * be ready soon: in a rolling restart it may lead next, and writes wait while the leader is in the startup safe mode.
    * One location for each block is not enough: a new leader would re-replicate all replicas that are not reported yet.
    */
-  private extensionMs({ mayTakeOver, completeBlocks }: SafeModeFacts): number {
+  private extensionMs({ mayTakeOver, hasAllReports, completeBlocks }: SafeModeFacts): number {
+    if (hasAllReports && !this.config.alwaysExtendsSafeMode) return 0;
     return completeBlocks === 0 || mayTakeOver ? 0 : this.config.safeModeExtensionMs;
   }
 

@@ -19,8 +19,8 @@ function saved(more: (cluster: TestCluster) => void = () => {}): Buffer {
   return Buffer.concat(Array.from(encodeBlockMap(cluster.blocks, 'state'), (pieces) => Buffer.concat(pieces)));
 }
 
-function load(bytes: Buffer, binding = 'state') {
-  const cluster = new TestCluster(CONFIG);
+function load(bytes: Buffer, binding = 'state', config = {}) {
+  const cluster = new TestCluster({ ...CONFIG, ...config });
   const disk = new SimulatedDisk({ schedule: (complete) => complete() });
   disk.open('/map').write([bytes], 0, assert.ifError);
   return { cluster, refusal: loadBlockMap(disk, '/map', cluster.blocks, binding) };
@@ -106,4 +106,21 @@ test('a file that is outdated, damaged or incomplete leaves the map empty', () =
     assertRefused(load(bytes.subarray(0, at)));
     assertRefused(load(Buffer.from(bytes).fill(bytes[at]! ^ 1, at, at + 1)));
   }
+});
+
+test('the safe mode is not extended once all storages from before the stop have reported', () => {
+  const safeModes = (bytes: Buffer, alwaysExtendsSafeMode: boolean): boolean[] => {
+    const { cluster } = load(bytes, 'state', { safeModeExtensionMs: 30_000, alwaysExtendsSafeMode });
+    cluster.blocks.endRebuild(STAMP);
+    cluster.blocks.setLeader(true, cluster.nowMs);
+    return [0, 1].map((i) => {
+      reportHashes(cluster.start(i + 1), i, written(2, 3, 4, 5));
+      reportHashes(cluster, 0, written(2, 3, 4, 5));
+      return cluster.blocks.safeMode.on;
+    });
+  };
+  const savedEarly = saved(({ blocks }) => blocks.safeMode.reenter());
+  assert.deepEqual(safeModes(saved(), false), [true, false]);
+  assert.deepEqual(safeModes(saved(), true), [true, true]);
+  assert.deepEqual(safeModes(savedEarly, false), [true, true]);
 });

@@ -36,7 +36,7 @@ export function* encodeBlockMap(blocks: BlockManager, binding: string): Generato
     return [frame, record];
   };
   yield framed(Buffer.from(binding));
-  for (const record of blocks.savedMap.encode()) yield framed(record);
+  for (const record of blocks.savedMap.encode(!blocks.safeMode.startup)) yield framed(record);
 }
 
 /**

@@ -179,9 +179,12 @@ function storagePolicyRule(config: Config): ServiceConfig['storagePolicies'] {
 
 /** A slow peer report stays valid for this many intervals (SlowPeerTracker). */
 const SLOW_REPORT_INTERVALS = 3;
+/** An rfs datanode holds its lease mostly to compute hashes, which costs the namenode nothing. */
+const RFS_REPORT_LEASES = 48;
 
 /** @param startedMs the start of this namenode, in monotonic ms */
 export function blockManagerConfig(config: Config, startedMs: number): BlockManagerConfig {
+  const given = config.given();
   return {
     ...DEFAULT_BLOCK_MANAGER_CONFIG,
     heartbeatIntervalMs: config.get(options.heartbeatIntervalMs),
@@ -205,6 +208,7 @@ export function blockManagerConfig(config: Config, startedMs: number): BlockMana
     invalidateLimit: config.get(options.invalidateLimit),
     deletesFromMs: startedMs + config.get(options.deletionDelayMs),
     maxReportLeases: config.get(options.fullReportLeases),
+    maxRfsReportLeases: given.includes(options.fullReportLeases.key) ? undefined : RFS_REPORT_LEASES,
     reportLeaseMs: config.get(options.fullReportLeaseMs),
     considerLoadFactor: config.get(options.considerLoad) ? config.get(options.considerLoadFactor) : 0,
     placementPolicy: config.get(options.placementPolicy),
@@ -215,5 +219,6 @@ export function blockManagerConfig(config: Config, startedMs: number): BlockMana
     safeModeMinReplication: config.get(options.safemodeReplicationMinimum) ?? config.get(options.replicationMinimum),
     safeModeMinDatanodes: config.get(options.safemodeMinimumDatanodes),
     safeModeExtensionMs: config.get(options.safemodeExtensionMs),
+    alwaysExtendsSafeMode: given.includes(options.safemodeExtensionMs.key),
   };
 }

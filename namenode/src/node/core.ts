@@ -86,7 +86,7 @@ export async function openCore(
         env.log.error('a log entry was refused because of a bug in this program', { index, error }),
     });
   const savedBlockMap = new SavedBlockMap(env, directories.first, blocks);
-  lifecycle.add('saved block map', () => savedBlockMap.save());
+  lifecycle.add('saved block map', () => savedBlockMap.save(lifecycle));
   const isLocal = config.get(options.store) === '';
   const openState = isLocal ? openLocalState : openRemoteState;
   const state = await openState({

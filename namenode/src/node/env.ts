@@ -26,6 +26,8 @@ export interface NamenodeEnv {
   readonly reread: () => Config;
   /** Called when this node becomes the leader or steps down. */
   readonly roleChanged?: () => void;
+  /** Restarts the timeout after which a stopping process is terminated. */
+  readonly extendStop?: () => void;
   /** Called when the node cannot continue and the process must exit. */
   readonly fatal: (error: Error) => void;
   /** The settings of optional features, for the pages that show the configuration. */

@@ -22,9 +22,6 @@ import { type ListenAddress, openRpcServer } from './ports/rpc-server.js';
 import { mustRejoin } from './rivals.js';
 import type { StateListener } from './storage/state.js';
 
-/** The block map must be saved within this part of the timeout for a stop. */
-const SAVE_SHARE = 0.9;
-
 export interface RunningNamenode {
   readonly rpc: ListenAddress;
   readonly http: ListenAddress;
@@ -141,8 +138,7 @@ async function startMember(
     rpc,
     http,
     close: async () => {
-      const deadlineMs = clock.monotonicMs() + SAVE_SHARE * config.get(options.closeTimeoutMs);
-      core.savedBlockMap.saveAtClose(() => running.services.canSaveBlockMap, deadlineMs);
+      core.savedBlockMap.saveAtClose(() => running.services.canSaveBlockMap);
       await transferLeadership(core, clock);
       if (core.group.members.length > 1) await rpc.retire();
       await lifecycle.close();

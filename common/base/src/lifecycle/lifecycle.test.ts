@@ -126,3 +126,16 @@ test('an uncaught error ends the process without closing the parts', () => {
   assert.deepEqual(exits, [1]);
   assert.deepEqual(events, ['fatal error, exiting: ', 'flushed']);
 });
+
+test('progress restarts the timeout, until it has expired once', async () => {
+  const { clock, events, lifecycle } = setUp();
+  lifecycle.add('map', () => new Promise(() => undefined));
+  const closed = lifecycle.close();
+  for (let step = 0; step < 5; step++) {
+    clock.advance(900);
+    assert.equal(lifecycle.extendTimeout(), true);
+  }
+  assert.deepEqual(events, []);
+  clock.advance(1000);
+  assert.deepEqual([await closed, lifecycle.extendTimeout()], [false, false]);
+});

@@ -1,4 +1,4 @@
-import type { Clock } from '../env/index.js';
+import type { Clock, Timer } from '../env/index.js';
 import type { Logger } from '../log/index.js';
 
 interface Opened {
@@ -17,6 +17,8 @@ export class Lifecycle {
   private readonly closeTimeoutMs: number;
   private readonly opened: Opened[] = [];
   private closing: Promise<boolean> | undefined;
+  /** When closing times out, in monotonic ms. */
+  private deadlineMs = 0;
 
   /** @param closeTimeoutMs the time for closing all components together */
   constructor(clock: Clock, logger: Logger, closeTimeoutMs: number) {
@@ -58,21 +60,36 @@ export class Lifecycle {
     return this.closing;
   }
 
+  /** Restarts the timeout, for a component whose long closing makes progress. Returns false if it has expired. */
+  extendTimeout(): boolean {
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs >= this.deadlineMs) return false;
+    this.deadlineMs = nowMs + this.closeTimeoutMs;
+    return true;
+  }
+
   private async closeAll(): Promise<boolean> {
-    const deadlineMs = this.clock.monotonicMs() + this.closeTimeoutMs;
+    this.deadlineMs = this.clock.monotonicMs() + this.closeTimeoutMs;
     let well = true;
     for (let component = this.opened.pop(); component !== undefined; component = this.opened.pop()) {
-      well = (await this.closeOne(component, deadlineMs - this.clock.monotonicMs())) && well;
+      well = (await this.closeOne(component)) && well;
     }
     return well;
   }
 
-  private closeOne(component: Opened, leftMs: number): Promise<boolean> {
+  private closeOne(component: Opened): Promise<boolean> {
     return new Promise((resolve) => {
-      const timer = this.clock.setTimer(Math.max(0, leftMs), () => {
-        this.logger.error('a component did not close in time', { component: component.name });
-        resolve(false);
-      });
+      const watch = (deadlineMs: number): Timer =>
+        this.clock.setTimer(Math.max(0, deadlineMs - this.clock.monotonicMs()), () => {
+          if (this.deadlineMs > deadlineMs) {
+            timer = watch(this.deadlineMs);
+            return;
+          }
+          this.deadlineMs = 0;
+          this.logger.error('a component did not close in time', { component: component.name });
+          resolve(false);
+        });
+      let timer = watch(this.deadlineMs);
       const finish = (error?: unknown): void => {
         timer.cancel();
         if (error !== undefined) this.logger.error('a component failed to close', { component: component.name, error });

@@ -1,3 +1,4 @@
+import type { BlockManagerConfig } from '../config.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { RandomSource } from '../types.js';
 
@@ -6,17 +7,22 @@ interface Lease {
   readonly sinceMs: number;
 }
 
+/** A refused rfs datanode asks again after at least this time. */
+const MIN_RETRY_MS = 100;
+/** The time between the retries of any two datanodes. It limits the additional heartbeats to 500 per second. */
+const RETRY_SPACING_MS = 2;
+
 /** Limits how many datanodes may send full reports at the same time (BlockReportLeaseManager). */
 export class BlockReportLeaseManager {
   private readonly leases = new Map<Datanode, Lease>();
   private readonly random: RandomSource;
-  private readonly maxLeases: number;
-  private readonly lengthMs: number;
+  private readonly config: BlockManagerConfig;
+  /** The time of the latest scheduled retry, in monotonic ms. */
+  private lastRetryMs = 0;
 
-  constructor(random: RandomSource, maxLeases: number, lengthMs: number) {
+  constructor(random: RandomSource, config: BlockManagerConfig) {
     this.random = random;
-    this.maxLeases = maxLeases;
-    this.lengthMs = lengthMs;
+    this.config = config;
   }
 
   /**
@@ -25,13 +31,22 @@ export class BlockReportLeaseManager {
   request(datanode: Datanode, nowMs: number): number {
     this.leases.delete(datanode);
     for (const [holder, lease] of this.leases) {
-      if (nowMs - lease.sinceMs < this.lengthMs) break;
+      if (nowMs - lease.sinceMs < this.config.reportLeaseMs) break;
       this.leases.delete(holder);
     }
-    if (this.leases.size >= this.maxLeases) return 0;
+    const { maxReportLeases, maxRfsReportLeases = maxReportLeases } = this.config;
+    if (this.leases.size >= (datanode.reportsRepairs ? maxRfsReportLeases : maxReportLeases)) return 0;
     const id = 1 + this.random.below(0xfffffffe);
     this.leases.set(datanode, { id, sinceMs: nowMs });
     return id;
+  }
+
+  /** Schedules the next request of a refused datanode. Returns its delay in ms, or undefined for the next heartbeat. */
+  scheduleRetry(datanode: Datanode, nowMs: number): number | undefined {
+    const delayMs = Math.max(MIN_RETRY_MS, this.lastRetryMs + RETRY_SPACING_MS - nowMs);
+    if (!datanode.reportsRepairs || delayMs >= this.config.heartbeatIntervalMs) return undefined;
+    this.lastRetryMs = nowMs + delayMs;
+    return Math.ceil(delayMs);
   }
 
   /** True when a report with this lease id may be accepted. Id 0 ignores the limit. */
@@ -39,7 +54,7 @@ export class BlockReportLeaseManager {
     if (id === 0) return true;
     const lease = this.leases.get(datanode);
     if (lease === undefined || lease.id !== id) return false;
-    if (nowMs - lease.sinceMs < this.lengthMs) return true;
+    if (nowMs - lease.sinceMs < this.config.reportLeaseMs) return true;
     this.leases.delete(datanode);
     return false;
   }

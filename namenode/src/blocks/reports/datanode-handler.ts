@@ -102,6 +102,8 @@ export class DatanodeHandler {
       this.context.parity.reported(datanode, report.parity, nowMs);
     const mayReport = report.requestFullReportLease && !this.reports.isFull;
     const fullReportLeaseId = mayReport ? this.leases.request(datanode, nowMs) : 0;
+    // While the map is rebuilt, a full queue stays full.
+    const retries = report.requestFullReportLease && fullReportLeaseId === 0 && (mayReport || !this.context.rebuilding);
     const leads = this.context.leader && report.withholdCommands !== true;
     const acceptsCommands = leads && !this.safeMode.on;
     return {
@@ -109,7 +111,7 @@ export class DatanodeHandler {
       fullReportLeaseId,
       verify: acceptsCommands && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
       wantsReport: leads && datanode.owesReport,
-      nextHeartbeatMs: this.context.repairs.nextHeartbeatMs(datanode),
+      nextHeartbeatMs: this.context.repairs.nextHeartbeatMs(datanode) ?? (retries ? this.leases.scheduleRetry(datanode, nowMs) : undefined),
     };
   }
 

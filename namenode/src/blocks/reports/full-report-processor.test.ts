@@ -166,6 +166,16 @@ test('leases are limited in number, expire, and a report without one is refused 
   assert.notEqual(cluster.lease(0), 0);
 });
 
+test('rfs datanodes have their own limit of leases, and ask again one after another', () => {
+  const cluster = new TestCluster({ maxReportLeases: 1, maxRfsReportLeases: 2 }).start(5);
+  for (const i of [2, 3, 4]) cluster.register(i, { pulls: true });
+  const outcomes = [0, 1, 2, 3, 4].map((i) => {
+    const { fullReportLeaseId, nextHeartbeatMs } = cluster.beat(i, undefined, 0, true);
+    return fullReportLeaseId === 0 ? nextHeartbeatMs : 'granted';
+  });
+  assert.deepEqual(outcomes, ['granted', undefined, 'granted', 100, 102]);
+});
+
 function encode(entries: readonly TestReplica[], chunkBytes: number): FullReport {
   return encodeReport('DS-0', entries, chunkBytes);
 }

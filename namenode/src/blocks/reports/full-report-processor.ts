@@ -21,6 +21,11 @@ export type ReportDone = (failure: Failure | undefined) => void;
  * No block report lease is granted while the reports in memory reach this size, which is about nine million replicas.
  */
 const MAX_HELD_BYTES = 128 << 20;
+/**
+ * A list is about this many times larger than the same saved replicas. These count like a list, because a datanode
+ * sends no heartbeats while its report is queued.
+ */
+const LIST_BYTES_PER_SAVED_BYTE = 5;
 /** The cost of examining a block, in budget entries. */
 const SCAN_COST = 0.25;
 
@@ -115,11 +120,12 @@ export class FullReportProcessor {
     const readSaved = buckets && comparison?.saved && this.context.saved.readerOf(comparison.saved, buckets);
     const isPartial = buckets !== undefined && readSaved === undefined;
     if (!isPartial) storage.needsList = false;
+    const savedBytes = readSaved ? LIST_BYTES_PER_SAVED_BYTE * comparison!.saved!.replicas.length : 0;
     const received = {
       cursor: new ReportCursor(report),
       readSaved,
       onReplica: report.onReplica,
-      sizeBytes: report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length),
+      sizeBytes: savedBytes + report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length),
       done,
       fresh: buckets === undefined ? storage.heartbeatSinceTakeover : comparison!.isFresh,
       registration: storage.datanode.registration,
@@ -167,7 +173,7 @@ export class FullReportProcessor {
     const { saved, rebuilding, nowMs, config } = this.context;
     if (saved.blockCount === 0 || rebuilding) return;
     this.savedExpiryMs ??= nowMs + heartbeatExpiryMs(config);
-    if (saved.storages.size === 0 || nowMs >= this.savedExpiryMs) saved.clear();
+    if (saved.storages.size === 0 || nowMs >= this.savedExpiryMs) saved.release();
   }
 
   private isOutdated({ index, storage }: Job): boolean {

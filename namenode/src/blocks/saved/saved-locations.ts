@@ -38,6 +38,10 @@ export class SavedLocations {
   readonly storages = new Map<string, SavedStorage>();
   /** The saved blocks were loaded into the slots below this one. */
   blockCount = 0;
+  /** False if the map was saved in the startup safe mode, when it may have lacked storages. */
+  hasAllStorages = false;
+  /** True once the reports of all storages from before the stop have been processed. */
+  haveAllReported = false;
   private readonly map: BlockMap;
   private readonly rangeBits: number;
   private readonly blockIndices = new Uint8Array(MAX_LOOKUPS);
@@ -66,10 +70,18 @@ export class SavedLocations {
     this.former.slots.set(slot, copy);
   }
 
+  /** Like `clear`, when no more reports are awaited. */
+  release(): void {
+    const haveAllReported = this.hasAllStorages && this.storages.size === 0;
+    this.clear();
+    this.haveAllReported = haveAllReported;
+  }
+
   /** Frees the memory. No reader may be used afterwards. */
   clear(): void {
     this.storages.clear();
     this.blockCount = 0;
+    this.haveAllReported = false;
     this.former = undefined;
   }
 

@@ -34,8 +34,11 @@ export class SavedMap {
     return !rebuilding && !suspendsDeletions && map.importedCount === 0 && federation?.isEvicting !== true;
   }
 
-  /** Each record is valid until the next one is requested. The block manager must not be used meanwhile. */
-  *encode(): Generator<Uint8Array> {
+  /**
+   * Each record is valid until the next one is requested. The block manager must not be used meanwhile.
+   * @param hasAllStorages see `SavedLocations.hasAllStorages`
+   */
+  *encode(hasAllStorages: boolean): Generator<Uint8Array> {
     const { map, replicas, open, table } = this.context;
     const writer = new ByteWriter();
     const record = (kind: number, write: () => void): Uint8Array => {
@@ -47,6 +50,7 @@ export class SavedMap {
     yield record(Kind.BEGIN, () => {
       writer.varint32(replicas.rangeBits);
       writer.varint64(map.count(BlockState.COMPLETE));
+      writer.uint8(Number(hasAllStorages));
     });
     const locations = new Array<LocationWriter | undefined>(table.owners.length).fill(undefined);
     const next = { slot: 0, position: 0, storage: 0 };
@@ -123,6 +127,7 @@ export class SavedMap {
       case Kind.BEGIN:
         if (reader.varint32() !== replicas.rangeBits) throw new MalformedBytes('the buckets have another size');
         saved.blockCount = reader.varint64();
+        saved.hasAllStorages = reader.uint8() === 1;
         map.reserve(saved.blockCount);
         return;
       case Kind.BLOCKS:

@@ -1,15 +1,19 @@
 import { join } from 'node:path';
+import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { BlockManager } from '../../blocks/index.js';
 import { BLOCK_MAP_FILE, encodeBlockMap, loadBlockMap } from '../../datanodes/index.js';
 import type { NamenodeEnv } from '../env.js';
 import { settled } from './storage.js';
+
+/** `rfs up` kills a namenode within a second, unless it asks for more time. A map of this size is worth that. */
+const LARGE_MAP_BLOCKS = 100_000;
 
 /** Loads the block map at the start of a namenode, and saves it at a clean stop. No failure here stops either. */
 export class SavedBlockMap {
   private readonly env: NamenodeEnv;
   private readonly path: string;
   private readonly blocks: BlockManager;
-  private request: { readonly canSave: () => boolean; readonly deadlineMs: number } | undefined;
+  private canSave = (): boolean => false;
   private bindingOf: () => string | undefined = () => undefined;
   private binding: string | undefined;
 
@@ -36,24 +40,25 @@ export class SavedBlockMap {
     await this.remove();
   }
 
-  /** Announces a clean stop. Saving is abandoned at `deadlineMs` (monotonic). */
-  saveAtClose(canSave: () => boolean, deadlineMs: number): void {
-    this.request = { canSave, deadlineMs };
+  /** Announces a clean stop. */
+  saveAtClose(canSave: () => boolean): void {
+    this.canSave = () => this.blocks.blockCount > 0 && canSave();
+    if (this.blocks.blockCount >= LARGE_MAP_BLOCKS) this.env.extendStop?.();
   }
 
   /** Called after the last entry has been applied, while the store is still open. */
   bind(): void {
-    if (this.request?.canSave() && this.blocks.blockCount > 0) this.binding = this.bindingOf();
+    if (this.canSave()) this.binding = this.bindingOf();
   }
 
-  /** Called after the store is closed, while the directory is still locked. */
-  async save(): Promise<void> {
-    const { path, blocks, binding, request } = this;
+  /** Called after the store is closed, while the directory is still locked. Each write restarts the timeout. */
+  async save(lifecycle: Lifecycle): Promise<void> {
+    const { path, blocks, binding } = this;
     const { clock, log } = this.env;
-    if (binding === undefined || request === undefined) return;
+    if (binding === undefined) return;
     const beganMs = clock.monotonicMs();
     try {
-      await this.write(binding, request.deadlineMs);
+      await this.write(binding, lifecycle);
       log.info('saved the block map', { blocks: blocks.blockCount, tookMs: Math.round(clock.monotonicMs() - beganMs) });
     } catch (error) {
       log.warn('the block map was not saved, so the next start scans the store', {
@@ -65,12 +70,14 @@ export class SavedBlockMap {
   }
 
   /** The file is not synced: its checksums reveal what a power loss has destroyed. */
-  private async write(binding: string, deadlineMs: number): Promise<void> {
+  private async write(binding: string, lifecycle: Lifecycle): Promise<void> {
     const file = this.env.disk.open(this.path);
     try {
       let position = 0;
       for (const pieces of encodeBlockMap(this.blocks, binding)) {
-        if (this.env.clock.monotonicMs() > deadlineMs) throw new Error('rfs.close.timeout is too short');
+        // After a timeout, a component that has not closed could still change the map.
+        if (!lifecycle.extendTimeout()) throw new Error('rfs.close.timeout has expired');
+        this.env.extendStop?.();
         await settled((done) => file.write(pieces, position, done));
         for (const { length } of pieces) position += length;
       }

@@ -26,7 +26,7 @@ import { type ClusterTls, makeCertificates } from './security.js';
 
 /**
  * The stop timeout of datanodes, which are stopped before the namenodes. Both timeouts together stay below the promised
- * 2 s.
+ * 2 s. A namenode that saves its block map extends its own.
  */
 const DATANODE_TIMEOUT_MS = 800;
 const NAMENODE_TIMEOUT_MS = 900;

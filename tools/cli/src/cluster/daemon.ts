@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Clock, Timer } from '@rfs/base/env';
+import type { DaemonMessage } from '../daemon/index.js';
 import type { DaemonPlan } from './plan.js';
 
 const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
@@ -38,6 +39,7 @@ export class Daemon {
   private child: ChildProcess | undefined;
   private exited: Promise<void> = Promise.resolve();
   private restartTimer: Timer | undefined;
+  private killTimer: Timer | undefined;
   private stopping = false;
 
   constructor(
@@ -75,16 +77,22 @@ export class Daemon {
     }).finally(() => timer?.cancel());
   }
 
-  /** Asks the child to stop, and kills it after `timeoutMs`. Resolves when it has exited. */
+  /** Asks the child to stop, and kills it after `timeoutMs` unless it asks for more time. Resolves when it has exited. */
   async stop(timeoutMs: number): Promise<void> {
     this.stopping = true;
     this.restartTimer?.cancel();
     const child = this.child;
     if (child === undefined) return;
     child.kill('SIGTERM');
-    const deadline = this.clock.setTimer(timeoutMs, () => child.kill('SIGKILL'));
+    this.killAfter(timeoutMs);
     await this.exited;
-    deadline.cancel();
+    this.killTimer?.cancel();
+  }
+
+  private killAfter(timeoutMs: number): void {
+    const { child } = this;
+    this.killTimer?.cancel();
+    this.killTimer = child && this.clock.setTimer(timeoutMs, () => child.kill('SIGKILL'));
   }
 
   private launch(bootstraps: boolean, onReady: () => void, onEarlyEnd: (how: string) => void): void {
@@ -116,7 +124,10 @@ export class Daemon {
     // The first message of a daemon says that it is ready.
     child.once('message', () => {
       ready = true;
-      child.on('message', () => this.watcher.changed());
+      child.on('message', (message: DaemonMessage) => {
+        if ('changed' in message) this.watcher.changed();
+        else if (this.stopping) this.killAfter(message.stopTimeoutMs);
+      });
       this.watcher.serves(this);
       onReady();
     });

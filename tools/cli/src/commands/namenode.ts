@@ -66,11 +66,11 @@ async function runMember(
     return 1;
   }
   const loaded = await Promise.all(features.flatMap((each) => each.namenode?.() ?? []));
-  const start = (_end: unknown, roleChanged: () => void) =>
+  const start = (_end: unknown, roleChanged: () => void, extendStop: () => void) =>
     config.get(namenodeOptions.role) === 'journal'
       ? startJournalNode(config, env)
       : withFlight(config, env.log, () =>
-          startNamenode(config, { ...env, roleChanged }, loaded, switches.has('bootstrap')),
+          startNamenode(config, { ...env, roleChanged, extendStop }, loaded, switches.has('bootstrap')),
         );
   const code = await runInForeground(start, refusal, env.clock, terminal, config.get(namenodeOptions.closeTimeoutMs));
   await env.tracer?.close();

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import type { Clock, Timer } from '@rfs/base/env';
 import { checkSocketHandles } from '@rfs/base/network';
 import type { Terminal } from '../terminal/index.js';
 import { notifyStarted } from './started.js';
@@ -9,6 +9,9 @@ export interface Running {
   close(): Promise<void>;
 }
 
+/** What a running daemon tells `rfs up`: that its role has changed, or how much more time its stop may take. */
+export type DaemonMessage = { readonly changed: true } | { readonly stopTimeoutMs: number };
+
 /** After a signal, a daemon may take this long to stop. Then the process is terminated; only synced data is kept. */
 const TIMEOUT_MS = 8000;
 /** A daemon that could not start has this long to write its log. */
@@ -17,13 +20,13 @@ const LAST_WORDS_MS = 200;
 /**
  * Runs a daemon in the foreground until it gets SIGINT, SIGTERM or an operator's shutdown command. A child of `rfs up`
  * also stops when its parent exits for any reason. Returns the exit code.
- * @param start starts the daemon; calling `end` stops it like a signal, and `changed` tells `rfs up` that its role has
- * changed
+ * @param start starts the daemon; calling `end` stops it like a signal, `changed` tells `rfs up` that its role has
+ * changed, and `extendStop` restarts the timeout of a stop that makes progress
  * @param reasonOf describes for the operator why the daemon could not start
  * @param timeoutMs the time for a stop
  */
 export async function runInForeground(
-  start: (end: () => void, changed: () => void) => Promise<Running>,
+  start: (end: () => void, changed: () => void, extendStop: () => void) => Promise<Running>,
   reasonOf: (error: unknown) => string,
   clock: Clock,
   terminal: Terminal,
@@ -37,14 +40,24 @@ export async function runInForeground(
     process.on('disconnect', resolve);
   });
   let running: Running | undefined;
-  const changed = (): void => {
+  let deadline: Timer | undefined;
+  const tellParent = (message: DaemonMessage): void => {
     // If the parent exits at this moment, the message is no longer needed.
-    if (running !== undefined && process.connected) process.send?.({ changed: true }, () => undefined);
+    if (running !== undefined && process.connected) process.send?.(message, () => undefined);
+  };
+  const restartTimeout = (): void => {
+    deadline?.cancel();
+    deadline = clock.setTimer(timeoutMs, () => process.exit(1));
+  };
+  const extendStop = (): void => {
+    if (deadline === undefined) return;
+    restartTimeout();
+    tellParent({ stopTimeoutMs: timeoutMs });
   };
   try {
     const obstacle = await checkSocketHandles();
     if (obstacle) terminal.err(`The sockets of Node.js could not be checked on 127.0.0.1: ${obstacle.message}\n`);
-    running = await start(end, changed);
+    running = await start(end, () => tellParent({ changed: true }), extendStop);
   } catch (error) {
     terminal.err(`${reasonOf(error)}\n`);
     // Things that were opened before the error, such as a port, would keep the process running and the directory locked.
@@ -54,9 +67,9 @@ export async function runInForeground(
   process.send?.({ ready: true });
   notifyStarted();
   await asked;
-  const deadline = clock.setTimer(timeoutMs, () => process.exit(1));
+  restartTimeout();
   await running.close();
-  deadline.cancel();
+  deadline?.cancel();
   if (process.connected) process.disconnect();
   return 0;
 }

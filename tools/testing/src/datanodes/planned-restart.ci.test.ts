@@ -10,7 +10,6 @@ const SETTINGS = [
   'dfs.replication=1',
   'dfs.namenode.safemode.threshold-pct=1',
   'dfs.namenode.safemode.extension=0',
-  'rfs.close.timeout=5m',
 ].flatMap((setting) => ['-D', setting]);
 const PORTS = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
 

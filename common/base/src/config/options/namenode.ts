@@ -299,7 +299,7 @@ export const namenodeOptions = {
     key: 'dfs.namenode.max.full.block.report.leases',
     type: integer(1),
     default: '6',
-    help: 'Maximum number of datanodes that send full block reports concurrently.',
+    help: 'Maximum number of datanodes that send full block reports concurrently. Unless it is set, 48 rfs datanodes may.',
   }),
   fullReportLeaseMs: option({
     key: 'dfs.namenode.full.block.report.lease.length.ms',
@@ -332,7 +332,7 @@ export const namenodeOptions = {
     default: '30000',
     help:
       'How long safe mode continues after the threshold is reached. A follower that knows the locations of all ' +
-      'blocks does not wait.',
+      'blocks does not wait. Unless it is set, neither does a namenode to which all storages have reported after a clean stop.',
   }),
   accessTimePrecisionMs: option({
     key: 'dfs.namenode.accesstime.precision',
