@@ -94,9 +94,7 @@ export class BlockManager {
     this.reportProcessor = new ReportProcessor(context, this.redundancy, this.watchers);
     this.evidence = new LossEvidence(context, this.reportProcessor.messages);
     this.reports = new FullReportProcessor(context, this.reportProcessor);
-    const leases = new BlockReportLeaseManager(
-      random.fork('report-leases'),
-config    );
+    const leases = new BlockReportLeaseManager(random.fork('report-leases'), config);
     this.datanodes = new DatanodeManager(context, {
       indexLost: (index) => this.sweeper.add(index, context.table.get(index)?.replicaCount === 0),
       datanodeLost: (datanode) => {

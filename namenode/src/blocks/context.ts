@@ -151,6 +151,11 @@ export class BlockContext {
    */
   isUnissued(stamp: number): boolean {
     if (stamp > this.maxStamp) return true;
+    // PERF: this runs for every reported replica, and even an empty loop needs an iterator.
+    return this.skippedStamps.length > 0 && this.isSkipped(stamp);
+  }
+
+  private isSkipped(stamp: number): boolean {
     for (const { after, last } of this.skippedStamps) if (stamp > after && stamp <= last) return this.isOwnStamp(stamp);
     return false;
   }

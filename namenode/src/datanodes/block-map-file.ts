@@ -54,6 +54,7 @@ export function loadBlockMap(
     file = disk.open(path);
     const records = recordsOf(file);
     const saved = records.next().value?.toString();
+    if (saved === undefined) return 'it is empty';
     if (binding === undefined || saved !== binding) return 'it belongs to another state of the namespace';
     blocks.savedMap.decode(records);
     return undefined;

@@ -12,7 +12,18 @@ import {
 import { type BlockRef, BlockState } from '../types.js';
 import { IdIndex } from './id-index.js';
 import { NO_NODE, OverflowNodes } from './overflow.js';
-import { at8, at16, at32, at64, INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
+import {
+  at8,
+  at16,
+  at32,
+  at64,
+  INLINE,
+  RECORD_WORDS,
+  SEGMENT_BITS,
+  SEGMENT_BYTES,
+  Segment,
+  SLOT_MASK,
+} from './segment.js';
 
 /** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
 export const MAX_STORAGES = 0xfffff;
@@ -115,16 +126,29 @@ export class BlockMap {
    */
   slotsOf(ids: Float64Array, count: number, slots: Int32Array): void {
     this.index.getAll(ids, count, slots);
-    // PERF: half of all records end in another cache line than their id. These loads overlap, unlike those of the
-    // caller.
-    let marks = 0;
-    for (let at = 0; at < count; at++) if ((slots[at] as number) >= 0) marks |= this.marksOf(slots[at] as number);
-    this.prefetched = marks;
+    this.prefetch(slots, count);
   }
 
-  /** Copies the fields of the blocks in the first `count` slots. PERF: the cache misses of this loop overlap. */
+  /**
+   * Brings records into the processor's cache; half of them span two lines. PERF: the shorter this loop is, the more of
+   * its cache misses overlap.
+   */
+  private prefetch(slots: Int32Array, count: number): void {
+    const { segments } = this;
+    let bits = 0;
+    for (let at = 0; at < count; at++) {
+      const slot = slots[at] as number;
+      if (slot < 0) continue;
+      const { words } = segments[slot >>> SEGMENT_BITS] as Segment;
+      const first = at32(slot);
+      bits |= (words[first] as number) | (words[first + RECORD_WORDS - 1] as number);
+    }
+    this.prefetched = bits;
+  }
+
+  /** Copies the fields of the blocks in the first `count` slots. */
   readAll(slots: Int32Array, count: number, ids: Float64Array, stamps: Float64Array, lengths: Float64Array): void {
-    let marks = 0;
+    this.prefetch(slots, count);
     for (let at = 0; at < count; at++) {
       const slot = slots[at] as number;
       const segment = this.at(slot);
@@ -132,9 +156,7 @@ export class BlockMap {
       ids[at] = segment.ids[i] as number;
       stamps[at] = segment.stamps[i] as number;
       lengths[at] = segment.lengths[i] as number;
-      marks |= segment.marks[at8(slot)] as number;
     }
-    this.prefetched = marks;
   }
 
   /** Adds a block that is not in the map, without replicas. */

@@ -14,6 +14,9 @@ export interface MismatchedReplica {
   readonly lengthBytes: number;
 }
 
+/** Reported replicas, with one array for each field. */
+type ReplicaBatch = Readonly<Record<'ids' | 'stamps' | 'lengths', Float64Array>>;
+
 /**
  * Changes replicas in the map, together with everything that depends on them: the counts by storage and epoch, the
  * bucket hashes, and the data about mismatched replicas.
@@ -58,19 +61,44 @@ export class Replicas {
     return added;
   }
 
-  /** Like `add` for a good replica, if `BlockMap.addPlainReplica` accepts it. Otherwise returns false. */
-  addPlain(slot: number, storage: Storage, id: number, stamp: number, lengthBytes: number, epoch: number): boolean {
+  /**
+   * Like `add` for the good replicas at the positions in `picked` that `BlockMap.addPlainReplica` accepts. Moves their
+   * positions to the front, and returns their number. PERF: V8 inlines all calls only in loops as short as these.
+   */
+  addPlain(storage: Storage, batch: ReplicaBatch, slots: Int32Array, picked: Int32Array, epoch: number): number {
     storage.buckets ??= new StorageBuckets();
-    const { buckets } = storage;
-    const bucket = bucketOf(id, this.rangeBits);
-    const flags = (epoch - buckets.epochOffsets[bucket]!) & EPOCH_MASK;
-    if (!this.map.addPlainReplica(slot, stamp, lengthBytes, storage.index, flags, this.table.owners)) return false;
-    buckets.hashes.add(bucket, id, stamp, lengthBytes);
-    buckets.counts[bucket]!++;
-    buckets.missingDigestCount++;
-    storage.replicaCount++;
-    count(storage, epoch, 1);
-    return true;
+    const { map, rangeBits } = this;
+    const { owners } = this.table;
+    const { ids, stamps, lengths } = batch;
+    const { buckets, index } = storage;
+    const { epochOffsets, counts } = buckets;
+    let added = 0;
+    for (let i = 0; i < picked.length; i++) {
+      const at = picked[i]!;
+      const bucket = bucketOf(ids[at]!, rangeBits);
+      const flags = (epoch - epochOffsets[bucket]!) & EPOCH_MASK;
+      if (!map.addPlainReplica(slots[at]!, stamps[at]!, lengths[at]!, index, flags, owners)) continue;
+      counts[bucket]!++;
+      picked[added++] = at;
+    }
+    this.hashAll(buckets, batch, picked, added);
+    buckets.missingDigestCount += added;
+    storage.replicaCount += added;
+    count(storage, epoch, added);
+    return added;
+  }
+
+  private hashAll(
+    { hashes }: StorageBuckets,
+    { ids, stamps, lengths }: ReplicaBatch,
+    picked: Int32Array,
+    end: number,
+  ): void {
+    const { rangeBits } = this;
+    for (let i = 0; i < end; i++) {
+      const at = picked[i]!;
+      hashes.add(bucketOf(ids[at]!, rangeBits), ids[at]!, stamps[at]!, lengths[at]!);
+    }
   }
 
   /** Removes a replica. Afterwards refs of this block are invalid. */

@@ -11,6 +11,7 @@ export const INLINE = 3;
  * field.
  */
 const RECORD_BYTES = 40;
+export const RECORD_WORDS = RECORD_BYTES / 4;
 const RECORDS_BYTES = SEGMENT * RECORD_BYTES;
 /** The owner, the fingerprint and the chain are in arrays of their own. Pages that are never written take no memory. */
 export const SEGMENT_BYTES = RECORDS_BYTES + SEGMENT * (8 + 4 + 4 + 4);
@@ -22,7 +23,7 @@ export function at64(slot: number): number {
 
 /** The index of a slot in the arrays of the record's 32-bit fields. */
 export function at32(slot: number): number {
-  return (slot & SLOT_MASK) * (RECORD_BYTES / 4);
+  return (slot & SLOT_MASK) * RECORD_WORDS;
 }
 
 /** The index of a slot in the arrays of the record's 16-bit fields. */
@@ -42,6 +43,8 @@ export class Segment {
    * collection each time the map has grown by 64 MB.
    */
   private readonly memory = new SharedArrayBuffer(SEGMENT_BYTES);
+
+  readonly words = new Int32Array(this.memory);
 
   // The fields of the records. Each array begins at its field in the first record.
   readonly ids = new Float64Array(this.memory, 0);

@@ -111,7 +111,9 @@ export class DatanodeHandler {
       fullReportLeaseId,
       verify: acceptsCommands && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
       wantsReport: leads && datanode.owesReport,
-      nextHeartbeatMs: this.context.repairs.nextHeartbeatMs(datanode) ?? (retries ? this.leases.scheduleRetry(datanode, nowMs) : undefined),
+      nextHeartbeatMs:
+        this.context.repairs.nextHeartbeatMs(datanode) ??
+        (retries ? this.leases.scheduleRetry(datanode, nowMs) : undefined),
     };
   }
 

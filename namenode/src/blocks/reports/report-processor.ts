@@ -3,6 +3,7 @@ import { groupNumberOf, internalBlockId, isStripedId, owningBlockId, widthOf } f
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { blockIndexOf, CONFIRMED, CORRUPT, EPOCH_MASK, EXCESS, HINTED, MISMATCHED, RBW } from '../map/block-map.js';
+import { MAX_LOOKUPS } from '../map/id-index.js';
 import { repeatDeletion, scheduleOrphanDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { isSuspect } from '../redundancy/suspect-replicas.js';
@@ -22,6 +23,8 @@ export class ReportProcessor {
   private readonly context: BlockContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly watchers: Watchers;
+  /** Positions in the entries of `addPlainReplicas`. */
+  private readonly picked = new Int32Array(MAX_LOOKUPS);
 
   constructor(context: BlockContext, redundancy: RedundancyMonitor, watchers: Watchers) {
     this.context = context;
@@ -104,20 +107,26 @@ export class ReportProcessor {
    */
   addPlainReplicas(storage: Storage, entries: ReportEntries, slots: Int32Array, count: number, epoch: number): void {
     const { replicas, pending, config } = this.context;
-    const { ids, stamps, lengths, states } = entries;
+    const { ids, stamps, states } = entries;
     if (config.safeModeMinReplication !== 1) return;
     const fromSlot = this.redundancy.fastPathFrom(storage);
     const isAwaited = this.messages.count + pending.size > 0 || !this.watchers.isEmpty;
+    const { picked } = this;
+    let pickedCount = 0;
     for (let at = 0; at < count; at++) {
+      if (Number.isNaN(ids[at]) || slots[at]! < fromSlot || states[at] !== ReplicaState.FINALIZED) continue;
+      if (!this.isAhead(stamps[at] as GenerationStamp)) picked[pickedCount++] = at;
+    }
+    if (pickedCount === 0) return;
+    const addedCount = replicas.addPlain(storage, entries, slots, picked.subarray(0, pickedCount), epoch);
+    for (let i = 0; i < addedCount; i++) {
+      const at = picked[i]!;
       const id = ids[at] as BlockId;
-      const stamp = stamps[at] as GenerationStamp;
       const slot = slots[at]!;
-      if (Number.isNaN(id) || slot < fromSlot || states[at] !== ReplicaState.FINALIZED || this.isAhead(stamp)) continue;
-      if (!replicas.addPlain(slot, storage, id, stamp, lengths[at]!, epoch)) continue;
       ids[at] = Number.NaN;
       this.redundancy.markSafe(slot);
       if (!isAwaited) continue;
-      this.messages.supersede(id, storage, stamp);
+      this.messages.supersede(id, storage, stamps[at] as GenerationStamp);
       pending.arrived(slot, storage.datanode);
       this.watchers.wake(id);
     }

@@ -108,6 +108,7 @@ export class SavedLocations {
   private describe(slots: Int32Array, count: number, listed: BucketSet, into: ReportEntries): void {
     const { map, former, rangeBits } = this;
     const { ids } = into;
+    const hasListed = !listed.isEmpty;
     map.readAll(slots, count, ids, into.stamps, into.lengths);
     into.states.fill(ReplicaState.FINALIZED);
     for (let at = 0; at < count; at++) {
@@ -117,7 +118,7 @@ export class SavedLocations {
         this.describeOne(former.map, copy, into, at);
         slots[at] = map.slotOf(former.map.idOf(copy));
       } else if (isStripedId(ids[at] as BlockId)) this.describeOne(map, slot, into, at);
-      if (listed.has(bucketOf(ids[at]!, rangeBits))) ids[at] = Number.NaN;
+      if (hasListed && listed.has(bucketOf(ids[at]!, rangeBits))) ids[at] = Number.NaN;
     }
   }
 

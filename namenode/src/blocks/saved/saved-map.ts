@@ -5,6 +5,7 @@ import { BucketHashes } from '@rfs/protocol/block-reports';
 import { decodeRedundancy, encodeRedundancy } from '../../namespace/index.js';
 import type { BlockMapUpdater } from '../block-map-updater.js';
 import type { BlockContext } from '../context.js';
+import { NOT_GOOD } from '../map/block-map.js';
 import { BlockState } from '../types.js';
 import { LocationWriter } from './saved-locations.js';
 
@@ -12,6 +13,8 @@ import { LocationWriter } from './saved-locations.js';
 const Kind = { BEGIN: 1, BLOCKS: 2, STORAGES: 3, END: 4 } as const;
 /** A record ends after the entry with which it reaches this size. */
 const RECORD_BYTES = 1 << 20;
+/** The usual size of a saved location. */
+const LOCATION_BYTES = 3;
 const NOWHERE: readonly never[] = [];
 
 /**
@@ -52,7 +55,10 @@ export class SavedMap {
       writer.varint64(map.count(BlockState.COMPLETE));
       writer.uint8(Number(hasAllStorages));
     });
-    const locations = new Array<LocationWriter | undefined>(table.owners.length).fill(undefined);
+    const locations = Array.from(table.owners, (_, index) => {
+      const count = table.get(index)?.replicaCount;
+      return count ? new LocationWriter(LOCATION_BYTES * count) : undefined;
+    });
     const next = { slot: 0, position: 0, storage: 0 };
     while (next.slot < map.highSlot) {
       yield record(Kind.BLOCKS, () => {
@@ -107,17 +113,15 @@ export class SavedMap {
     writer: ByteWriter,
     locations: (LocationWriter | undefined)[],
   ): void {
-    const { map, replicas } = this.context;
+    const { map } = this.context;
     writer.zigzagId(map.idOf(slot));
     writer.varint64(map.inodeOf(slot));
     writer.varint64(map.stampOf(slot));
     writer.varint64(map.lengthOf(slot));
     encodeRedundancy(writer, map.redundancyOf(slot));
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if (!replicas.isSettled(slot, ref)) continue;
-      const index = map.storageAt(slot, ref);
-      locations[index] ??= new LocationWriter();
-      locations[index].add(position, map.blockIndexAt(slot, ref));
+      if ((map.flagsAt(slot, ref) & NOT_GOOD) !== 0) continue;
+      locations[map.storageAt(slot, ref)]?.add(position, map.blockIndexAt(slot, ref));
     }
   }
 
