@@ -70,3 +70,19 @@ test('clients get equal parts of a limited bandwidth, and one who is alone gets 
   const [alone = []] = await moved({ greedy: 100 }, 10 * MB, tenSeconds);
   assert.ok(isNear(sum(alone), 100), String(sum(alone)));
 });
+
+test('transfers resume when a very low limit is raised or removed', () => {
+  for (const raised of [100 * MB, 0]) {
+    const clock = new VirtualClock();
+    const bandwidths = { read: 0, write: 0, transfer: 10 };
+    const shares = new TransferShares(clock, { endOfIteration: nextTurn }, bandwidths, newTrafficThrottles(clock));
+    let resumed = 0;
+    for (const traffic of ['transfer', 'transfer', 'read'] as const)
+      shares.join(traffic, BACKGROUND).take(PACKET_BYTES, () => resumed++);
+    clock.advance(60_000);
+    assert.equal(resumed, 0);
+    bandwidths.transfer = raised;
+    clock.advance(1000);
+    assert.equal(resumed, 3);
+  }
+});

@@ -8,6 +8,8 @@ import type { TransferNetwork } from './wire/sockets.js';
 /** A client yields to other clients after this many bytes. Transferring the smaller amount takes about 0.5 ms. */
 const SHARED_SLICE_BYTES = 1 << 20;
 const SOLO_SLICE_BYTES = 4 << 20;
+/** A transfer that waits for bandwidth notices a changed limit within this time. */
+const RECHECK_MS = 1000;
 
 /**
  * The kinds of traffic that HDFS limits (DataXceiverServer): what is sent to readers, what is received from writers, and
@@ -38,7 +40,7 @@ export function clientOf({ baseHeader, clientName }: ClientOperationHeaderProto)
  * work counts as one client. A share that a client does not use is available to the others.
  */
 export class TransferShares {
-  readonly clock: Clock;
+  private readonly clock: Clock;
   readonly network: Pick<TransferNetwork, 'endOfIteration'>;
   /** The shares that have running transfers. */
   readonly open = new Map<string, Share>();
@@ -77,6 +79,17 @@ export class TransferShares {
   delayOf(traffic: Traffic, client: string, bytes: number): number {
     const transferMs = traffic === 'read' && client === BACKGROUND ? this.throttle('transfer', bytes) : 0;
     return Math.max(transferMs, this.throttle(traffic, bytes));
+  }
+
+  /** Calls `resume` after `delayMs`, or earlier if a limit is changed. */
+  pause(delayMs: number, resume: () => void): void {
+    const { bandwidths } = this;
+    const { read, write, transfer } = bandwidths;
+    this.clock.setTimer(Math.min(delayMs, RECHECK_MS), () => {
+      const isUnchanged = read === bandwidths.read && write === bandwidths.write && transfer === bandwidths.transfer;
+      if (isUnchanged && delayMs > RECHECK_MS) this.pause(delayMs - RECHECK_MS, resume);
+      else resume();
+    });
   }
 
   private throttle(traffic: Traffic, bytes: number): number {
@@ -127,7 +140,7 @@ export class Share {
 
   /** Each client has at most one packet waiting for bandwidth, so clients are served round-robin. */
   private grant(bytes: number, resume: () => void): boolean {
-    const { clock, network, open } = this.all;
+    const { network, open } = this.all;
     const delayMs = this.all.delayOf(this.traffic, this.client, bytes);
     this.sliceBytes += bytes;
     if (delayMs === 0 && this.sliceBytes <= (open.size > 1 ? SHARED_SLICE_BYTES : SOLO_SLICE_BYTES)) return true;
@@ -138,7 +151,7 @@ export class Share {
       resume();
       this.resumeWaiting();
     };
-    if (delayMs > 0) clock.setTimer(delayMs, next);
+    if (delayMs > 0) this.all.pause(delayMs, next);
     else void network.endOfIteration().then(next);
     return false;
   }

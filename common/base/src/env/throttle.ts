@@ -25,8 +25,11 @@ export class Throttle {
     return this.state[RATE]!;
   }
 
+  /** A new rate starts without the backlog of the old one, which may be hours after a very low rate. */
   set bytesPerSecond(value: number) {
-    this.state[RATE] = Math.max(1, value);
+    const rate = Math.max(1, value);
+    if (rate !== this.state[RATE]) this.state[BUSY_UNTIL_MS] = 0;
+    this.state[RATE] = rate;
   }
 
   /** Counts bytes. Returns how long to wait before continuing; 0 means no wait. */

@@ -33,6 +33,7 @@ async function run(takesMs: readonly number[]) {
 test('equal sources share the requests, and none is sent twice even if all are slow', async () => {
   assert.deepEqual(await run([10, 10, 10]), { requested: [20, 20, 20], left: 0, tookMs: 100 });
   assert.deepEqual(await run([600, 600, 600]), { requested: [20, 20, 20], left: 0, tookMs: 6000 });
+  assert.deepEqual(await run([2000, 2000, 2000]), { requested: [20, 20, 20], left: 0, tookMs: 20_000 });
 });
 
 test('a source that is slow or fails is abandoned', async () => {

@@ -11,7 +11,8 @@ const MAX_ERRORS = 8;
 
 interface Source<Node> {
   readonly node: Node;
-  running: number;
+  /** The start times of its running requests in monotonic ms, oldest first. */
+  readonly running: number[];
   errors: number;
   /** How often a datanode that was tried later responded instead, because this one was slower or had failed. */
   losses: number;
@@ -20,7 +21,8 @@ interface Source<Node> {
 /**
  * Spreads requests of similar cost over the datanodes that store a block. A request that fails or is slow is also sent
  * to the next datanode, and the first response is used (hedged requests; Dean and Barroso, "The Tail at Scale"). New
- * requests go to the datanodes with the fewest losses.
+ * requests go to the datanodes with the fewest losses. A datanode that is overdue itself gets no hedged request: if all
+ * are slow, as under a bandwidth limit, that would only make them slower.
  */
 export class PullSources<Node> {
   private readonly sources: readonly Source<Node>[];
@@ -30,7 +32,7 @@ export class PullSources<Node> {
 
   /** @param signal aborts all requests */
   constructor(nodes: readonly Node[], clock: Clock, signal: AbortSignal) {
-    this.sources = nodes.map((node) => ({ node, running: 0, errors: 0, losses: 0 }));
+    this.sources = nodes.map((node) => ({ node, running: [], errors: 0, losses: 0 }));
     this.clock = clock;
     this.signal = signal;
   }
@@ -54,8 +56,8 @@ export class PullSources<Node> {
       return await new Promise<T>((resolve, reject) => {
         let running = 0;
         let hedgedMs = 0;
-        const requestNext = (error: unknown): void => {
-          const holder = this.best(requested);
+        const requestNext = (error: unknown, among = this.sources): void => {
+          const holder = best(among, requested);
           if (holder === undefined && running === 0) reject(error);
           if (holder === undefined) return;
           const beganMs = clock.monotonicMs();
@@ -63,16 +65,17 @@ export class PullSources<Node> {
           requested.push(holder);
           hedgedMs = beganMs;
           running++;
-          holder.running++;
+          holder.running.push(beganMs);
+          const release = () => holder.running.splice(holder.running.indexOf(beganMs), 1);
           const answered = (response: T): void => {
-            holder.running--;
+            release();
             if (ended.signal.aborted) return;
             this.lastMs = clock.monotonicMs() - beganMs;
             for (const loser of earlier) loser.losses++;
             resolve(response);
           };
           request(holder.node, ended.signal).then(answered, (failure) => {
-            holder.running--;
+            release();
             if (ended.signal.aborted) return;
             running--;
             holder.errors++;
@@ -80,7 +83,8 @@ export class PullSources<Node> {
           });
         };
         const check = (): void => {
-          if (clock.monotonicMs() - hedgedMs >= Math.max(CHECK_MS, HEDGE_FACTOR * this.lastMs)) requestNext(undefined);
+          const timely = this.sources.filter((source) => !source.running.some((beganMs) => this.isOverdue(beganMs)));
+          if (this.isOverdue(hedgedMs)) requestNext(undefined, timely);
           timer = clock.setTimer(CHECK_MS, check);
         };
         signal.addEventListener('abort', () => reject(signal.reason), { signal: ended.signal });
@@ -93,8 +97,12 @@ export class PullSources<Node> {
     }
   }
 
-  private best(requested: readonly Source<Node>[]): Source<Node> | undefined {
-    const candidates = this.sources.filter((holder) => holder.errors < MAX_ERRORS && !requested.includes(holder));
-    return candidates.sort((a, b) => a.losses - b.losses || a.running - b.running)[0];
+  private isOverdue(beganMs: number): boolean {
+    return this.clock.monotonicMs() - beganMs >= Math.max(CHECK_MS, HEDGE_FACTOR * this.lastMs);
   }
+}
+
+function best<Node>(among: readonly Source<Node>[], requested: readonly Source<Node>[]): Source<Node> | undefined {
+  const candidates = among.filter((holder) => holder.errors < MAX_ERRORS && !requested.includes(holder));
+  return candidates.sort((a, b) => a.losses - b.losses || a.running.length - b.running.length)[0];
 }

@@ -20,6 +20,8 @@ export class StorageTable {
   readonly bits = new Uint8Array(MAX_STORAGES);
   /** Datanode.index by storage index. */
   readonly owners: number[] = [];
+  /** How often a full report has confirmed the contents of a stale storage. */
+  confirmedCount = 0;
   private readonly storages: (Storage | undefined)[] = [];
   private readonly byId = new Map<string, Storage>();
   private readonly free: number[] = [];
@@ -74,6 +76,7 @@ export class StorageTable {
 
   /** Calculates the bits again after a change of the storage or its datanode. */
   refresh(storage: Storage): void {
+    if (!storage.contentsStale && ((this.bits[storage.index] as number) & STALE_CONTENTS) !== 0) this.confirmedCount++;
     this.bits[storage.index] = bitsOf(storage, storage.datanode);
   }
 }

@@ -49,3 +49,22 @@ test('a mismatch is shown until the group is repaired and checked again, also af
   cluster.parity.set(3, { mismatches: [], consistent: [group.id] });
   assert.deepEqual([checkers(), shown()], [[], undefined]);
 });
+
+test('the scan pauses while its checks do not finish', () => {
+  const cluster = new TestCluster({ parityScanBytesPerSecond: (1024 * 1024) / 15 }).start(5);
+  for (let i = 0; i < 5; i++) cluster.register(i, { pulls: true });
+  cluster.lead();
+  for (let number = 1; number <= 20; number++) new TestGroup(cluster, number).write();
+  const countChecks = (): number => {
+    for (let i = 0; i < 5; i++) cluster.repairsInProgress.set(i, new Set());
+    for (let round = 0; round < 30; round++) {
+      cluster.advance(3000);
+      for (const [i, commands] of cluster.heartbeats()) {
+        const items = commands.flatMap((command) => (command.kind === 'reconstruct' ? command.items : []));
+        for (const { block } of items) cluster.repairsInProgress.get(i)!.add(block.id);
+      }
+    }
+    return [...cluster.repairsInProgress.values()].reduce((sum, { size }) => sum + size, 0);
+  };
+  assert.deepEqual([countChecks(), countChecks()], [5, 5]);
+});

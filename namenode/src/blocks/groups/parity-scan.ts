@@ -8,6 +8,8 @@ const SLOTS_PER_ROUND = 10_000;
 const MIN_GROUP_BYTES = 1024 * 1024;
 /** A group with a mismatch is checked again after this time, and as soon as one of its internal blocks was replaced. */
 const RECHECK_MS = 3_600_000;
+/** A datanode with this many tasks gets no check, so that slow checks never fill its repair queue. */
+const MAX_WORKER_TASKS = 4;
 
 /**
  * Slowly scans all block groups. For each group, one datanode reads all internal blocks and verifies the parity. The
@@ -28,9 +30,11 @@ export class ParityScan {
 
   /** Schedules the parity checks of one reconstruction round. */
   schedule(liveDatanodes: number): void {
-    const { map, config, nowMs } = this.context;
+    const { map, config, repairs, nowMs } = this.context;
     const bytesPerMs = (config.parityScanBytesPerSecond * liveDatanodes) / 1000;
     if (bytesPerMs === 0 || map.groupCount === 0) return;
+    // Checks share the bandwidth of repairs, so the scan pauses while the cluster is busy with either.
+    if (repairs.size >= liveDatanodes) return;
     if (this.slotsLeft === 0 && nowMs >= this.nextPassMs) {
       // Each pass starts at a different slot. Otherwise frequent leader changes would keep the last groups from being
       // checked.
@@ -73,6 +77,7 @@ export class ParityScan {
     );
     const idle = sources
       .map(({ storage }) => storage.datanode)
+      .filter(({ repairTasks }) => repairTasks.size < MAX_WORKER_TASKS)
       .filter(({ queuedRepairCount, repairTasks }) => queuedRepairCount === 0 && !repairTasks.has(map.idOf(slot)));
     const mismatch = context.parity.bySlot.get(slot);
     const worker = idle.find((datanode) => datanode === mismatch?.checker) ?? idle[slot % idle.length];

@@ -14,7 +14,7 @@ import type { RedundancyMonitor } from './redundancy-monitor.js';
 /** The cost, in budget entries, of checking a block whose replicas are all on datanodes in service. */
 const PASSED_BY = 0.25;
 
-/** While repairs are completed, a pass begins early: after this many times the duration of the last, and a minimum. */
+/** After progress, a pass begins early: after this many times the duration of the last, and a minimum. */
 const EARLY_PASS_FACTOR = 10;
 const MIN_PASS_INTERVAL_MS = 1000;
 
@@ -37,10 +37,10 @@ export class DatanodeAdminManager {
   /** The next slot of the running pass; -1 when none is running. */
   private cursor = -1;
   private nextPassMs = Number.POSITIVE_INFINITY;
-  /** The earliest start of the next pass if repairs are completed meanwhile. */
+  /** The earliest start of the next pass if there is progress meanwhile. */
   private earlyPassMs = Number.POSITIVE_INFINITY;
-  /** The start of the last pass in monotonic ms, and the number of completed repairs at that time. */
-  private lastPass = { startMs: 0, completedCount: 0 };
+  /** The start of the last pass in monotonic ms, and `progressCount` at that time. */
+  private lastPass = { startMs: 0, progressCount: 0 };
   /** The results of the running pass by datanode. Each pass starts with new ones. */
   private readonly tallies = new Map<Datanode, LeavingServiceStatus>();
   /**
@@ -140,8 +140,7 @@ export class DatanodeAdminManager {
       return budget;
     }
     if (this.cursor < 0) {
-      const isEarly =
-        context.repairs.completedCount > this.lastPass.completedCount && context.nowMs >= this.earlyPassMs;
+      const isEarly = this.progressCount > this.lastPass.progressCount && context.nowMs >= this.earlyPassMs;
       if (context.nowMs < this.nextPassMs && !isEarly) return budget;
       this.begin();
     }
@@ -152,6 +151,11 @@ export class DatanodeAdminManager {
     }
     if (this.cursor >= context.map.highSlot) this.end();
     return left;
+  }
+
+  /** Grows with each new replica, whichever leader has commanded it, and with the full reports after a failover. */
+  private get progressCount(): number {
+    return this.context.backlog.progressCount + this.context.table.confirmedCount;
   }
 
   /** Discards the replicas of a datanode that died during maintenance and is no longer expected to return. */
@@ -196,7 +200,7 @@ export class DatanodeAdminManager {
 
   private begin(): void {
     this.cursor = 0;
-    this.lastPass = { startMs: this.context.nowMs, completedCount: this.context.repairs.completedCount };
+    this.lastPass = { startMs: this.context.nowMs, progressCount: this.progressCount };
     this.tallies.clear();
     for (const datanode of this.datanodes.all()) {
       if (!leaves(datanode)) continue;

@@ -91,6 +91,8 @@ export class ReconstructionScheduler {
         }
         const outcome = map.isGroup(slot) ? this.groups.scheduleWork(slot) : this.scheduleWork(slot);
         if (outcome === 'ordered') this.blocksLeft--;
+        // The avoided targets may be the only ones on the rack that the block lacks.
+        if (outcome === 'no target') this.context.repairs.failedTargets.forget(slot);
         this.skipsLeft = Math.min(MAX_SKIPS, this.skipsLeft + (outcome === 'ordered' ? SKIPS_PER_BLOCK : -1));
         low.enqueue(slot, outcome === 'no target');
         left -= PLACEMENT_COST;

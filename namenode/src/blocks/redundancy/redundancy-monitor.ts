@@ -222,9 +222,10 @@ export class RedundancyMonitor {
 
   /** Removes a block whose redundancy this node does not maintain from the queues and the statistics. */
   private untrack(slot: number): void {
-    const { low, backlog, rackDependent } = this.context;
+    const { low, backlog, rackDependent, repairs } = this.context;
     low.set(slot, Priority.NONE);
     backlog.forget(slot);
+    repairs.failedTargets.forget(slot);
     rackDependent.set(slot, false);
     this.tolerance.forget(slot);
   }
@@ -234,8 +235,9 @@ export class RedundancyMonitor {
    * finalizing do not count. A block that only lacks a rack needs one copy.
    */
   private updateBacklog(slot: number, lackingReplicas: number): void {
-    const { low, backlog, pending, nowMs } = this.context;
+    const { low, backlog, pending, repairs, nowMs } = this.context;
     const needsRepair = low.priorityAt(slot) !== Priority.NONE || (backlog.has(slot) && pending.countOf(slot) > 0);
+    if (!needsRepair) repairs.failedTargets.forget(slot);
     if (low.isMissing(slot)) backlog.forget(slot);
     else backlog.set(slot, needsRepair ? Math.max(1, lackingReplicas) : 0, nowMs);
   }

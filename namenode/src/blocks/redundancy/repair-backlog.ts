@@ -12,6 +12,8 @@ const MAX_REPLICAS = 255;
 /** The bytes that the repair still has to write, and the rate at which they shrink. Times are monotonic ms. */
 export class RepairBacklog {
   remainingBytes = 0;
+  /** How often a block has come to lack fewer replicas. */
+  progressCount = 0;
   private readonly map: BlockMap;
   /** The number of replicas or internal blocks that each slot lacks. */
   private lacking = new Uint8Array(0);
@@ -40,6 +42,7 @@ export class RepairBacklog {
       this.repairedBytes = 0;
     }
     if (addedBytes > 0) return;
+    this.progressCount++;
     this.repairedBytes = this.repairedBytes * weightAfter(nowMs - this.progressMs) - addedBytes;
     this.progressMs = nowMs;
   }

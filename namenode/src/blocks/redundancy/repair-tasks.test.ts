@@ -219,3 +219,33 @@ test('the remaining bytes count each lacking replica until it is reported, and d
   cluster.end(copies.slice(6, 9));
   assert.deepEqual(progress(), [0, 0]);
 });
+
+test('after a failover, decommissioning ends soon after the last full report or copy of the previous leader', () => {
+  for (const isReportLast of [true, false]) {
+    const cluster = new RepairCluster(2).add(1, MIB, 1, 0);
+    const datanode = cluster.blocks.datanodes.get(uuid(0))!;
+    cluster.blocks.setDecommissioning(datanode, true, cluster.nowMs);
+    const copies = cluster.poll();
+    if (isReportLast) cluster.end(copies);
+    for (const leads of [false, true]) cluster.blocks.setLeader(leads, cluster.nowMs);
+    cluster.heartbeat(1);
+    if (!isReportLast) cluster.fullReport(1, []);
+    cluster.advance(1000);
+    assert.equal(datanode.adminState, 'DECOMMISSION_INPROGRESS');
+    if (isReportLast) cluster.fullReport(1, [{ ...copies[0]!, stamp: STAMP }]);
+    else cluster.end(copies);
+    cluster.advance(1000);
+    assert.equal(datanode.adminState, 'DECOMMISSIONED');
+  }
+});
+
+test('a target that has failed twice is avoided, unless the block needs it', () => {
+  const targetsOf = (cluster: RepairCluster) =>
+    Array.from({ length: 5 }, () => {
+      const copies = cluster.poll();
+      cluster.end(copies, 'failed');
+      return copies.flatMap(({ targets }) => targets);
+    }).flat();
+  assert.deepEqual(targetsOf(new RepairCluster(3, 2).add(1, MIB, 3, 0)), [1, 1, 2, 2, 1]);
+  assert.deepEqual(targetsOf(new RepairCluster(2).add(1, MIB, 2, 0)), [1, 1, 1, 1, 1]);
+});

@@ -8,6 +8,7 @@ import type { Topology } from '../datanodes/topology.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { PlacementPolicy, PlacementRequest } from '../placement/index.js';
 import type { HeartbeatReport, RepairStatus } from '../types.js';
+import { FailedTargets } from './failed-targets.js';
 import { type LowRedundancyBlocks, Priority } from './low-redundancy-blocks.js';
 import type { PendingReconstruction } from './pending-reconstruction.js';
 
@@ -47,6 +48,7 @@ interface RepairContext {
 export class RepairTasks {
   /** The number of repairs that rfs executors have completed. */
   completedCount = 0;
+  readonly failedTargets = new FailedTargets();
   private readonly context: RepairContext;
   private readonly tasks = new Set<RepairTask>();
   /** The tasks of this redundancy interval that count for dfs.namenode.replication.work.multiplier.per.iteration. */
@@ -91,9 +93,13 @@ export class RepairTasks {
       isAnyBusy ||= !hasRoom;
       return hasRoom;
     };
-    const excluded = request.excluded.concat(this.stale);
+    const avoided = this.failedTargets.toAvoid(slot);
+    const excluded = request.excluded.concat(this.stale, avoided);
     const targets = placement.chooseTargets({ ...request, excluded, isAvailable }, nowMs);
-    return targets.length === 0 && isAnyBusy ? 'waits' : targets;
+    if (targets.length === 0 && isAnyBusy) return 'waits';
+    if (targets.length > 0 || avoided.length === 0) return targets;
+    this.failedTargets.forget(slot);
+    return this.chooseTargets(slot, request);
   }
 
   /**
@@ -257,7 +263,10 @@ export class RepairTasks {
   private fail(task: RepairTask): number {
     const { map, pending, pulls } = this.context;
     const slot = this.slotOf(task);
-    for (const target of this.awaitedTargets(task)) {
+    const awaited = this.awaitedTargets(task);
+    // The targets behind a failed one in a pipeline have received nothing.
+    if (task.state === 'sent') this.failedTargets.record(slot, (awaited[0] as Storage).datanode);
+    for (const target of awaited) {
       pending.arrived(slot, target.datanode);
       if (map.find(slot, target.index) < 0) target.datanode.dropScheduled(target.type);
     }

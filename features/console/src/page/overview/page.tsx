@@ -38,7 +38,7 @@ export function OverviewPage() {
 }
 
 function Numbers({
-  now: { counts, capacity, deleted, forecast, saved, store, backups, policies, blocksKnown },
+  now: { counts, capacity, deleted, forecast, saved, store, backups, policies, blocksKnown, healing },
 }: {
   readonly now: Overview;
 }) {
@@ -67,7 +67,7 @@ function Numbers({
         {countText(counts.directories)} directories
       </Figure>
       <Figure name="Blocks" href="/problems" value={countText(counts.blocks)}>
-        {blocksText(counts, blocksKnown)}
+        {blocksText(counts, blocksKnown, healing !== null)}
       </Figure>
       <Figure name="Being written" href="/problems" value={countText(counts.openFiles)}>
         by {countText(counts.writers)} {counts.writers === 1 ? 'client' : 'clients'}
@@ -105,10 +105,16 @@ function datanodesText({ live, stale, dead }: Overview['counts']['datanodes']): 
   return absent.filter(Boolean).join(', ') || 'all there';
 }
 
-function blocksText({ blocksMissing, blocksUnderReplicated }: Overview['counts'], known: boolean): string {
+function blocksText(
+  { blocksMissing, blocksUnderReplicated }: Overview['counts'],
+  known: boolean,
+  isRepairing: boolean,
+): string {
   if (blocksMissing > 0) return `${countText(blocksMissing)} without a replica`;
   if (!known) return 'state unknown';
-  return blocksUnderReplicated === 0 ? 'all copied' : `${countText(blocksUnderReplicated)} under-replicated`;
+  if (blocksUnderReplicated > 0) return `${countText(blocksUnderReplicated)} under-replicated`;
+  // As in HDFS, a block whose copies are all scheduled does not count as under-replicated.
+  return isRepairing ? 'some being copied' : 'all copied';
 }
 
 interface FigureProps {
