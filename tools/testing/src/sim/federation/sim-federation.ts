@@ -79,7 +79,7 @@ export class SimFederation {
     root.waitUntilHealthy(
       () => blockChecker.misreplicated() ?? this.mistaken() ?? this.misdirected(false) ?? this.inService(),
     );
-    for (const { links } of root.datanodes) for (const link of links) link.reportSoon();
+    for (const { links } of root.datanodes) for (const link of links) link.requestRegularReport();
     root.waitUntilHealthy(() => blockChecker.strays() ?? this.misdirected(true) ?? this.unfinished());
     root.waitUntilMapsMatch(ledger.added.map(({ number }) => this.groups[number]!));
     this.check();

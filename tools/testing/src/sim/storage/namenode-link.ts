@@ -67,6 +67,7 @@ export class NamenodeLink {
   private registered = false;
   private busy = false;
   private hasReportedUnverified = false;
+  private owesRegularReport = false;
   private heartbeatDueMs = 0;
   private fullReportDueMs = 0;
   private leaseId = 0n;
@@ -116,8 +117,12 @@ export class NamenodeLink {
     }
   }
 
-  /** The regular full report is due. */
-  reportSoon(): void {
+  /** The regular full report is due. It follows the reports after a start, which delete no unknown replicas. */
+  requestRegularReport(): void {
+    this.owesRegularReport = true;
+  }
+
+  private reportSoon(): void {
     this.fullReportDueMs = 0;
   }
 
@@ -133,6 +138,10 @@ export class NamenodeLink {
     this.planRecheck();
     if (this.hasReportedUnverified && !this.datanode.isUnverified) {
       this.hasReportedUnverified = false;
+      this.reportSoon();
+    }
+    if (this.owesRegularReport && !this.hasReportedUnverified && this.fullReportDueMs > nowMs + FIRST_REPORT_MS) {
+      this.owesRegularReport = false;
       this.reportSoon();
     }
     if (!this.registered) this.introduce();

@@ -210,7 +210,7 @@ export class SimCluster implements World {
   private settle(): void {
     const { blockChecker } = this;
     this.waitUntilHealthy(() => blockChecker.disorder());
-    for (const { links } of this.datanodes) for (const link of links) link.reportSoon();
+    for (const { links } of this.datanodes) for (const link of links) link.requestRegularReport();
     this.waitUntilHealthy(() => blockChecker.strays());
     this.waitUntilMapsMatch([this]);
     if (this.bounds.caches) this.waitUntilHealthy(() => cacheDisorder(this), 'caching');

@@ -329,7 +329,7 @@ interface NamenodeLinkView {
   readonly isBeating: boolean;
   note(info: ReceivedDeletedBlockInfoProto): void;
   reportToLeader(): void;
-  reportSoon(): void;
+  requestRegularReport(): void;
   next(): void;
 }
 
