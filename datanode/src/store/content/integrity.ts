@@ -148,6 +148,6 @@ export function writeBytes(file: BlockFile, bytes: Uint8Array, position: number)
 }
 
 /** fdatasync of an open file. */
-export function syncOpenFile(file: BlockFile): Promise<void> {
-  return new Promise((resolve, reject) => file.sync((error) => (error === null ? resolve() : reject(error))));
+export function syncOpenFile(file: BlockFile, client?: string): Promise<void> {
+  return new Promise((resolve, reject) => file.sync((error) => (error === null ? resolve() : reject(error)), client));
 }

@@ -1,5 +1,5 @@
 import type { GenerationStamp } from '@rfs/base/ids';
-import type { BlockFile, FileSystem } from '../disk/files.js';
+import { BACKGROUND, type BlockFile, type FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { closing, inOrder, RollbackFailed } from '../disk/steps.js';
 import { type OpenReplica, replicaPaths } from '../open-replica.js';
@@ -116,7 +116,8 @@ export async function installCopy(
   const directory = state === 'RBW' ? volume.directories.rbw : volume.finalizedPath(blockId);
   const [from, to] = [staged ?? (await copy.paths()), replicaPaths(directory, blockId, generationStamp)];
   const oldPaths = old && (await store.pathsOf(old));
-  await syncReplica(files, from);
+  // These syncs are most of a small copy's cost, so they yield to clients, unless a pipeline or a recovery waits.
+  await syncReplica(files, from, state === 'FINALIZED' && staged === undefined ? BACKGROUND : undefined);
   checkWorks(volume);
   const move = () => moveCopy(files, from, to);
   await (state === 'RBW' ? move() : volume.intoFinalized(blockId, move));

@@ -9,12 +9,12 @@ import type { FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 
 /** fdatasync of the file at `path`. */
-export function syncFile(files: FileSystem, path: string): Promise<void> {
-  return withFile(files, path, 'update', syncOpenFile);
+export function syncFile(files: FileSystem, path: string, client?: string): Promise<void> {
+  return withFile(files, path, 'update', (file) => syncOpenFile(file, client));
 }
 
 /** Syncs the data of a replica, and then its checksums. Their directory entries are not synced. */
-export async function syncReplica(files: FileSystem, { data, meta }: ReplicaPaths): Promise<void> {
-  await syncFile(files, data);
-  await syncFile(files, meta);
+export async function syncReplica(files: FileSystem, { data, meta }: ReplicaPaths, client?: string): Promise<void> {
+  await syncFile(files, data, client);
+  await syncFile(files, meta, client);
 }
