@@ -167,7 +167,7 @@ export class Datanode {
   }
 
   /** True for an rfs datanode, which lists its repair tasks in heartbeats, and takes part in pulls. */
-  get reportsRepairs(): boolean {
+  get isRfs(): boolean {
     return this.registration.pulls === true;
   }
 

@@ -89,7 +89,7 @@ export class Pulls {
   scheduleCopy(slot: number, source: Datanode, target: Storage): boolean {
     const { map, config, repairs } = this.context;
     if (map.lengthOf(slot) < config.minPulledCopyBytes || this.failures.has(slot)) return false;
-    if (!target.datanode.reportsRepairs || !repairs.canFetch(slot, target.datanode)) return false;
+    if (!target.datanode.isRfs || !repairs.canFetch(slot, target.datanode)) return false;
     const maxDistance = distance(source, target.datanode);
     const sources = this.sources(slot, isGood).filter(
       ({ datanode }) => distance(datanode, target.datanode) <= maxDistance && !repairs.isUnresponsive(datanode),
@@ -135,7 +135,7 @@ export class Pulls {
     const storages: Storage[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = table.get(map.storageAt(slot, ref));
-      if (storage?.datanode.reportsRepairs && matches(map.flagsAt(slot, ref))) storages.push(storage);
+      if (storage?.datanode.isRfs && matches(map.flagsAt(slot, ref))) storages.push(storage);
     }
     return storages;
   }

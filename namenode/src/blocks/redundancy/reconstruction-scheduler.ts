@@ -143,7 +143,7 @@ export class ReconstructionScheduler {
     const pipeline = this.targets(slot, source, [...live, ...onTheWay], wanted);
     if (pipeline === 'waits') return 'waits';
     // All endangered blocks get a second replica, the farthest, before any gets a third. HDFS's limits favour a pipeline.
-    const targets = source.reportsRepairs && low.priorityAt(slot) === Priority.HIGHEST ? pipeline.slice(-1) : pipeline;
+    const targets = source.isRfs && low.priorityAt(slot) === Priority.HIGHEST ? pipeline.slice(-1) : pipeline;
     if (targets.length === 0) {
       if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';
       // An outdated replica may have been kept for a repair that is no longer possible.

@@ -66,7 +66,7 @@ export class RepairTasks {
 
   /** True for a datanode that is dead, and for an rfs datanode that has missed several heartbeats. */
   isUnresponsive(datanode: Datanode): boolean {
-    return !datanode.alive || (datanode.reportsRepairs && this.hasLapsed(datanode.lastUpdateMs));
+    return !datanode.alive || (datanode.isRfs && this.hasLapsed(datanode.lastUpdateMs));
   }
 
   /** True if a window with this utilization admits a task for the block. */
@@ -116,14 +116,14 @@ export class RepairTasks {
     const { map, pending, config, nowMs } = this.context;
     const { id } = work.item.block;
     assert(!executor.repairTasks.has(id), 'a datanode gets a second repair task for one block');
-    const charges = executor.reportsRepairs ? chargesOf(sources, targets, map.internalLength(slot, 0)) : [];
+    const charges = executor.isRfs ? chargesOf(sources, targets, map.internalLength(slot, 0)) : [];
     for (const { window, costBytes } of charges) window.acquire(costBytes, nowMs, this.horizonMs);
     const task: RepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: nowMs };
     executor.repairTasks.set(id, task);
     executor.queuedRepairCount++;
     this.tasks.add(task);
     if (targets.length === 0) return;
-    if (Number.isFinite(repairLimits(config, executor.reportsRepairs).workMultiplier)) this.limitedCount++;
+    if (Number.isFinite(repairLimits(config, executor.isRfs).workMultiplier)) this.limitedCount++;
     for (const target of targets) if (map.find(slot, target.index) < 0) target.datanode.addScheduled(target.type);
     pending.add(slot, targets, nowMs, executor);
   }
@@ -148,7 +148,7 @@ export class RepairTasks {
    */
   pollCommands(executor: Datanode, { xmitsInProgress, repairs }: HeartbeatReport): DatanodeCommand[] {
     const { config, nowMs } = this.context;
-    const { streams, hardStreams } = repairLimits(config, executor.reportsRepairs);
+    const { streams, hardStreams } = repairLimits(config, executor.isRfs);
     const freeStreams = (executor.adminState === 'DECOMMISSION_INPROGRESS' ? hardStreams : streams) - xmitsInProgress;
     const cancelled = [...(repairs?.inProgress ?? [])].filter((id) => executor.repairTasks.get(id)?.state !== 'sent');
     if (cancelled.length > 0) executor.lastRepairMs = nowMs;
@@ -163,7 +163,7 @@ export class RepairTasks {
       works.push(task.work);
       this.setState(task, 'sent');
       task.confirmedMs = nowMs;
-      if (!executor.reportsRepairs) this.remove(task, false);
+      if (!executor.isRfs) this.remove(task, false);
       else if (task.targets.length > 0) executor.lastRepairMs = nowMs;
     }
     return commandsOf(cancelled, works);
@@ -223,7 +223,7 @@ export class RepairTasks {
   private canExecute(slot: number, datanode: Datanode, id: BlockId): boolean {
     const { config, topology } = this.context;
     if (this.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
-    const { streams, hardStreams, workMultiplier } = repairLimits(config, datanode.reportsRepairs);
+    const { streams, hardStreams, workMultiplier } = repairLimits(config, datanode.isRfs);
     if (this.limitedCount >= workMultiplier * topology.datanodes.length) return false;
     return datanode.queuedRepairCount < (this.isUrgent(slot) || !datanode.inService ? hardStreams : streams);
   }

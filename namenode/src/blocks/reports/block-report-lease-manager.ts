@@ -35,7 +35,7 @@ export class BlockReportLeaseManager {
       this.leases.delete(holder);
     }
     const { maxReportLeases, maxRfsReportLeases = maxReportLeases } = this.config;
-    if (this.leases.size >= (datanode.reportsRepairs ? maxRfsReportLeases : maxReportLeases)) return 0;
+    if (this.leases.size >= (datanode.isRfs ? maxRfsReportLeases : maxReportLeases)) return 0;
     const id = 1 + this.random.below(0xfffffffe);
     this.leases.set(datanode, { id, sinceMs: nowMs });
     return id;
@@ -44,7 +44,7 @@ export class BlockReportLeaseManager {
   /** Schedules the next request of a refused datanode. Returns its delay in ms, or undefined for the next heartbeat. */
   scheduleRetry(datanode: Datanode, nowMs: number): number | undefined {
     const delayMs = Math.max(MIN_RETRY_MS, this.lastRetryMs + RETRY_SPACING_MS - nowMs);
-    if (!datanode.reportsRepairs || delayMs >= this.config.heartbeatIntervalMs) return undefined;
+    if (!datanode.isRfs || delayMs >= this.config.heartbeatIntervalMs) return undefined;
     this.lastRetryMs = nowMs + delayMs;
     return Math.ceil(delayMs);
   }
