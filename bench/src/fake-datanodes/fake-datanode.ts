@@ -46,6 +46,7 @@ export interface DatanodeOptions extends StoreOptions {
   /** The loopback address that it connects from. A namenode finds the rack by this. */
   readonly host?: string;
   readonly rack?: number;
+  readonly heartbeatMs?: number;
 }
 
 /**
@@ -54,6 +55,7 @@ export interface DatanodeOptions extends StoreOptions {
  */
 export class FakeDatanode {
   readonly uuid: string;
+  private readonly times: typeof TIMES;
   readonly host: string;
   readonly store: FakeStore;
   readonly link: Link;
@@ -71,7 +73,8 @@ export class FakeDatanode {
 
   /** The identity depends only on `index`, so that a namenode recognizes the datanode in a later run. */
   constructor(index: number, options: DatanodeOptions, run: RepairQueueOptions['run']) {
-    const phaseMs = ((index * GOLDEN_RATIO) % 1) * TIMES.heartbeatMs;
+    this.times = { ...TIMES, heartbeatMs: options.heartbeatMs ?? TIMES.heartbeatMs };
+    const phaseMs = ((index * GOLDEN_RATIO) % 1) * this.times.heartbeatMs;
     const port = FIRST_PORT + 3 * index;
     const ports = { transferPort: port, infoPort: port + 1, infoSecurePort: 0, ipcPort: port + 2 };
     this.uuid = `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;
@@ -128,7 +131,7 @@ export class FakeDatanode {
       clock,
       random,
       log,
-      times: TIMES,
+      times: this.times,
       latencies: { heartbeat: latency, incremental: latency, full: latency },
       load: () => ({ copies: this.xmits, transfers: CLIENT_TRANSFERS, readBytes: 0, writtenBytes: 0, slowPeers: [] }),
       repairs: () => this.repairs,

@@ -8,6 +8,7 @@ import { readers, tiny } from './real-datanodes.js';
 import { decommission, rack, thousand } from './repair.js';
 import { restart } from './restart.js';
 import { MB, type Run, type Scene, type System } from './scene.js';
+import { size } from './size.js';
 import { storm } from './storm.js';
 
 const SCENES: Readonly<Record<string, Scene>> = {
@@ -17,6 +18,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   storm,
   restart,
   thousand,
+  size,
   placement,
   readers,
 };
