@@ -112,3 +112,9 @@ test('a copy is pulled only if the block is long, and the target and two sources
   damage(cluster, 1);
   assert.deepEqual(orders(cluster), ['copy to 3']);
 });
+
+test('a target that is receiving a copy gets further blocks by plain transfers', () => {
+  const cluster = clusterOf(3, [0, 1]);
+  cluster.write(2, 3, 0, 1);
+  assert.deepEqual(orders(cluster), ['copy to 2', '2 pulls from 0,1']);
+});

@@ -90,6 +90,8 @@ export class Pulls {
     const { map, config, repairs } = this.context;
     if (map.lengthOf(slot) < config.minPulledCopyBytes || this.failures.has(slot)) return false;
     if (!target.datanode.isRfs || !repairs.canFetch(slot, target.datanode)) return false;
+    // A pull finishes one block sooner, but its short ranges cost seeks, which limit a repair of many blocks.
+    if (target.datanode.receiveWindow.utilization > 0) return false;
     const maxDistance = distance(source, target.datanode);
     const sources = this.sources(slot, isGood).filter(
       ({ datanode }) => distance(datanode, target.datanode) <= maxDistance && !repairs.isUnresponsive(datanode),
