@@ -64,7 +64,7 @@ test('a client that may not recover a file does not delay clients that may', () 
   assert.ok(node.blocks.isRecovering(block, group.clock.monotonicMs()));
 });
 
-test('a new leader repeats an unfinished recovery with a new stamp', () => {
+test('a new leader repeats an unfinished lease recovery with a new generation stamp', () => {
   const group = new TestGroup();
   group.clock.advance(RECHECK_MS);
   addDatanode(group);
@@ -108,7 +108,7 @@ test('a leader that waits for its datanodes recovers no file', () => {
   assert.equal(group.log.length, entries);
 });
 
-test('a writer may repeat the repair of its pipeline while its block is not in the map yet', () => {
+test('a writer may retry pipeline recovery while its block is not in the block map yet', () => {
   const group = new TestGroup(2);
   group.elect(group.node(2));
   const block = { poolId: 'BP-1', blockId: 1073741825, generationStamp: 1001 };

@@ -63,7 +63,7 @@ function restore(group: TestGroup, ageMs = 0): void {
 }
 
 for (const exit of [Action.SAFEMODE_LEAVE, Action.SAFEMODE_FORCE_EXIT]) {
-  test(`a restore skips the lost stamps, and a late replica with one causes safe mode again (exit ${exit})`, () => {
+  test(`a restore skips the lost generation stamps, and a late replica with such a stamp causes safe mode again (exit ${exit})`, () => {
     const { group, blocks, full, deletions, setSafeMode, skipped } = reporting(1);
     restore(group);
     assert.ok(skipped() >= 2 ** 31);
@@ -77,7 +77,7 @@ for (const exit of [Action.SAFEMODE_LEAVE, Action.SAFEMODE_FORCE_EXIT]) {
   });
 }
 
-test('a later restore of the same backup skips more numbers than an earlier one can have issued', () => {
+test('a later restore of the same backup skips more ids and stamps than an earlier restore can have issued', () => {
   const [earlier, later] = [reporting(1), reporting(1)];
   restore(earlier.group, 1000);
   restore(later.group, 2000);
@@ -102,7 +102,7 @@ test('forceExit ends the startup safe mode of each running namenode, but not tha
   );
 });
 
-test('future stamps mean nothing to a follower, whose log may lag, until it leads', () => {
+test('a follower, whose log may lag, ignores future generation stamps until it becomes leader', () => {
   const { group, node, blocks, full } = reporting(2);
   full(10);
   assert.equal(blocks.safeMode.on, false);

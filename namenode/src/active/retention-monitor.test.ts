@@ -62,14 +62,14 @@ function setUp(count: number, maxInodes = 1000, diskBytes = Number.POSITIVE_INFI
   return { h, stats, monitor, configure, remove, after };
 }
 
-test('entries are purged when their own time is over, whatever the setting is now', () => {
+test('deleted entries are purged when their own retention period expires, regardless of the current setting', () => {
   const { configure, after, monitor } = setUp(150);
   configure(0);
   assert.equal(after(HOUR_MS - 1000).split('/').length, 151);
   assert.deepEqual([after(10_000), monitor.purgedEarlyCount], ['', 0]);
 });
 
-test('full disks cost the oldest entries, and only as many as are needed', () => {
+test('when disks are full, the oldest retained deletions are purged, and only as many as needed', () => {
   const { stats, after, monitor } = setUp(6);
   stats.remainingBytes = 850;
   assert.deepEqual([after(1000), after(20_000)], ['/2/3/4/5', '/2/3/4/5']);
@@ -79,13 +79,13 @@ test('full disks cost the oldest entries, and only as many as are needed', () =>
   assert.deepEqual([after(1000), monitor.purgedEarlyCount], ['/3/4/5', 3]);
 });
 
-test('datanodes that are shutting down report no free space, and that purges nothing', () => {
+test('the zero free space that stopping datanodes report does not trigger a purge of retained deletions', () => {
   const { stats, after } = setUp(2);
   Object.assign(stats, { remainingBytes: 0, restartingCapacityBytes: stats.capacityBytes });
   assert.equal(after(60_000), '/0/1');
 });
 
-test('beyond the most files the oldest are purged, but not in safe mode', () => {
+test('above the limit of retained files, the oldest deletions are purged, except in safe mode', () => {
   const { h, after } = setUp(4, 2);
   h.run('root', CommandKind.SET_SAFE_MODE, { on: true });
   assert.equal(after(1000), '/0/1/2/3');
@@ -102,7 +102,7 @@ function churn(h: Harness, attributeBytes: number): void {
   h.run('root', CommandKind.DELETE, { path: '/eve/d', recursive: true });
 }
 
-test('retained attributes may take a tenth of the disk, and their owner loses the entries, not the oldest', () => {
+test("when attributes of deleted files exceed a tenth of the disk, their owner's entries are purged, not the oldest", () => {
   const { h, after } = setUp(3, 1000, 1_000_000);
   for (let round = 0; round < 9; round++) churn(h, 10_000);
   assert.equal(after(1000), `/0/1/2${'/eve/d'.repeat(9)}`);

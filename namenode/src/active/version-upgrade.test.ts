@@ -12,7 +12,7 @@ function versions(group: TestGroup): number[] {
   return group.nodes.map(({ machine }) => machine.state.version);
 }
 
-test('the log gets the newest version when the last member knows it, and not before', () => {
+test('the log version is raised only when every Raft member supports the new version', () => {
   const group = new TestGroup(0, NEXT_RELEASE);
   const [first, second, third] = group.nodes;
   for (const [known, leader] of [

@@ -68,7 +68,7 @@ test('problems are counted by cause, and a directory gets those of its entries a
   assert.deepEqual(['/', '/d', '/d/', '/d/e', '/d/a', '/dd'].map(found), [1, 1, 1, 0, 0, 0]);
 });
 
-test('a namenode that may not know all replicas does not say that all is well', () => {
+test('a namenode that may not know all replicas does not report the cluster as healthy', () => {
   const bench = new Bench([]);
   bench.cluster.blocks.setLeader(false, bench.cluster.nowMs);
   const responses: unknown[] = [];

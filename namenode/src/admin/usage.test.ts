@@ -40,7 +40,7 @@ function spaceOf({ machine }: Harness, depth: number, caller = NOBODY): Usage {
   return response;
 }
 
-test('directories below are looked into, the largest first, as long as that costs little', () => {
+test('the usage report descends into subdirectories, largest first, within a cost limit', () => {
   const harness = withDirectories([1001, 30, ...Array.from({ length: 25 }, () => 900)]);
   const directories = spaceOf(harness, 2).largest ?? [];
   assert.equal(directories.length, 27);
@@ -52,7 +52,7 @@ test('directories below are looked into, the largest first, as long as that cost
   assert.ok((spaceOf(harness, 1).largest ?? []).every(({ largest }) => largest === undefined));
 });
 
-test('what a user may not read is in no sum above it, and has no rank', () => {
+test('the usage report excludes what a user may not read from parent totals and from the ranking', () => {
   const harness = withDirectories([500, 3, 7]);
   harness.run('alice', CommandKind.MKDIRS, { path: '/d0/deep', mode: 0o755 });
   harness.run('alice', CommandKind.RENAME, { source: '/d2', destination: '/d0/deep/private' });

@@ -28,7 +28,7 @@ const action = fc.record({
 });
 type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 
-test('after any sequence of events, the sums match the map, and a quiet cluster restores its replicas', () => {
+test('after any sequence of events, the counters match the block map, and an idle cluster restores full replication', () => {
   fc.assert(
     fc.property(fc.array(action, { maxLength: 120 }), fc.integer(), (actions, seed) => {
       const cluster = new TestCluster({ safeModeThreshold: 0 }, seed).start(DATANODES, 2).lead();

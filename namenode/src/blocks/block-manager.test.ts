@@ -52,7 +52,7 @@ test('a block becomes minimally replicated with the right stamp and length, and 
   assert.equal(woken.length, 1);
 });
 
-test('replicas that are late at completion are waited for, not copied', () => {
+test('replicas not yet reported when a block completes are awaited instead of re-replicated', () => {
   const cluster = new TestCluster().start(4).lead();
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 3, refs(0, 1, 2));
   cluster.received(B, GS, 100, 0);
@@ -64,7 +64,7 @@ test('replicas that are late at completion are waited for, not copied', () => {
   assert.equal(cluster.blocks.stats(cluster.nowMs).pendingReconstructionBlocks, 0);
 });
 
-test('the replicas of a dead datanode are removed, the block is copied, and its source gets one order', () => {
+test('the replicas of a dead datanode are removed, the block is re-replicated, and its source gets one command', () => {
   const cluster = new TestCluster().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.nowMs += EXPIRY_MS;
@@ -109,7 +109,7 @@ test('a block with one replica left is copied before a block with two of three',
   assert.ok(told.includes(99));
 });
 
-test('surplus replicas are deleted: the hint first, then on the fullest datanode; a second rack is kept', () => {
+test('excess replicas are deleted by delete hint first, then from the fullest datanode, and a second rack is kept', () => {
   const cluster = new TestCluster().start(4, 2).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.incremental(3, 'RECEIVED', { id: B, stamp: GS, lengthBytes: 100 }, uuid(1));
@@ -204,7 +204,7 @@ test('a replica left behind by pipeline recovery is recognized by its old stamp 
   assert.deepEqual(command, { kind: 'invalidate', blocks: [{ id: B, stamp: GS, lengthBytes: 0 }], toTrash: false });
 });
 
-test('a removed block is deleted everywhere; orphans of later full reports too, never those of the first', () => {
+test('a removed block is deleted on all datanodes; orphan replicas are deleted after any full report except the first', () => {
   const cluster = new TestCluster().start(2);
   cluster.blocks.endRebuild(1005 as GenerationStamp);
   cluster.blocks.setLeader(true, cluster.nowMs);
@@ -222,7 +222,7 @@ test('a removed block is deleted everywhere; orphans of later full reports too, 
   assert.deepEqual(cluster.heartbeat(1), [toTrash], 'a replica with a future stamp is not an orphan');
 });
 
-test('a new leader deletes no surplus before all its storages have reported again', () => {
+test('a new leader deletes no excess replica before all its storages have reported again', () => {
   const cluster = new TestCluster().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.blocks.setLeader(false, cluster.nowMs);
@@ -266,7 +266,7 @@ test('safe mode ends after reports and has HDFS’s messages, and manual safe mo
   assert.deepEqual(ids(cluster.heartbeat(0), 'invalidate'), [1]);
 });
 
-test('reports during the rebuild wait for it', () => {
+test('block reports that arrive during a rebuild of the block map wait until the rebuild ends', () => {
   const cluster = new TestCluster().start(2);
   cluster.fullReport(0, [{ id: B, stamp: GS, lengthBytes: 100 }]);
   cluster.received(B, GS, 100, 1);
@@ -387,7 +387,7 @@ test('only the leader counts blocks that are being written to datanodes, until t
   assert.equal(scheduled(), 0);
 });
 
-test('no datanode counts as dead for silence while the node itself was cut off', () => {
+test('no datanode is declared dead for heartbeats missed while the namenode itself was partitioned', () => {
   const cluster = new TestCluster().start(2).lead();
   cluster.nowMs += EXPIRY_MS;
   cluster.blocks.resetHeartbeatExpiry(cluster.nowMs);
@@ -401,7 +401,7 @@ test('no datanode counts as dead for silence while the node itself was cut off',
   assert.equal(cluster.blocks.stats(cluster.nowMs).deadDatanodes, 1, 'the other one was really silent');
 });
 
-test('after a start, datanodes are expected for some heartbeats, and after that the first heartbeat of each', () => {
+test('a starting namenode waits a few heartbeat intervals for datanodes, and then for the first heartbeat of each', () => {
   const cluster = new TestCluster().start(1).lead();
   cluster.blocks.resetHeartbeatExpiry(cluster.nowMs);
   const expects = () => cluster.blocks.expectsDatanodes(cluster.nowMs);

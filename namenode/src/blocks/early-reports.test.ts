@@ -67,7 +67,7 @@ test('a follower keeps reports about future blocks, sends no commands and delete
   assert.deepEqual([...cluster.heartbeats().values()].flat(), []);
 });
 
-test('a new report about a replica replaces the one that was kept', () => {
+test('a new report of a replica replaces the postponed report of that replica', () => {
   const cluster = new TestCluster().start(2);
   cluster.blocks.endRebuild(1000 as GenerationStamp);
   cluster.received(B, GS, 100, 0, 1);
@@ -100,7 +100,7 @@ test('a new leader does not judge a replica by a report from before its append',
   assert.equal(cluster.blocks.liveReplicas(B), 1);
 });
 
-test('repeated reports are kept only once', () => {
+test('duplicate block reports that are ahead of the log are queued only once', () => {
   const cluster = new TestCluster().start(1).lead();
   for (let times = 0; times < 3; times++) {
     cluster.fullReport(0, [{ id: B, stamp: GS, lengthBytes: 100 }]);

@@ -33,7 +33,7 @@ test('blocks without a target are repaired when one appears', () => {
   assert.deepEqual(nextCopies(cluster), ['1 to /r0']);
 });
 
-test('old blocks are checked again whenever there is a second rack, and no longer wait when it is gone', () => {
+test('existing blocks are rechecked for placement when a second rack appears, and leave the queue when it disappears', () => {
   const cluster = new TestCluster().start(1).lead();
   const join = (i: number, rack: string): void => {
     cluster.blocks.topology.setTable(new Map([[`host${i}`, rack]]));
@@ -60,7 +60,7 @@ test('old blocks are checked again when a datanode moves to another rack', () =>
   assert.deepEqual(nextCopies(cluster), ['1 to /r1']);
 });
 
-test('replicas that differ are checked behind more undecided blocks than one round has', () => {
+test('the check of diverging replicas is not starved by more undecided blocks than fit into one round', () => {
   const cluster = new TestCluster().start(2).lead();
   for (let id = 1; id <= 1001; id++) {
     cluster.write(id, 2, 0, 1);
@@ -71,7 +71,7 @@ test('replicas that differ are checked behind more undecided blocks than one rou
   assert.equal(new Set([...cluster.verifies(0), ...cluster.verifies(0)]).size, 1001);
 });
 
-test('a recovery does not keep other commands from its datanode', () => {
+test('a block recovery does not starve other commands for the same datanode', () => {
   const cluster = new TestCluster().start(1).lead();
   const { events } = cluster.blocks;
   const [block, stamp] = [2 as BlockId, 1001 as GenerationStamp];

@@ -25,7 +25,7 @@ test('without permission checks, still only owners and superusers change modes, 
   assert.equal(leader.call('delete', { src, recursive: true }, bob).refusal, undefined, 'nothing else is checked');
 });
 
-test('nobody gets another file into the place of an own one before its mode is changed', () => {
+test("a user cannot change the mode of another user's file by swapping it with their own during the call", () => {
   const group = new TestGroup(0, RELEASE, false);
   const leader = group.node(1);
   leader.services.active.services.setLimits({ ...leader.machine.limits, permissionsEnabled: false }, () => undefined);

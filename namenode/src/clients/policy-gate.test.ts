@@ -36,7 +36,7 @@ function recordsOf(respond: (caller: Caller) => Failure | true): string[] {
 
 const check = (caller: Caller) => getAccess(machine.tree, caller, '/secret', Access.READ);
 
-test('a refusal in which no policy had a say is audited, and another error is not', () => {
+test('an access denial that no policy decided is audited, and other errors are not', () => {
   assert.deepEqual(
     recordsOf(() => failure('AccessControlException', 'not the owner')),
     ['call job /requested false none'],

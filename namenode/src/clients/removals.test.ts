@@ -81,13 +81,13 @@ const FORBIDDING: Readonly<Record<string, readonly Change[]>> = {
 
 for (const toTrash of [false, true]) {
   describe(toTrash ? 'the move of a large tree to the trash' : 'the deletion of a large tree', () => {
-    test('succeeds, also beside changes that do not take the right away', () => {
+    test('a removal succeeds despite concurrent changes that do not revoke the permission', () => {
       assert.equal(outcome(toTrash, [change('bob', CommandKind.MKDIRS, directory('/mine/z/new'))], 'proposed'), 'done');
       assert.equal(outcome(toTrash, [moved('/mine/open', '/mine/other')], 'scanning'), 'done');
     });
 
     for (const [name, changes] of Object.entries(FORBIDDING)) {
-      test(`is refused when ${name} after the check has begun`, () => {
+      test(`a removal is refused when ${name} after the permission check has begun`, () => {
         assert.equal(outcome(toTrash, changes, 'proposed'), 'RetriableException');
         assert.match(outcome(toTrash, changes, 'scanning'), /^(AccessControl|Retriable)Exception$/);
       });

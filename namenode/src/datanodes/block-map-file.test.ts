@@ -52,7 +52,7 @@ test('a complete list, as from an Apache datanode, replaces the saved locations'
   assert.deepEqual([cluster.where(2), cluster.where(3)], [[0], []]);
 });
 
-test('a future stamp is found beside matching buckets', () => {
+test('a replica with a future generation stamp is detected although other report buckets match the saved block map', () => {
   const cluster = restarted();
   assert.deepEqual(reportHashes(cluster, 0, [...written(2, 3, 4, 5), { id: 9, stamp: 2000, lengthBytes: 1 }]), [9]);
   assert.equal(cluster.blocks.safeMode.needsForceExit, true);
@@ -76,7 +76,7 @@ test('a saved location confirms neither a newer version of its block, nor the ne
   );
 });
 
-test('block groups are saved, and open files are left to the store', () => {
+test('the block map file includes block groups, and omits the blocks of open files, which are loaded from the store', () => {
   const cluster = restarted(
     saved((before) => {
       new TestGroup(before).write();

@@ -6,7 +6,7 @@ import type { Member } from '../consensus/replicator/index.js';
 import { CooperativeScheduler } from '../runtime/scheduler.js';
 import { BlockTicker } from './block-ticker.js';
 
-test('the silence of datanodes is counted from zero after a pause of this node, and while it knows no leader', () => {
+test('datanode heartbeat timeouts restart after a pause of the namenode, and while no leader is known', () => {
   const clock = new VirtualClock();
   const turns: (() => void)[] = [];
   const leader: Member = { id: 1, name: 'nn1', role: 'namenode', rpc: '', http: '' };

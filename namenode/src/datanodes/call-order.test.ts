@@ -15,7 +15,7 @@ function setUp(rfsRelease: string | undefined) {
   };
 }
 
-test('an overtaken call or registration is refused, also when call IDs wrap around', () => {
+test('an out-of-order datanode call or registration is refused, also when call IDs wrap around', () => {
   const { registers, admits } = setUp('1.0');
   assert.ok(registers(1, 2 ** 31 - 3));
   assert.ok(admits(1, 1));
@@ -24,7 +24,7 @@ test('an overtaken call or registration is refused, also when call IDs wrap arou
   assert.ok(admits(1, 2));
 });
 
-test('only the process that has registered last is admitted', () => {
+test('calls are accepted only from the most recently registered process of a datanode', () => {
   const { registers, admits } = setUp('1.0');
   assert.ok(registers(1, 100) && registers(2, 0));
   assert.ok(!admits(1, 101));

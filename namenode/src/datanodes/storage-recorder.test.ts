@@ -39,7 +39,7 @@ function setUp() {
   return { cluster, knownStorages, proposals, recorder, datanode, update, commit, settle };
 }
 
-test('storages are proposed once, and again after a refusal, and later heartbeats look none up', (t) => {
+test('new storages are proposed to the log once, again after a rejection, and are not looked up on later heartbeats', (t) => {
   const { knownStorages, proposals, recorder, datanode, settle } = setUp();
   for (const _ of [1, 2]) recorder.record(datanode);
   assert.equal(proposals.length, 1);

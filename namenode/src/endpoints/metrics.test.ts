@@ -96,7 +96,7 @@ test('calls, journal writes and applied batches are recorded as they happen', as
   }
 });
 
-test('each scrape reads the state of the parts, and calculates the sums over datanodes only once', async (t) => {
+test('each scrape reads the state of the components, and calculates the sums over datanodes only once', async (t) => {
   const { metrics, clock, blocks, sources, namenode } = setUp();
   namenode.watch(sources);
   const stats = t.mock.method(blocks, 'stats');

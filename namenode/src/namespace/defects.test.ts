@@ -43,7 +43,7 @@ function applied(names: readonly string[], size: number): { harness: Harness; re
 describe('an entry that triggers a bug in the program', () => {
   const names = ['a', 'poison', 'b', 'poison', 'c'];
 
-  test('is refused without any effect, whatever the batches are', () => {
+  test('a log entry that triggers a bug is refused without any effect, however the log is batched', () => {
     const whole = applied(names, names.length + 2);
     assert.deepEqual(whole.refused, [false, true, false, true, false]);
     assert.deepEqual(whole.found, [4, 6]);
@@ -65,12 +65,12 @@ describe('an entry that triggers a bug in the program', () => {
     assert.throws(() => harness.run('root', CommandKind.MKDIRS, directory('/a')), /input/);
   });
 
-  test('and when it has no memory for an entry that other nodes can apply', () => {
+  test('the node stops when it has no memory for an entry that other nodes can apply', () => {
     assert.throws(() => applied(['no memory'], 1), /allocation failed/);
     assert.throws(() => applied(['no stack'], 1), /call stack/);
   });
 
-  test('and when a row of its own store is damaged', () => {
+  test('the node stops when a row of its own store is damaged', () => {
     assert.throws(() => applied(['damaged'], 1), /damaged row/);
   });
 });

@@ -76,7 +76,7 @@ function sums(harness: Harness) {
 }
 
 describe('writing a file', () => {
-  test('goes from create over adding blocks to complete, with an event for each step', () => {
+  test('a file is written by create, addBlock and complete, with an event for each step', () => {
     const harness = created();
     assert.deepEqual(sums(harness), [1, 0, 0]);
     const first = add(harness) as AllocatedBlock;
@@ -114,7 +114,7 @@ describe('writing a file', () => {
     assert.deepEqual(add(harness, first), second);
   });
 
-  test('addBlock and complete wait for the blocks before', () => {
+  test('addBlock and complete wait for the preceding blocks of the file', () => {
     const harness = created();
     const first = add(harness) as AllocatedBlock;
     const second = add(harness, first, SIZE, false) as AllocatedBlock;
@@ -133,7 +133,7 @@ describe('writing a file', () => {
     assert.deepEqual(sums(harness), [1, 105, 315]);
   });
 
-  test('refuses others, wrong blocks and closed files with HDFS’s messages', () => {
+  test('writes by other clients, to wrong blocks and to closed files are refused with HDFS’s messages', () => {
     const harness = created();
     const first = add(harness) as AllocatedBlock;
     const base = { path: '/f', fileId: 16386, targets: on('1'), minimal: [] };
@@ -336,10 +336,10 @@ describe('opening a file again', () => {
   });
 });
 
-describe('a writer that is gone', () => {
+describe('lease recovery after a writer has died', () => {
   const release = { inodeId: 16386, holder: 'client', newHolder: 'HDFS_NameNode', minimal: [], reported: [] };
 
-  test('leaves an empty file, which is closed', () => {
+  test('lease recovery closes the empty file of a dead writer', () => {
     const harness = created();
     assert.equal(harness.run('root', CommandKind.RELEASE_LEASE, { ...release, holder: 'someone' }), false);
     assert.equal(harness.run('root', CommandKind.RELEASE_LEASE, release), true);
@@ -347,7 +347,7 @@ describe('a writer that is gone', () => {
     assert.equal(harness.run('root', CommandKind.RELEASE_LEASE, release), true);
   });
 
-  test('leaves a block that is recovered on its logged storages, also after a restart', () => {
+  test('the last block of a dead writer is recovered on its logged storages, also after a restart', () => {
     const harness = created();
     const block = add(harness) as AllocatedBlock;
     harness.restart();

@@ -21,7 +21,7 @@ function timesOf(harness: Harness, times: readonly number[]): (number | undefine
   });
 }
 
-test('times are only wrong while the clock is wrong', () => {
+test("namespace timestamps are wrong only while the leader's clock is wrong", () => {
   const times = [NOW_MS, NOW_MS + DAY_MS, NOW_MS + MINUTE_MS, NOW_MS - DAY_MS, NOW_MS + 2 * MINUTE_MS];
   assert.deepEqual(timesOf(Harness.made(), times), times);
 });
@@ -55,7 +55,7 @@ test('a truncate by a leader whose clock is behind does not set the time of its 
   assert.deepEqual([status.lengthBytes, status.mtimeMs], [0, NOW_MS]);
 });
 
-test('an impossible time is ignored', () => {
+test('an invalid timestamp in a log entry is ignored', () => {
   assert.deepEqual(timesOf(Harness.made(), [NOW_MS, 2 ** 53, 2 ** 63, NOW_MS + 1]), [
     NOW_MS,
     NOW_MS,
@@ -64,7 +64,7 @@ test('an impossible time is ignored', () => {
   ]);
 });
 
-test('a jump of a clock does not make stored responses expire', () => {
+test('a clock jump does not expire retry cache entries', () => {
   const harness = Harness.made();
   const call = { clientId: new Uint8Array(16).fill(1), callId: 1 };
   harness.run('root', CommandKind.MKDIRS, { path: '/p', mode: 0o755 });
@@ -76,7 +76,7 @@ test('a jump of a clock does not make stored responses expire', () => {
   assert.equal(rename(NOW_MS + MINUTE_MS), true);
 });
 
-test('nor do many elections among leaders whose clocks differ', () => {
+test('many elections among leaders with clock skew do not expire retry cache entries', () => {
   const harness = Harness.made();
   timesOf(harness, [NOW_MS]);
   const { agedMs } = harness.machine.state;

@@ -203,7 +203,7 @@ function compareReads(harness: Harness, model: ModelFs, who: User, at: string): 
 }
 
 describe('the namespace compared with a simple model', () => {
-  test('gives the same responses to all commands and reads, writes nothing for a refusal, and survives restarts', () => {
+  test('the namespace responds like a reference model, writes nothing for a refused command, and survives restarts', () => {
     fc.assert(
       fc.property(
         fc.array(step, { maxLength: 40, size: 'max' }),
@@ -231,7 +231,7 @@ describe('the namespace compared with a simple model', () => {
     );
   });
 
-  test('writes the same bytes for any batches of the log, and the purge leaves no deleted rows', () => {
+  test('the namespace stores the same bytes however the log is batched, and the purge leaves no deleted rows', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40, size: 'max' }), fc.integer({ min: 2, max: 9 }), (steps, size) => {
         const harness = Harness.made();

@@ -50,7 +50,7 @@ function onTrial(layout: number): Harness {
   return harness;
 }
 
-test("a trial refuses what the cluster's own version of Hadoop cannot hold, until it is finalized", () => {
+test('until it is finalized, a trial migration refuses what the original Hadoop version could not represent', () => {
   const nvdimm = ['set NVDIMM', 'create on NVDIMM', 'move to NVDIMM by a rule', 'limit NVDIMM'];
   const coding = [
     'add a coding policy',

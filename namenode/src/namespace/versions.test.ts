@@ -17,7 +17,7 @@ function raised(): Harness {
 }
 
 describe('the version of the log', () => {
-  test('stays when a newer release opens the store, and is raised by an entry of the log', () => {
+  test('the log version stays when a newer release opens the store, and is raised by an entry of the log', () => {
     const harness = new Harness(NEXT, Harness.made().store);
     harness.log.push(...Harness.made().log);
     assert.equal(harness.machine.state.version, NEWEST_VERSION);
@@ -26,11 +26,11 @@ describe('the version of the log', () => {
     assert.equal(harness.machine.state.version, version);
   });
 
-  test('never becomes lower', () => {
+  test('the log version never decreases', () => {
     assert.equal(raised().run('root', CommandKind.RAISE_VERSION, { version: NEWEST_VERSION }), version);
   });
 
-  test('becomes the same on all replicas, whenever each of them was restarted', () => {
+  test('the log version becomes the same on all replicas, whenever each of them was restarted', () => {
     const { log, store } = raised();
     for (let size = 1; size <= log.length; size++) {
       const again = new Harness(NEXT);
@@ -42,14 +42,14 @@ describe('the version of the log', () => {
     }
   });
 
-  test('stops an older release before the entry that raises it', () => {
+  test('an older release stops before the entry that raises the log version', () => {
     const harness = Harness.made();
     const before = computeDigest(harness.store);
     assert.throws(() => harness.run('root', CommandKind.RAISE_VERSION, { version }), { name: 'NewerRelease' });
     assert.equal(computeDigest(harness.store), before);
   });
 
-  test('makes an older release refuse the store, at a start and after a state transfer', () => {
+  test('an older release refuses a store with a newer log version, at startup and after a state transfer', () => {
     const { store } = raised();
     assert.throws(() => new Harness({}, store), { name: 'NewerRelease' });
     assert.throws(() => new PreparedState(store), { name: 'NewerRelease' });

@@ -57,7 +57,7 @@ test('the complete files directly in a directory are cached and shown so, until 
   assert.deepEqual([cluster.settled(), cluster.isCached('/d/first')], [[], false]);
 });
 
-test('a directive ends with its time and with its pool, and no other one ends with it', () => {
+test('a cache directive ends when it expires or its pool is removed, without affecting other directives', () => {
   const cluster = new Caching();
   const [, kept] = ['/d/a', '/d/b'].map((path) => cluster.write(path).id);
   const id = cluster.addDirective('/d/a', { expiration: { millis: BigInt(SETTLE_MS + 1000), isRelative: true } });
@@ -123,7 +123,7 @@ test('a directive does not show the size of what a policy denies, also in anothe
   );
 });
 
-test('a full datanode keeps what it has, and gets the next block when there is room', () => {
+test('a datanode with a full cache keeps its cached blocks, and caches the next block when there is room', () => {
   const cluster = new Caching();
   const ids = Array.from({ length: CACHE_BYTES / 4096 + 1 }, (_, at) => cluster.write(`/d/${at}`).id);
   cluster.addDirective('/d');
@@ -168,7 +168,7 @@ test('the mode of a pool says who may change and see its directives', () => {
   assert.deepEqual([pool?.info.poolName, pool?.info.ownerName], ['p', undefined]);
 });
 
-test('times to live are exact, and stay within that of the pool', () => {
+test('the TTL of a cache directive is exact, and limited by the maximum TTL of its pool', () => {
   const cluster = new Caching();
   assert.equal(cluster.must('listCachePools', { prevPoolName: '' }).entries[0]?.info.maxRelativeExpiry, NEVER);
   const lasting = (millis: bigint) => ({ info: { path: '/d', pool: 'p', expiration: { millis, isRelative: true } } });

@@ -108,7 +108,7 @@ test('the trash of snapshottable directories is emptied too, if it is switched o
   }
 });
 
-test('the next leader continues where the last one stopped', async () => {
+test('a new leader continues emptying the trash where the previous leader stopped', async () => {
   const { group, emptiers } = setUp();
   make(group.node(1), '/user/ann/.Trash/Current/f');
   await minute(group);
@@ -153,7 +153,7 @@ test('without a trash nothing happens, and a checkpoint interval that is too lon
   }
 });
 
-test('nothing is deleted for a user that they may not delete, also in a trash with the name of a superuser', async () => {
+test('the trash emptier deletes only what the user may delete, even in a trash named after a superuser', async () => {
   const { group } = setUp();
   const node = group.node(1);
   const eve = { user: 'eve' };

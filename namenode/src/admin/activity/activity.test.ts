@@ -36,7 +36,7 @@ function sample(value: number): Sample {
   };
 }
 
-test('neighbouring values are joined as each series requires, and times without a sample stay empty', () => {
+test('adjacent samples are aggregated by the rule of each time series, and intervals without a sample stay empty', () => {
   const history = clusterHistory();
   const startMs = 1_700_000_040_000;
   for (let i = 0; i < 60; i++) if (i < 30 || i >= 45) history.record(startMs + i * 2000, sample(i));
@@ -147,7 +147,7 @@ test('a sample is taken every two seconds, with rates of calls', () => {
   assert.ok(heard.every(({ underReplicated }) => Number.isNaN(underReplicated)));
 });
 
-test('the samples do not follow the rhythm of a client', () => {
+test('activity sampling does not synchronize with the periodic calls of a client', () => {
   const busy = new TopCalls(new VirtualClock(1_700_000_040_000));
   busy.tick();
   const methods = ['create', 'addBlock', 'complete', 'rename'];

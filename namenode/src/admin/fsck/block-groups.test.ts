@@ -75,7 +75,7 @@ test('a parity mismatch makes the file corrupt, and the explanation names the su
   assert.match(text, /with a parity mismatch:\t1\n.*is CORRUPT$/s);
 });
 
-test('a group is named if one rack holds more of it than it can lose', () => {
+test('fsck reports a block group if one rack stores more internal blocks than the group can lose', () => {
   const bench = new Bench([0, 1], 2, 2);
   bench.writeGroup('/d/coded', 2);
   const text = bench.request('path=/d/coded');

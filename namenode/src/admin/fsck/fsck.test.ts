@@ -215,7 +215,7 @@ test('a namenode that may not know all replicas neither deletes nor moves files'
   }
 });
 
-test('such a namenode gives no advice that removes data, and does not say that no file is corrupt', () => {
+test('fsck on a namenode with incomplete block reports neither advises deleting data nor claims that no file is corrupt', () => {
   for (const bench of [new Bench([]), new Bench([0], 5)]) {
     bench.cluster.blocks.setLeader(false, bench.cluster.nowMs);
     const text = bench.request('path=/&explain=1');
@@ -225,7 +225,7 @@ test('such a namenode gives no advice that removes data, and does not say that n
   }
 });
 
-test('a check waits for its reader, and ends when the reader disconnects', () => {
+test('fsck applies backpressure for a slow client, and stops when the client disconnects', () => {
   const bench = new Bench([0, 1]);
   let pieces = 0;
   let goOn: (() => void) | undefined;
@@ -345,7 +345,7 @@ test('explain: replicas on too few racks', () => {
   );
 });
 
-test('explain: silent datanodes, and open files', () => {
+test('fsck explains problems caused by unresponsive datanodes and by open files', () => {
   const bench = new Bench([0, 1]);
   assert.doesNotMatch(bench.request('path=/d/a&explain=1'), /what happened/);
   bench.pass(40_000);
@@ -379,7 +379,7 @@ test('a block that is only on unverified storages is not healthy', () => {
   assert.match(text, /All its replicas are on datanodes that are still verifying.*are not verified yet.*is STALE$/s);
 });
 
-test('a name in an advised command is one word, and no pattern', () => {
+test('file names in the commands that fsck suggests are escaped against word splitting and globbing', () => {
   const adviceFor = (replicas: number[], replication: number) => {
     const bench = new Bench(replicas, replication);
     bench.harness.run('alice', CommandKind.RENAME, { source: '/d/a', destination: '/d/* ;x' });

@@ -27,7 +27,7 @@ async function endOf(query: string, reply: Reply): Promise<Ending> {
   return JSON.parse(text);
 }
 
-test('the list of corrupt files goes through the pages of all owners, with one number as its cookie', async () => {
+test('the corrupt file listing pages through all nameservices with a single numeric cookie', async () => {
   const onePerPage: Reply = (nameservice, slot) => ({
     kind: 'corrupt',
     page: { files: slot < 2 ? [`${nameservice}.${slot}`] : [], cookie: String(slot + 1) },
@@ -43,7 +43,7 @@ test('the list of corrupt files goes through the pages of all owners, with one n
   assert.deepEqual(found, ['0.0', '0.1', '2.0', '2.1']);
 });
 
-test('a check fails if one of its parts fails or breaks off', async () => {
+test('a federated fsck fails if the check of one nameservice fails or is interrupted', async () => {
   for (const last of [{ kind: 'failed', message: 'no' } as const, undefined]) {
     const ending = await endOf('blockId=blk_1', (nameservice) =>
       nameservice === 0 ? { kind: 'blocks', texts: [null] } : last,

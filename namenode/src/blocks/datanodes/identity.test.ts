@@ -10,7 +10,7 @@ function refusalOf(result: unknown): string {
   return isFailure(result) ? result.message : 'accepted';
 }
 
-test('a clone is refused while the original runs; a datanode that has moved is accepted', () => {
+test('a cloned datanode is refused while the original runs; a datanode that has changed its address is accepted', () => {
   const cluster = new TestCluster().start(2).lead();
   cluster.write(1, 2, 0, 1);
   for (let beat = 0; beat < 5; beat++) {
@@ -25,7 +25,7 @@ test('a clone is refused while the original runs; a datanode that has moved is a
   assert.deepEqual(cluster.where(1), [0, 1]);
 });
 
-test('a storage id counts only once, on one datanode and on two', () => {
+test('a duplicate storage id counts only once, whether one datanode or two report it', () => {
   const cluster = new TestCluster().start(3).lead();
   cluster.write(1, 1, 0);
   cluster.moreStorages.set(1, [storageId(0)]);

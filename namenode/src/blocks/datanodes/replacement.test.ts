@@ -30,7 +30,7 @@ test('a silent datanode counts as dead as soon as another one registers under it
   assert.deepEqual(dead(cluster), [], 'it is forgotten when its heartbeats expire');
 });
 
-test('if the successor comes first, the datanode counts as dead when it misses its heartbeats, and may return', () => {
+test('if its replacement registers first, a datanode is declared dead when it misses heartbeats, and may return', () => {
   const cluster = withBlock();
   cluster.register(3, { hostName: 'host2' });
   assert.deepEqual(dead(cluster), []);

@@ -72,7 +72,7 @@ function storageOf(i: number) {
   return { datanodeUuid: uuid(i), storageId: storageId(i) };
 }
 
-test('the stamps of another nameservice are neither future nor lost, and its replicas are left alone', () => {
+test('generation stamps of another nameservice count as neither future nor lost, and its replicas are not touched', () => {
   const member = new Member();
   member.blocks.endRebuild(1001 as GenerationStamp);
   member.blocks.setLeader(true, member.nowMs);
@@ -90,7 +90,7 @@ test('the stamps of another nameservice are neither future nor lost, and its rep
   assert.ok(member.blocks.safeMode.needsForceExit, 'its own stamps still count');
 });
 
-test('a follower that learns of the federation late forgets what it took for its own future', () => {
+test('a follower that learns of the federation late discards the stamps that it mistook for future generation stamps', () => {
   const cluster = new TestCluster().start(1);
   cluster.blocks.endRebuild(1001 as GenerationStamp);
   cluster.fullReport(0, [REPLICA]);
@@ -105,7 +105,7 @@ test('a follower that learns of the federation late forgets what it took for its
   );
 });
 
-test('a replica with its own stamp is nominated, and deleted only when the others have been asked', () => {
+test("an orphan replica with this nameservice's stamp is deleted only after the other nameservices have been queried", () => {
   const member = new Member().lead();
   member.received(BLOCK, 999, 100, 2);
   assert.deepEqual(member.orders(), []);
@@ -116,7 +116,7 @@ test('a replica with its own stamp is nominated, and deleted only when the other
   ]);
 });
 
-test('a block is readable but passive during its import, and is repaired after it', () => {
+test('a block is readable during its import from another nameservice, but is repaired only afterwards', () => {
   const member = new Member().lead();
   member.import([1]);
   member.import([], { id: 8 as BlockId });
@@ -145,7 +145,7 @@ test('a datanode that waits for the other nameservices is checked again when a s
   assert.deepEqual([blocks.pool.allowsLeaving(first), first.adminState], [false, 'DECOMMISSION_INPROGRESS']);
 });
 
-test('hints allow no datanode to leave or stop until they are confirmed', () => {
+test('unconfirmed location hints do not allow a datanode to be decommissioned or stopped', () => {
   const member = new Member().lead();
   const { blocks } = member;
   const leaving = blocks.datanodes.get(uuid(0)) as Datanode;
@@ -165,7 +165,7 @@ test('hints allow no datanode to leave or stop until they are confirmed', () => 
   assert.deepEqual(verdicts(), [true, true]);
 });
 
-test('hints justify no deletion until their datanodes have responded, wrong hints are removed, and no full report is needed', () => {
+test('location hints justify no deletion until datanodes confirm them, and wrong hints are removed without a full report', () => {
   for (const isThere of [true, false]) {
     const member = new Member().lead();
     member.import([0, 1, 2]);
@@ -204,7 +204,7 @@ test('a late report about a block that has moved here must be confirmed too, and
   assert.deepEqual(member.orders(), ['invalidate 1']);
 });
 
-test('a hint outlasts a full report that lacks it, and a lost datanode is not waited for', () => {
+test('a location hint survives a full report that lacks it, and a dead datanode is not waited for', () => {
   const member = new Member().lead();
   member.import([0, 1]);
   member.fullReport(0, []);
@@ -240,7 +240,7 @@ test('only a leader that is sure of a block claims its replicas', () => {
   assert.equal(says(), 'nothing, nothing');
 });
 
-test('what was reported between the export and the import wins over the hints', () => {
+test('block reports received between export and import override the location hints', () => {
   const member = new Member().lead();
   member.incremental(0, 'DELETED', REPLICA);
   member.incremental(1, 'RECEIVING', REPLICA);
@@ -262,7 +262,7 @@ test('what was reported between the export and the import wins over the hints', 
   );
 });
 
-test('the new owner schedules a recovery again, and not before it owns the block', () => {
+test('the destination nameservice reschedules a block recovery, but only once it owns the block', () => {
   const member = new Member().lead();
   const recovery = { recoveryStamp: 2002, truncateBytes: -1, copyId: 0 };
   member.import([], { state: StoredState.UNDER_RECOVERY, expected: [storageOf(1)], recovery });
@@ -271,7 +271,7 @@ test('the new owner schedules a recovery again, and not before it owns the block
   assert.deepEqual([member.orders(), member.blocks.recoveriesToRepeat(member.nowMs)], [[], [50]]);
 });
 
-test('the former owner releases the replicas, after the new one has had time to claim them', () => {
+test('the source nameservice releases the replicas, after the destination has had time to claim them', () => {
   const member = new Member().lead();
   member.write(BLOCK, 2, 0, 1);
   member.blocks.events.blockReleased(BLOCK, 1 as InodeId);
@@ -285,7 +285,7 @@ test('the former owner releases the replicas, after the new one has had time to 
   assert.equal(member.checks(0), undefined);
 });
 
-test('the former owner sends no deletion of a surplus replica from its promise on', () => {
+test('the source nameservice deletes no excess replica once it has prepared to transfer the block', () => {
   for (const end of ['aborted', 'evicting', 'evicted']) {
     const member = new Member().lead();
     member.write(BLOCK, 1, 0, 1);
@@ -298,7 +298,7 @@ test('the former owner sends no deletion of a surplus replica from its promise o
   }
 });
 
-test('of several files that list a block, the one that is owned ends up with it', () => {
+test('a block that several files list is assigned to the file that this nameservice owns', () => {
   const steps: Record<string, (member: Member) => void> = {
     a: (member) => member.import([0], { inode: 40 as InodeId, importId: 2 }),
     A: ({ blocks }) => blocks.events.blockReleased(BLOCK, 40 as InodeId),

@@ -43,7 +43,7 @@ test('an internal block with two copies does not hide a lost one', () => {
   assert.deepEqual(group.orders().decoded, [[4, 5]]);
 });
 
-test('the command lists leaving datanodes as sources, and excludes internal blocks in maintenance', () => {
+test('the reconstruction command lists decommissioning datanodes as sources, and excludes internal blocks in maintenance', () => {
   const cluster = new TestCluster().start(5).lead();
   const group = new TestGroup(cluster).write();
   cluster.blocks.setMaintenance(datanode(cluster, 1), Number.POSITIVE_INFINITY, cluster.nowMs);
@@ -63,7 +63,7 @@ test('the command lists leaving datanodes as sources, and excludes internal bloc
   assert.deepEqual([info.block.blockId, info.block.numBytes], [group.id, group.lengthBytes]);
 });
 
-test('the group that is nearest to loss is first', () => {
+test('the block group with the least remaining redundancy is reconstructed first', () => {
   const cluster = new TestCluster({ maxReplicationStreams: 1 }).start(5).lead();
   const [safer, endangered] = [new TestGroup(cluster, 1).write(), new TestGroup(cluster, 2).write()];
   cluster.blocks.setDecommissioning(datanode(cluster, 1), true, cluster.nowMs);
@@ -99,7 +99,7 @@ test('maintenance waits until the group can be read without its datanodes', () =
   assert.equal(datanode(cluster, 2).adminState, 'IN_MAINTENANCE');
 });
 
-test('of two copies the hinted one is deleted, but not if the other is gone before the command is sent', () => {
+test('of two copies of an internal block the hinted one is deleted, but not if the other is gone by then', () => {
   const cluster = new TestCluster().start(7).lead();
   const group = new TestGroup(cluster).write();
   group.receive(3, 5, uuid(3));
@@ -111,7 +111,7 @@ test('of two copies the hinted one is deleted, but not if the other is gone befo
   assert.equal(group.where(), '0@0 1@1 2@2 3@5 4@4');
 });
 
-test('a copy that a former leader may have deleted justifies no deletion', () => {
+test('a copy of an internal block that a former leader may have deleted does not make another copy excess', () => {
   const cluster = new TestCluster().start(6).lead();
   const group = new TestGroup(cluster).write();
   cluster.blocks.setLeader(false, cluster.nowMs);
@@ -133,7 +133,7 @@ test('a damaged internal block is deleted after it is replaced', () => {
   assert.deepEqual(group.orders(), { ...NOTHING, deleted: [[2, 2]] });
 });
 
-test('without a free datanode, a damaged internal block makes room unless the group has none to spare', () => {
+test('without a free datanode, a damaged internal block is deleted to make room, unless the group has none to spare', () => {
   for (const spoiled of [[2], [2, 4]]) {
     const cluster = new TestCluster({ pendingTimeoutMs: 1000 }).start(5).lead();
     const group = new TestGroup(cluster).write();

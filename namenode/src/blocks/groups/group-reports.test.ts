@@ -13,7 +13,7 @@ const NEXT_STAMP = 1002 as GenerationStamp;
 const FAILED = { datanodeUuid: '', storageId: '' };
 const at = (i: number) => ({ datanodeUuid: uuid(i), storageId: storageId(i) });
 
-test('a block group has its minimum with as many different internal blocks as a reader needs', () => {
+test('a block group is minimally replicated once it has enough distinct internal blocks to be read', () => {
   const cluster = new TestCluster().start(6).lead();
   const group = new TestGroup(cluster).allocate([4, 3, 2, 1, 0]);
   const hasMinimum = () => cluster.blocks.isMinimallyReplicated(group.id, STAMP, group.lengthBytes);
@@ -97,7 +97,7 @@ test('the recovery of a group names the internal block of each location', () => 
   );
 });
 
-test("Apache's datanodes do not lead the recovery of a group if there is another one, even without a part of it", () => {
+test('an rfs datanode is preferred to Apache datanodes as primary of a group recovery, even without an internal block', () => {
   for (const own of [3, 5]) {
     const cluster = new TestCluster();
     cluster.guarding.add(own);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { SlotSet } from './slot-set.js';
 
-test('a set of slots has the members of a plain set, and goes through them in a circle', () => {
+test('a slot set has the same members as a plain Set, and iterates over them cyclically', () => {
   const slots = fc.nat(200);
   fc.assert(
     fc.property(fc.array(fc.tuple(slots, fc.boolean())), fc.integer({ min: -1, max: 500 }), (changes, from) => {

@@ -243,7 +243,7 @@ test('exclusions hold in a cluster of more than 64 datanodes', () => {
   assert.equal(targets.length, 2);
 });
 
-test('the hinted replica is deleted first, and only once', () => {
+test('the excess replica named by the delete hint is deleted first, and the hint is used only once', () => {
   const cluster = new TestCluster().start(4);
   const candidates = cluster.blocks.chooseTargets(request(cluster, 0, { replicas: 4 }), cluster.nowMs);
   const [first, , , hinted] = candidates as [Storage, Storage, Storage, Storage];
@@ -255,7 +255,7 @@ test('the hinted replica is deleted first, and only once', () => {
   );
 });
 
-test('a copy waits for an unavailable datanode instead of using a worse rack, at a bounded cost', () => {
+test('re-replication waits for an unavailable datanode instead of using a worse rack, at a bounded cost', () => {
   const cluster = new TestCluster().start(200, 2);
   const chosen = cluster.blocks.datanodes.get(uuid(0))!.storages;
   for (const striped of [false, true]) {
@@ -267,7 +267,7 @@ test('a copy waits for an unavailable datanode instead of using a worse rack, at
   }
 });
 
-test('a copy of a block on two racks stays in the rack of its source, and waits for a datanode there', () => {
+test('re-replication of a block on two racks stays in the rack of its source, and waits for a datanode there', () => {
   const cluster = new TestCluster().start(20, 5);
   for (const holders of [
     [0, 1],

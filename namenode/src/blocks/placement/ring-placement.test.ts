@@ -41,7 +41,7 @@ function misplaced(cluster: TestCluster): number[][] {
   });
 }
 
-test('the position depends on the id and not on the writer, and uses the racks evenly', () => {
+test('ring placement depends on the block id and not on the writer, and uses the racks evenly', () => {
   const cluster = ring().start(12, 3);
   for (const id of IDS) {
     const position = targets(cluster, id);
@@ -71,7 +71,7 @@ test('a slow datanode gets a block only if there are no others, until the report
   assert.ok(IDS.some((id) => targets(cluster, id, { writer }).includes(0)));
 });
 
-test('re-replication and the deletion of excess replicas lead to the position', () => {
+test('re-replication and the deletion of excess replicas converge on the ring position of the block', () => {
   for (const id of IDS.slice(0, 10)) {
     const [few, many] = [ring().start(6, 2).lead(), ring().start(6, 2).lead()];
     const position = targets(few, id);
@@ -117,7 +117,7 @@ test('no other datanode takes the position of an unavailable one', () => {
   assert.deepEqual(targets(cluster, 1, { replicas: 1, isAvailable: (datanode) => indexOf(datanode) !== own }), []);
 });
 
-test('walking the index gives the order of a sort, while datanodes grow, die and are replaced', () => {
+test('the ring index yields datanodes in the same order as a full sort while they grow, die and are replaced', () => {
   const cluster = ring().start(60);
   const { topology } = cluster.blocks;
   const index = new Ring(topology);

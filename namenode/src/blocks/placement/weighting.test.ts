@@ -44,7 +44,7 @@ function stall(cluster: TestCluster, i: number, delayMs = 400): void {
   cluster.heartbeat(i);
 }
 
-test('new replicas follow free space, up to twice the average, and reads do not', () => {
+test('placement is weighted by free space, up to twice the average, and the read order is not', () => {
   const cluster = new TestCluster().start(20, 2).lead();
   cluster.write(B, 3, 0, 1, 2);
   const usualBytes = node(cluster, 0).remainingBytes;

@@ -34,7 +34,7 @@ function nine(seed = 1): TestCluster {
   return cluster;
 }
 
-test('a listing has each block of the datanode once, with all places of the block', () => {
+test('a listing has each block of the datanode once, with all locations of the block', () => {
   for (let seed = 1; seed <= 10; seed++) {
     const blocks = list(nine(seed), 0);
     assert.deepEqual(ids(blocks), [1, 3, 5, 7, 9]);
@@ -88,7 +88,7 @@ test('recently used blocks are only listed when the others are not enough', () =
   assert.equal(list(cluster, 0, { isHot, sizeBytes: 150 }).length, 2);
 });
 
-test('a block group is listed with the internal block of each replica, and counts with the length of the own one', () => {
+test("a block group is listed with the internal block of each replica, and counts with the length of the datanode's own", () => {
   const cluster = new TestCluster().start(5).lead();
   const group = new TestGroup(cluster).write([4, 3, 2, 1, 0]);
   const [listed] = list(cluster, 3);

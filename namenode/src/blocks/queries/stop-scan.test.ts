@@ -11,7 +11,7 @@ function endangered({ blocks }: TestCluster, ...stopping: readonly number[]): nu
   return count;
 }
 
-test('a block is endangered when its last replica would stop', () => {
+test('stopping datanodes endangers a block if they store its last replica', () => {
   const cluster = new TestCluster().start(3).lead();
   cluster.write(1, 2, 0, 1);
   cluster.write(2, 1, 2);

@@ -15,7 +15,7 @@ function recoveries(commands: readonly DatanodeCommand[]) {
   return commands.flatMap((command) => (command.kind === 'recover' ? command.items : []));
 }
 
-test('one live datanode after another leads the block recovery, and a new leader schedules it again', () => {
+test('live datanodes take turns as the primary of a block recovery, and a new leader reschedules the recovery', () => {
   const cluster = new TestCluster().start(2).lead();
   cluster.blocks.events.blockAllocated(B, STAMP, 1 as InodeId, 2, refs);
   cluster.nowMs += 1000;

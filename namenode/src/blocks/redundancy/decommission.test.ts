@@ -74,7 +74,7 @@ test('an empty datanode is decommissioned at the first pass, but only after it h
   assert.deepEqual(states(cluster, 3), ['DECOMMISSIONED']);
 });
 
-test('a block without other replicas is copied from the leaving datanode, which comes last for readers', () => {
+test('a block without other replicas is copied from the decommissioning datanode, which comes last for readers', () => {
   const cluster = new TestCluster().start(3).lead();
   cluster.write(1, 1, 0);
   leave(cluster, 0);
@@ -88,7 +88,7 @@ test('a block without other replicas is copied from the leaving datanode, which 
   assert.equal(found.at(-1)?.datanode, node(cluster, 0));
 });
 
-test('no new block is placed on a leaving datanode', () => {
+test('no new block is placed on a decommissioning datanode', () => {
   const cluster = new TestCluster().start(4).lead();
   leave(cluster, 1, 2);
   const request = {
@@ -123,7 +123,7 @@ test('decommissioning does not end while the cluster is too small, but ends once
   assert.deepEqual(states(cluster, 0), ['DECOMMISSIONED']);
 });
 
-test('a file with more replicas than there are datanodes does not prevent it: the default number is enough', () => {
+test('a replication factor above the number of datanodes does not block decommissioning: the default factor suffices', () => {
   const cluster = new TestCluster().start(4).lead();
   cluster.write(1, 4, 0, 1, 2, 3);
   leave(cluster, 0);
@@ -131,7 +131,7 @@ test('a file with more replicas than there are datanodes does not prevent it: th
   assert.deepEqual(states(cluster, 0), ['DECOMMISSIONED']);
 });
 
-test('the last block of an open file only needs the minimum for a write elsewhere', () => {
+test('for decommissioning, the last block of an open file needs only the minimum replication on other datanodes', () => {
   const cluster = new TestCluster().start(4).lead();
   const open = (id: number, ...datanodes: readonly number[]): void => {
     const expected = datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
@@ -154,7 +154,7 @@ test('the last block of an open file only needs the minimum for a write elsewher
   assert.equal(cluster.blocks.liveReplicas(2 as BlockId), 2);
 });
 
-test('a whole rack can leave: only the remaining racks count for the distribution', () => {
+test('a whole rack can be decommissioned: only the remaining racks count for placement', () => {
   const cluster = new TestCluster().start(6, 2).lead();
   for (let id = 1; id <= 9; id++) cluster.write(id, 3, 0, 1, 3);
   leave(cluster, 1, 3, 5);
@@ -163,7 +163,7 @@ test('a whole rack can leave: only the remaining racks count for the distributio
   for (let id = 1; id <= 9; id++) assert.equal(cluster.blocks.liveReplicas(id as BlockId), 3);
 });
 
-test('a datanode that is taken back serves again, and the new copies become surplus', () => {
+test('a recommissioned datanode serves again, and the new replicas become excess', () => {
   const cluster = new TestCluster().start(4).lead();
   for (let id = 1; id <= 5; id++) cluster.write(id, 3, 0, 1, 2);
   leave(cluster, 0);
@@ -193,7 +193,7 @@ test('replicas that the previous leader may have deleted only count after they a
   assert.equal(cluster.blocks.liveReplicas(1 as BlockId), 1, 'it was copied');
 });
 
-test('a replica that is lost behind the cursor of a pass is noticed before its end', () => {
+test('a decommissioning scan notices, before it ends, the loss of a replica of a block that it has already checked', () => {
   const cluster = new TestCluster().start(6).lead();
   for (let id = 1; id <= 20; id++) cluster.write(id, 4, 0, 1, 2, 3);
   leave(cluster, 0);

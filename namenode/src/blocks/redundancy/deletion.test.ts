@@ -16,7 +16,7 @@ test('a placement policy that chooses too many replicas stops the namenode befor
   assert.throws(() => cluster.write(1, 2, 0, 1, 2), AssertionFailure);
 });
 
-test('a command is withdrawn if the remaining replicas turn out to differ before it is sent', () => {
+test('a deletion command is withdrawn if the remaining replicas turn out to differ before it is sent', () => {
   const cluster = new TestCluster().start(3).lead();
   cluster.write(1, 2, 0, 1, 2);
   const kept = cluster.blocks.inspect(BLOCK.id)!.replicas.filter(({ good }) => good);
@@ -36,7 +36,7 @@ test('a corrupt replica is deleted when the good one is on a datanode that is be
   assert.deepEqual(deleters(cluster), [1]);
 });
 
-test('deletions wait for the end of the delay after a start, and none is lost', () => {
+test('replica deletions are postponed until the startup delay ends, and none is lost', () => {
   const cluster = new TestCluster({ deletesFromMs: new TestCluster().nowMs + 20_000 }).start(3).lead();
   cluster.write(1, 2, 0, 1, 2);
   assert.deepEqual(deleters(cluster), []);

@@ -97,7 +97,7 @@ test('a truncation continues with another datanode when the one that leads it wa
   assert.deepEqual(bench.blocks.recoveriesToRepeat(bench.nowMs), [FILE]);
 });
 
-test('a recovery that no datanode can lead begins when one of them is back', () => {
+test('a block recovery without an available primary datanode starts when one of its datanodes returns', () => {
   const bench = cluster(2);
   bench.write(B, 1, 0);
   bench.nowMs += 2 * 300_000 + 10 * 3000;
@@ -138,7 +138,7 @@ test('on three datanodes, a replica that stays damaged is replaced where it is, 
   assert.equal(bench.blocks.stats(bench.nowMs).corruptReplicaBlocks, 0);
 });
 
-test('a former leader forgets what readers have reported, because only the leader hears that a replica is good', () => {
+test("a former leader discards clients' corruption reports, because only the leader learns that a replica is intact", () => {
   const bench = cluster(3);
   bench.write(B, 3, 0, 1, 2);
   bench.blocks.reportBadBlock(WHOLE, uuid(0), storageId(0));

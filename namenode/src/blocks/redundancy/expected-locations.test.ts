@@ -12,7 +12,7 @@ function expectedLocations(cluster: TestCluster) {
   return { awaited, dead: dead.map(({ datanode }) => datanode.name) };
 }
 
-test('datanodes that a block was written to are awaited until they were asked, or are dead', () => {
+test('the pipeline datanodes of a block remain expected locations until they have been queried or are dead', () => {
   const cluster = new TestCluster().start(3).lead();
   cluster.blocks.resetHeartbeatExpiry(cluster.nowMs);
   const expected = [0, 1, 2, 9].map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));

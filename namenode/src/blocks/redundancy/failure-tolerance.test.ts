@@ -10,7 +10,7 @@ function toleranceOf({ blocks, nowMs }: TestCluster) {
   return tolerance && { datanodes: tolerance.datanodes, racks: tolerance.racks };
 }
 
-test('the weakest block decides how many datanodes and racks may fail', () => {
+test('the least redundant block decides how many datanodes and racks may fail', () => {
   const cluster = new TestCluster().start(4, 2).lead();
   assert.equal(toleranceOf(cluster), undefined);
   cluster.write(1, 3, 0, 1, 2);
@@ -39,7 +39,7 @@ test('a block group tolerates as many failures as leave enough internal blocks t
   assert.deepEqual(toleranceOf(cluster), { datanodes: 1, racks: 0 });
 });
 
-test('a block that is being written counts with its pipeline', () => {
+test('the failure tolerance of a block under construction is computed from its pipeline', () => {
   const cluster = new TestCluster().start(3, 3).lead();
   const pipeline = [0, 1].map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
   cluster.blocks.events.blockAllocated(1 as BlockId, 1001 as GenerationStamp, 1 as InodeId, 3, pipeline);

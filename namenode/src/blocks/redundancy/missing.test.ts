@@ -22,7 +22,7 @@ function loseAll(cluster: TestCluster, id: number): void {
   for (const i of [0, 1]) cluster.blocks.reportBadBlock(block, uuid(i), storageId(i));
 }
 
-test('owners of blocks without a good replica are found exactly once, whatever the page size is', () => {
+test('files with missing blocks are found exactly once, whatever the page size is', () => {
   const cluster = new TestCluster().start(3).lead();
   for (let id = 1; id <= 9; id++) cluster.write(id, 2, 0, 1);
   assert.equal(cluster.blocks.isPopulatingQueues, true);

@@ -34,7 +34,7 @@ function fail(cluster: TestCluster, i: number): void {
   cluster.heartbeat(i);
 }
 
-test('a damaged replica is repaired where it is, and nothing is copied or deleted', () => {
+test('a damaged replica is repaired in place, and nothing is copied or deleted', () => {
   const cluster = clusterOf(4, [0, 1, 2]);
   damage(cluster, 1);
   assert.deepEqual(orders(cluster), ['1 pulls from 0,2']);
@@ -83,7 +83,7 @@ test('a repair does not wait for a datanode that has gone silent', () => {
   assert.deepEqual(orders(cluster), ['3 pulls from 0,2']);
 });
 
-test('damaged replicas repair each other, and try again later', () => {
+test('corrupt replicas of a block are repaired from each other, and a failed repair is retried later', () => {
   const cluster = clusterOf(2, [0, 1]);
   for (const i of [0, 1]) damage(cluster, i);
   const [first] = orders(cluster);
@@ -103,7 +103,7 @@ test('a replica that is repaired while its deletion is on the way does not count
   assert.deepEqual([orders(cluster), cluster.where(1)], [[], [0, 1, 2]]);
 });
 
-test('a copy is pulled only if the block is long, and the target and two sources are rfs datanodes', () => {
+test('re-replication pulls from several sources only for a large block whose target and two sources are rfs datanodes', () => {
   assert.deepEqual(orders(clusterOf(3, [0, 1])), ['2 pulls from 0,1']);
   for (const cluster of [clusterOf(3, [0, 1], [2]), clusterOf(3, [0, 1], [0]), clusterOf(3, [0, 1], [], 101)]) {
     assert.deepEqual(orders(cluster), ['copy to 2']);

@@ -78,7 +78,7 @@ class RepairCluster extends TestCluster {
   }
 }
 
-test('a datanode gets a few large blocks or many small ones, and no more until some are completed', () => {
+test('a datanode gets replication tasks for a few large blocks or many small ones, and no more until some are completed', () => {
   for (const [lengthBytes, expected] of [
     [128 * MIB, 2],
     [512, 208],
@@ -89,7 +89,7 @@ test('a datanode gets a few large blocks or many small ones, and no more until s
   }
 });
 
-test('completed tasks are replaced before the next interval, and the window follows the throughput', () => {
+test('completed replication tasks are replaced before the next interval, and the task limit follows the throughput', () => {
   const cluster = new RepairCluster(3).add(500, 128 * MIB, 3, 0, 1);
   let copies = cluster.poll();
   assert.equal(cluster.beat(0).nextHeartbeatMs, 200);
@@ -102,7 +102,7 @@ test('completed tasks are replaced before the next interval, and the window foll
   assert.deepEqual(sizes, [4, 7, 14, 6, 3]);
 });
 
-test('a block with one replica is scheduled although other blocks fill the windows', () => {
+test("a block with one replica is scheduled although other blocks have reached the datanodes' task limits", () => {
   const cluster = new RepairCluster(3).add(50, 128 * MIB, 3, 0, 1);
   cluster.poll();
   assert.deepEqual(
@@ -155,7 +155,7 @@ test('a copy to an unresponsive target is cancelled and goes to another datanode
   assert.equal(cluster.blocks.evidence.stateOf(storageId(target)), 'unavailable');
 });
 
-test('a copy waits for an unresponsive rack only until that is stale', () => {
+test('re-replication waits for an unresponsive rack only until its datanodes are stale', () => {
   const cluster = new RepairCluster(3, 2);
   cluster.unresponsive.add(1);
   cluster.pollFor(3);
@@ -181,7 +181,7 @@ test('a new leader cancels the tasks of the previous one before it sends its own
   assert.equal(cluster.poll(200).length, 1);
 });
 
-test("HDFS's limits apply to Apache's datanodes, and to rfs datanodes if they are set", () => {
+test("HDFS's replication limits apply to Apache's datanodes, and to rfs datanodes if they are set", () => {
   const countWith = (config: Partial<BlockManagerConfig>, isRfs = true) =>
     new RepairCluster(3, 1, config, isRfs).add(100, 512, 3, 0, 1).poll().length;
   assert.equal(countWith({}), 100);

@@ -22,7 +22,7 @@ function entriesOf(report: FullReport): object[] {
   return found;
 }
 
-test('incremental reports after the mark have priority over the older entries, whatever the slices are', () => {
+test('newer incremental reports override the entries of a full report, however its processing is sliced', () => {
   const ids = fc.uniqueArray(fc.integer({ min: 1, max: 30 }));
   const events = fc.array(fc.record({ at: fc.nat(60), id: fc.integer({ min: 1, max: 30 }), received: fc.boolean() }));
   fc.assert(
@@ -54,7 +54,7 @@ test('incremental reports after the mark have priority over the older entries, w
   );
 });
 
-test('after a restart, the first reports of all datanodes give the right sums, whatever the slices are', () => {
+test('after a restart, the first full reports produce correct counters, however their processing is sliced', () => {
   const blocks = 12;
   const sources = fc.array(fc.subarray([0, 1, 2, 3]), { minLength: blocks, maxLength: blocks });
   fc.assert(
@@ -143,7 +143,7 @@ test('a malformed report fails alone, and the next one is processed', () => {
   assert.deepEqual(cluster.where(1), [0]);
 });
 
-test('leases are limited in number, expire, and a report without one is refused unless its id is 0', () => {
+test('block report leases are limited in number, expire, and a report without one is refused unless its id is 0', () => {
   const cluster = new TestCluster({ maxReportLeases: 1 }).start(2).lead();
   const first = cluster.lease(0);
   assert.notEqual(first, 0);
@@ -166,7 +166,7 @@ test('leases are limited in number, expire, and a report without one is refused 
   assert.notEqual(cluster.lease(0), 0);
 });
 
-test('rfs datanodes have their own limit of leases, and ask again one after another', () => {
+test('rfs datanodes have their own limit of block report leases, and retry one after another', () => {
   const cluster = new TestCluster({ maxReportLeases: 1, maxRfsReportLeases: 2 }).start(5);
   for (const i of [2, 3, 4]) cluster.register(i, { pulls: true });
   const outcomes = [0, 1, 2, 3, 4].map((i) => {
@@ -197,7 +197,7 @@ test('the reports of many datanodes that have lost replicas share one pass over 
   }
 });
 
-test('no lease is given while large reports wait in memory', () => {
+test('no block report lease is granted while large reports wait in memory', () => {
   const cluster = new TestCluster().start(2);
   const large = {
     ...encodeReport(storageId(0), [], 1),

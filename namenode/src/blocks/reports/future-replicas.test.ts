@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { FutureReplicas } from './future-replicas.js';
 
-test('the bytes with stamps from the future are counted, and those of block groups also by themselves', () => {
+test('bytes with future generation stamps are counted in total, and separately for block groups', () => {
   const future = new FutureReplicas({
     leader: true,
     maxStamp: 1001,

@@ -22,7 +22,7 @@ function failOver(cluster: TestCluster): void {
   cluster.heartbeat(0);
 }
 
-test('only the buckets that differ are listed, and the other replicas stay through all epochs', () => {
+test('a hashed block report lists only the buckets that differ, and replicas in other buckets survive all report epochs', () => {
   const cluster = filled();
   const group = new TestGroup(cluster).write();
   for (let round = 0; round < 5; round++)
@@ -35,7 +35,7 @@ test('only the buckets that differ are listed, and the other replicas stay throu
   assert.match(group.where(), /1@1/);
 });
 
-test('hashes from before a failover leave the storage stale', () => {
+test('block report hashes from before a failover leave the storage stale', () => {
   const cluster = filled();
   const report = new HashedReport(cluster, 0, written(2, 3));
   failOver(cluster);
@@ -76,7 +76,7 @@ const KINDS = [
   'role',
 ] as const;
 
-test('hashes have the same effect as complete lists', () => {
+test('block reports by bucket hashes have the same effect as complete replica lists', () => {
   const step = fc.tuple(fc.constantFrom(...KINDS), fc.nat(2), fc.constantFrom(...IDS), fc.nat(5));
   fc.assert(
     fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {

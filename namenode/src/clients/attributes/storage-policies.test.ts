@@ -28,7 +28,7 @@ test('an attribute in a batch is checked like a single one', () => {
   assert.equal(refusalOf('other'), '');
 });
 
-test('no request is taken whose mark could not be removed', () => {
+test('a request to satisfy a storage policy is refused if its marker attribute could not be removed later', () => {
   const { refusal } = leaderWith({ xattrsEnabled: false }).call('satisfyStoragePolicy', { src }, { user: 'root' });
   assert.match(refusal!.message, /Use rfs mover/);
 });

@@ -22,7 +22,7 @@ const sink = {
 };
 const context = { ...internalContext('ann\n', '10.0.0.7'), protocol: undefined, callerContext: 'job "é" of ann' };
 
-test('contexts of callers are cut after they are escaped, and no name of a user can end a line', () => {
+test('caller contexts are truncated after escaping, and a user name cannot inject a line break into the audit log', () => {
   const { log, lines } = setUp([], 12);
   log.watch(callOf('getFileInfo').audit, { src: '/a' }, context, sink).reply({});
   assert.deepEqual(lines, [
@@ -31,7 +31,7 @@ test('contexts of callers are cut after they are escaped, and no name of a user 
   ]);
 });
 
-test('the log leaves out commands of the list, the own calls of the filesystem, and calls that failed', () => {
+test('the audit log omits excluded commands, internal calls and failed calls', () => {
   const { log, lines } = setUp(['getfileinfo']);
   responses.length = 0;
   const gone = failure('FileNotFoundException', 'gone');

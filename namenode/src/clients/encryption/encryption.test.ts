@@ -126,7 +126,7 @@ test('zones need an empty directory and a key, nest, and are listed in pages unt
   assert.deepEqual([first.hasMore, second.hasMore], [true, false]);
 });
 
-test('nothing moves into or out of a zone, and its files are not joined', () => {
+test('renames into or out of an encryption zone are refused, and so is concat of its files', () => {
   const { ok, call, zone, create } = setUp();
   zone('/y', 'k');
   for (const path of ['/z/f', '/z/g', '/plain']) create(path);
@@ -166,7 +166,7 @@ test('a create is refused if its client cannot encrypt, or if its zone has chang
   assert.equal(waiting.refusal?.code, 'RetryStartFileException');
 });
 
-test('without its KMS, a zone takes files only as long as there are cached EDEKs', () => {
+test('while the KMS is down, files can be created in an encryption zone only until the cached EDEKs run out', () => {
   const { kms, create } = setUp();
   kms.refusal = failure('ConnectException', 'no answer');
   const responses = Array.from({ length: 5 }, (_, i) => create(`/z/${i}`).refusal?.code);

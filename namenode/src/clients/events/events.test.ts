@@ -71,7 +71,7 @@ test('a page is filtered in slices, which give the same text as one pass', () =>
   assert.equal(sliced.join(''), whole[0]);
 });
 
-test('a path limits the events to those that change something there', () => {
+test('a path filter returns only the events that affect that path', () => {
   const harness = Harness.made();
   for (const path of ['/a/b', '/ab', '/c']) harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755 });
   harness.run('root', CommandKind.RENAME, { source: '/c', destination: '/a/c' });
@@ -81,7 +81,7 @@ test('a path limits the events to those that change something there', () => {
   assert.deepEqual(lines(toldTo(harness, 'root', '/a/b')), ['mkdir /a/b', 'rename /a /d']);
 });
 
-test('a user sees only what they can find by listing directories', () => {
+test('a user sees events only for paths that they could find by listing directories', () => {
   const harness = Harness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice', mode: 0o700 });
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice/secret', mode: 0o777 });
@@ -120,7 +120,7 @@ test('the names in a directory that no longer exists stay hidden', () => {
   assert.deepEqual(lines(toldTo(harness, 'bob')), [...hidden, 'mkdir /alice']);
 });
 
-test('who reads old events after a directory was renamed gets the events inside of it', () => {
+test('a client that reads old events after a directory was renamed receives the events inside that directory', () => {
   const harness = Harness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/a/b/c', mode: 0o755 });
   harness.run('alice', CommandKind.RENAME, { source: '/a', destination: '/d' });

@@ -30,7 +30,7 @@ test('only idle holders are removed', () => {
   assert.equal(leases.hardExpired('idle', 2_000_000), false);
 });
 
-test('a name that no holder can have is not kept', () => {
+test('the lease table does not store an invalid client name', () => {
   const leases = new LeaseTable(limits);
   const name = 'x'.repeat(100_000);
   leases.renew(name, 0);

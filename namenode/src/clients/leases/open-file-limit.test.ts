@@ -29,7 +29,7 @@ test('the open files of all clients of a user count together, and not those of o
   assert.ok(open('ann', 'c', DONE_CALL), 'the repeated call that has opened the last file gets its answer');
 });
 
-test('a new leader learns from renewals whose files are open', () => {
+test('a new leader learns from lease renewals which user each open file counts against', () => {
   const { open, limit } = leader(new Map([['a', 3]]));
   assert.ok(open('ann', 'b'));
   limit.renewed('ann', 'a');

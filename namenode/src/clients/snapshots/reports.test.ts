@@ -11,7 +11,7 @@ function change(id: number, path: string[], createdCount: number, deletedCount: 
   return { id, path, isDirectory: true, created, deleted };
 }
 
-test('pages of 1, 2 and 3 entries give each entry of a difference once', () => {
+test('pages of 1, 2 and 3 entries give each entry of a snapshot diff once', () => {
   const changes = [change(1, [], 2, 1), change(2, ['a'], 0, 0), change(3, ['ab'], 0, 3), change(4, ['a', 'b'], 1, 1)];
   const compared = { changes, forwards: true, root: '/' };
   const whole = reportPage(compared);
@@ -30,7 +30,7 @@ test('pages of 1, 2 and 3 entries give each entry of a difference once', () => {
   }
 });
 
-test('a report without pages has whole paths, and is refused if they are too many bytes', () => {
+test('an unpaged snapshot diff report has full paths, and is refused if they exceed the size limit', () => {
   const report = (...changes: Change[]) => {
     const entries = reportEntries({ changes, forwards: true, root: '/' });
     return isFailure(entries) ? entries.code : entries.map((one) => `${one.modificationLabel} ${one.fullpath}`);

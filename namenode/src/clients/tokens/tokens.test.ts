@@ -79,7 +79,7 @@ test('tokens are numbered from 1, also after a cancellation, and refusals name t
   assert.match(String(refusal?.message), /tried to renew a token \(token for alice: .*\) without a renewer$/);
 });
 
-test('a changed identifier has another password', () => {
+test('modifying the identifier of a delegation token changes its password', () => {
   const group = closedGroup();
   const token = issue(group);
   for (const change of [{ owner: 'root' }, { groups: ['supergroup'] }, { sequenceNumber: 0 }, { masterKeyId: 1 }]) {
@@ -93,7 +93,7 @@ test('a changed identifier has another password', () => {
   assert.equal(holder(group, NO_TOKEN), 'InvalidToken');
 });
 
-test('only the renewer renews, with the password, not by a token, and up to the maximum date', () => {
+test('only the renewer can renew a token, with its password, without token authentication, and up to the maximum date', () => {
   const group = closedGroup();
   const token = issue(group);
   const renew = (context: Partial<CallContext>, given = token) => {
@@ -112,7 +112,7 @@ test('only the renewer renews, with the password, not by a token, and up to the 
   assert.deepEqual([holder(group, token), renew(yarn)], ['InvalidToken', 'InvalidToken']);
 });
 
-test('the owner and the renewer cancel, and nobody else', () => {
+test('only the owner and the renewer can cancel a delegation token', () => {
   const group = closedGroup();
   const cancel = (token: TokenProto, user: string) =>
     group.node(2).call('cancelDelegationToken', { token }, { user }).refusal?.code;
@@ -123,7 +123,7 @@ test('the owner and the renewer cancel, and nobody else', () => {
   );
 });
 
-test('no token is issued for a token, in safe mode, or above the limit; expired ones make room', () => {
+test('no token is issued to a token-authenticated caller, in safe mode, or above the limit, which excludes expired ones', () => {
   const group = closedGroup();
   const refusal = (context = {}) => group.node(2).call('getDelegationToken', { renewer: '' }, context).refusal;
   assert.match(refusal({ authMethod: 'TOKEN' })?.message ?? '', /only with kerberos or web authentication/);
@@ -148,7 +148,7 @@ test('a stateless token costs no log entry, and expires', () => {
   assert.equal(holder(group, token), 'InvalidToken');
 });
 
-test('open connections end with their token, but a stateless one must be revoked for that', () => {
+test('open connections are closed when their token becomes invalid, but for a stateless token only on revocation', () => {
   const group = closedGroup();
   const node = group.node(2);
   const stateless = node.services.tokens.issueStateless({ user: 'alice', realUser: undefined }, '', '') as TokenProto;
@@ -185,7 +185,7 @@ test('only a superuser makes tokens for others and revokes them, even without pe
   assert.equal(holder(group, next), 'InvalidToken');
 });
 
-test("a user who knows the id of another one's client neither gets its responses nor plants any", () => {
+test("a user who knows another user's client id can neither read nor poison its retry cache entries", () => {
   const group = closedGroup();
   const node = group.node(2);
   const remove = (src: string, user: string, callId: number) =>
@@ -295,7 +295,7 @@ test('a user has at most 100 S3 keys, and revoking their tokens ends these and n
   );
 });
 
-test('a revocation ends what a proxy user or a superuser has got for others, and a listing shows what is left', () => {
+test('a revocation invalidates credentials that a proxy user or superuser obtained for others, and the rest are listed', () => {
   const group = closedGroup();
   const node = group.node(2);
   const root = { user: 'root' };

@@ -4,7 +4,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { BlockIdForecast } from './block-id-forecast.js';
 
-test('the forecast counts the allocations under way, and is right again after one has failed', () => {
+test('the prediction of the next block id counts in-flight allocations, and recovers after a failed allocation', () => {
   const state = { lastBlockId: 100 };
   const forecast = new BlockIdForecast({ state });
   const outcomes: string[] = [];

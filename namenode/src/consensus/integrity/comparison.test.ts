@@ -9,7 +9,7 @@ function after(...indexes: number[]): StateComparison {
   return comparison;
 }
 
-test('other batches and lag cause no mismatch, and the multiples of 1024 outlast many batches', () => {
+test('different batching and lag cause no state checksum mismatch, and checksums at multiples of 1024 are kept longer', () => {
   const comparison = after(...Array.from({ length: 1000 }, (_, i) => 2 * i));
   comparison.compare(2, [{ index: 1997, digest: 0 }]);
   assert.deepEqual([comparison.comparedIndex, comparison.disputes(1, [1, 2])], [undefined, []]);
@@ -17,7 +17,7 @@ test('other batches and lag cause no mismatch, and the multiples of 1024 outlast
   assert.equal(comparison.comparedIndex, 1024);
 });
 
-test('a mismatch is a dispute until a majority has equal states at that index or later', () => {
+test('a state mismatch between members stays unresolved until a majority agrees at that index or later', () => {
   const comparison = after(1, 2);
   const verdict = () => [comparison.isOutvoted([1, 2, 3]), comparison.disputes(1, [1, 2, 3])];
   comparison.compare(2, [{ index: 2, digest: 9 }]);
@@ -31,7 +31,7 @@ test('a mismatch is a dispute until a majority has equal states at that index or
   assert.equal(verdict()[0], true);
 });
 
-test('an older equal state, as after a restart, does not end a dispute', () => {
+test('matching states at an older index, as after a restart, do not resolve a state mismatch', () => {
   const comparison = new StateComparison([[2, 5]]);
   comparison.record({ index: 4, digest: 4 });
   comparison.compare(2, [{ index: 4, digest: 4 }]);

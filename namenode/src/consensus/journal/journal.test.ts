@@ -41,7 +41,7 @@ describe('appending', () => {
     assert.equal(logText(watched.journal).length, 100);
   });
 
-  test('a file grows in steps of zeros, which are not part of the log and end with the journal', () => {
+  test('a segment file is preallocated with zeros, which are not part of the log and are removed when the journal closes', () => {
     const disk = new SimulatedDisk();
     const options = { segmentBytes: 2 << 20 };
     const { journal } = opened(disk, options);
@@ -90,7 +90,7 @@ describe('appending', () => {
     assert.deepEqual(again.memberships, [{ index: 2, data: Uint8Array.from(data) }]);
   });
 
-  test('a commit index alone waits for the next append', () => {
+  test('a change of only the commit index is not written until the next append', () => {
     const disk = new SimulatedDisk();
     const watched = opened(disk);
     watched.journal.append([entry(1, 1)], hardState(1, 7, 0));
@@ -120,7 +120,7 @@ describe('appending', () => {
   });
 });
 
-describe('replacing and cutting', () => {
+describe('overwriting entries and removing old segments', () => {
   test('an entry replaces the one with its index and everything above, across segments and restarts', () => {
     const disk = new SimulatedDisk();
     const options = { segmentBytes: 4096 + 300 };
@@ -213,7 +213,7 @@ describe('replacing and cutting', () => {
     assert.deepEqual(logText(journal), [`${replaced}.2:entry ${replaced}`]);
   });
 
-  test('after a failed removal there are no more, and closing waits for a running one', () => {
+  test('no segment is removed after a failed removal, and closing the journal waits for a running removal', () => {
     const disk = new SimulatedDisk();
     const { journal } = opened(disk, { segmentBytes: 4096 + 200 });
     for (let i = 1; i <= 20; i++) {
@@ -270,7 +270,7 @@ describe('damage and failing disks', () => {
     }
   });
 
-  test('a broken last write is a loss until that is cleared, and its intact header identifies it', () => {
+  test('a corrupt last write is reported as lost until the loss is cleared, and is identified by its intact header', () => {
     const lossAfter = (damage: (disk: SimulatedDisk, path: string, size: number) => void) => {
       const { disk, size } = threeBatches();
       damage(disk, only(disk), size);
@@ -310,7 +310,7 @@ describe('damage and failing disks', () => {
     }
   });
 
-  test('nothing proves that the last batch was synced, so a broken one is cut off', () => {
+  test('a corrupt last batch is truncated, because nothing proves that it was synced', () => {
     const { disk, size } = threeBatches();
     disk.damage(only(disk), size - 12);
     const { journal } = opened(disk);

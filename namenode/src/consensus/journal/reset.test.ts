@@ -19,7 +19,7 @@ function filled(disk: SimulatedDisk): WatchedJournal {
   return watched;
 }
 
-test('restarts after a snapshot and continues from there', () => {
+test('a journal that is reset to a snapshot continues from the index of the snapshot', () => {
   const disk = new SimulatedDisk();
   const { journal } = filled(disk);
   journal.append([], hardState(8, 2, 5));

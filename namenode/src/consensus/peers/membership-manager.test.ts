@@ -132,7 +132,7 @@ test('a node whose release cannot apply the log is not admitted, and the respons
   assert.deepEqual(managed.group.leader!.replicator.membership!.learners, []);
 });
 
-test('no id is given out twice', () => {
+test('a member id is never reused', () => {
   const managed = new ManagedGroup();
   const first = admitted(managed.join(NEW_MEMBER));
   let refusal: Failure | undefined;
@@ -280,7 +280,7 @@ test('a leader with a hung disk transfers leadership in time, is no candidate ag
   membershipManager.close();
 });
 
-test('a reader stays a learner, also at a new address, and only a member without a vote is released', () => {
+test('a read-only member stays a learner, even at a new address, and only a non-voting member can be released', () => {
   const managed = new ManagedGroup();
   const { replicator } = managed.group.leader!;
   managed.membershipManager.start();

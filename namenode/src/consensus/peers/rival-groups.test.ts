@@ -30,7 +30,7 @@ function outcome(own: Contender, other: Contender, isStarting: boolean): string 
   }
 }
 
-test('of two starting members of different groups, exactly one gives way', () => {
+test('of two starting members of different Raft groups, exactly one yields to the other', () => {
   for (const one of Object.values(MEMBERS)) {
     for (const other of Object.values(MEMBERS)) {
       const outcomes = [outcome(one, other, true), outcome(other, one, true)].sort().join();

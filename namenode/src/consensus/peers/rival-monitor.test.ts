@@ -40,7 +40,7 @@ function reaction(own: GroupClaimProto, other: GroupClaimProto): string {
 
 const meet = (one: GroupClaimProto, other: GroupClaimProto) => `${reaction(one, other)} ${reaction(other, one)}`;
 
-test('a group stops for one that was restored from it, and unrelated restores both refuse changes', () => {
+test('a Raft group stops when it finds a group restored from its backup, and unrelated restores both refuse writes', () => {
   assert.equal(meet(ORIGINAL, RESTORED), 'stops serves');
   assert.equal(meet(RESTORED, DESCENDANT), 'stops serves');
   assert.equal(meet(RESTORED, SIBLING), 'refuses refuses');
@@ -56,7 +56,7 @@ test('neither a member without a quorum nor a single restored namenode in safe m
   }
 });
 
-test('a conflict is found through a follower, outlasts a partition, and ends with the majority of the rival', async () => {
+test('a rival Raft group is detected through a follower; the conflict survives a partition, until the rival loses quorum', async () => {
   const { monitor, responses, events } = memberOf(RESTORED);
   responses.set('contact:1', { ...SIBLING, hasLease: false }).set('group2:1', SIBLING);
   await monitor.poll();

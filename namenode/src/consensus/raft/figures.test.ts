@@ -69,13 +69,13 @@ class Receiver {
 }
 
 describe('figure 3.1, RequestVote, receiver', () => {
-  test('1. false if the candidate’s term is older', () => {
+  test('1. a vote is refused if the candidate’s term is older', () => {
     const receiver = new Receiver(5);
     assert.equal(receiver.vote(1, 4), false);
     assert.equal(receiver.vote(1, 5), true);
   });
 
-  test('2. granted if it has voted for no other candidate, and this one has at least its log', () => {
+  test("2. a vote is granted if the member has voted for no other candidate and the candidate's log is up to date", () => {
     assert.equal(new Receiver(5, [1, 2]).vote(1, 6, { lastIndex: 9, lastTerm: 1 }), false, 'an older last term');
     assert.equal(new Receiver(5, [1, 2]).vote(1, 6, { lastIndex: 1, lastTerm: 2 }), false, 'a shorter log');
     const receiver = new Receiver(5, [1, 2]);
@@ -86,13 +86,13 @@ describe('figure 3.1, RequestVote, receiver', () => {
 });
 
 describe('figure 3.1, AppendEntries, receiver', () => {
-  test('1. false if the leader’s term is older', () => {
+  test('1. AppendEntries is rejected if the leader’s term is older', () => {
     const receiver = new Receiver(5);
     assert.equal(receiver.append(4, 0, 0, [4]), false);
     assert.deepEqual(receiver.terms, []);
   });
 
-  test('2. false if its log has no entry of prevTerm at prevIndex', () => {
+  test('2. AppendEntries is rejected if the log has no entry of prevTerm at prevIndex', () => {
     const receiver = new Receiver(5, [1, 2]);
     assert.equal(receiver.append(5, 3, 2, [5]), false);
     assert.equal(receiver.append(5, 2, 1, [5]), false);

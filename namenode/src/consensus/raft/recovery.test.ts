@@ -72,7 +72,7 @@ test('an identified write is fetched from one intact member while the third is d
   assert.deepEqual([leaderLater(network), network.core(2).isRecovering], [1, false]);
 });
 
-test('a heartbeat proves a rollback, and the member catches up without an election timeout', () => {
+test("a heartbeat reveals that a member's log was rolled back, and the member catches up without an election timeout", () => {
   const network = afterWrite([1, 2, 3], [1, 2, 3]);
   for (const peer of [1, 3]) network.node(peer).alive = true;
   loseLast(network, 2, undefined);

@@ -53,7 +53,7 @@ test('a leader without a possible successor reports the problem, refuses changes
   assert.deepEqual(responses.heard, ['did a']);
 });
 
-test('a process that was paused first receives the responses of its disk', () => {
+test('after a process pause, pending disk completions are handled before the disk is considered hung', () => {
   const group = new SimulatedGroup([1, 2, 3]);
   group.run(2000);
   const { replicator, clock } = group.leader!;
@@ -86,7 +86,7 @@ test('a pause of the process does not count toward the time after which a disk i
   assert.match(replicator.disks.fault ?? '', /has not responded/);
 });
 
-test('a leader steps down when its state accepts nothing more, but not while it still accepts something', () => {
+test('a leader steps down when its state machine stalls completely, but not while it still makes progress', () => {
   const group = new SimulatedGroup([1, 2, 3]);
   group.run(2000);
   const { replicator } = group.leader!;

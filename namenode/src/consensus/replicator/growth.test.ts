@@ -50,13 +50,13 @@ function grown(group: SimulatedGroup, replicator: Replicator, everySecond: () =>
     .map(([path, size]) => `${path}: ${size}`);
 }
 
-test('no list of a single namenode grows with time', () => {
+test('no in-memory collection of a single namenode grows without bound', () => {
   const group = new SimulatedGroup([1]);
   group.run(1000);
   assert.deepEqual(grown(group, group.leader!.replicator), []);
 });
 
-test('no list of a leader grows while one follower is down and the disk of another hangs', () => {
+test('no in-memory collection of a leader grows while one follower is down and the disk of another hangs', () => {
   const group = new SimulatedGroup([1, 2, 3, 4, 5]);
   group.run(2000);
   const { replicator } = group.leader!;

@@ -113,7 +113,7 @@ test('a read is refused when the leader does not respond, and at once when there
   assert.equal(read(asking!).refused.length, 1);
 });
 
-test("a leader's lease ends by the clock, also while its process stands still", () => {
+test("a leader's lease expires by the clock, also while its process is paused", () => {
   const clock = new VirtualClock();
   const elections = new ElectionClock(
     clock,

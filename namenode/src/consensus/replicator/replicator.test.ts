@@ -10,8 +10,8 @@ import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
 import { Answers, Bench, DIRECTORY, ListApplier, propose, settle, started } from './bench.fixture.js';
 import { Replicator } from './index.js';
 
-describe('a group of one', () => {
-  test('creates its cluster in an empty directory, but only once', () => {
+describe('a single-member Raft group', () => {
+  test('a single member creates its cluster in an empty directory, but only once', () => {
     const disk = new SimulatedDisk();
     const applier = new ListApplier();
     const first = started(disk, applier);
@@ -42,7 +42,7 @@ describe('a group of one', () => {
     assert.equal(bench.replicator.waiting.waitingBytes, 0);
   });
 
-  test('proposals of iterations that each bring more become one write, and those during a sync become the next one', () => {
+  test('proposals of consecutive event-loop iterations are batched into one write, and those during a sync into the next', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
     bench.writes.length = 0;

@@ -66,7 +66,7 @@ function groupWithSleeper(): { group: SimulatedGroup; responses: Answers; transf
   return { group, responses, transfer };
 }
 
-test('a member that the log no longer reaches gets a state, restarts its journal and follows the leader again', () => {
+test('a member behind the compacted log installs a snapshot, resets its journal and follows the leader again', () => {
   const { group, responses, transfer } = groupWithSleeper();
   const leader = group.leader!.replicator;
   assert.ok(leader.firstIndex > 10, `the journal starts with ${leader.firstIndex}`);
@@ -89,7 +89,7 @@ test('a member that the log no longer reaches gets a state, restarts its journal
   assert.equal(group.appliers.get(3)!.commands.at(-1), 'later');
 });
 
-test('a state that could not be fetched is requested again', () => {
+test('a Raft snapshot that could not be fetched is requested again', () => {
   const { group, transfer } = groupWithSleeper();
   transfer.refuses = true;
   group.down.clear();
@@ -101,7 +101,7 @@ test('a state that could not be fetched is requested again', () => {
   assert.equal(group.appliers.get(3)!.commands.length, 20);
 });
 
-test('an empty learner starts after its first state', () => {
+test('an empty learner starts after it has installed its first Raft snapshot', () => {
   const { group } = groupWithSleeper();
   const leader = group.leader!.replicator;
   const { voters } = leader.membership!;

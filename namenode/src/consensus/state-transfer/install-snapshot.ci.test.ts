@@ -152,7 +152,7 @@ class Pair {
   }
 }
 
-test('a state arrives in chunks, and the state that a start uses is complete even after power loss', () => {
+test('a Raft snapshot is transferred in chunks, and the snapshot used at startup is complete even after power loss', () => {
   const pair = new Pair();
   pair.fetch();
   pair.run();
@@ -253,7 +253,7 @@ test('a snapshot and the log entries after it are kept while it is read, and the
   assert.equal(pair.pins, 0);
 });
 
-test('a start does not use a state that became useless while it was transferred', () => {
+test('a restart does not use a Raft snapshot that became obsolete during its transfer', () => {
   const pair = new Pair();
   pair.fetch();
   while (pair.offsets.length < 2) {
@@ -268,7 +268,7 @@ test('a start does not use a state that became useless while it was transferred'
   for (const name of states) assert.deepEqual(pair.disk.list(`${NAME}/${name}`), [], 'it is removed');
 });
 
-test('when it is unknown which state a start would use, the node has to stop', () => {
+test('the node stops if it cannot tell whether a restart would use the old state or the fetched snapshot', () => {
   const pair = new Pair();
   pair.disk.setFaults(({ kind }) => (kind === 'rename' ? 'EIO' : undefined));
   pair.fetch();

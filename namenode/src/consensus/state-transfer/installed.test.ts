@@ -23,7 +23,7 @@ function written(disk: SimulatedDisk, installed: InstalledState): Error | null |
   return heard;
 }
 
-test('when a full disk prevents a new record, the old one stays', () => {
+test('the record of the installed snapshot is preserved when a full disk prevents writing a new one', () => {
   const disk = new SimulatedDisk();
   disk.makeDirectory('/name');
   assert.equal(written(disk, FIRST), null);

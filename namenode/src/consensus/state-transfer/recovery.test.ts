@@ -65,6 +65,6 @@ test('a journal that continues from the installed state is not changed', () => {
   assert.equal(open(disk).lastIndex, 60);
 });
 
-test('without a journal the owner of the state is unknown', () => {
+test('without a journal, recovery cannot tell which member an installed snapshot belongs to', () => {
   assert.equal(goOn(new SimulatedDisk()), false);
 });

@@ -41,7 +41,7 @@ function node(harness: Harness) {
   };
 }
 
-test('every namenode applies a command until it is withdrawn, even one that starts later', async () => {
+test("every namenode, even one that starts later, applies a datanode's admin state until it is withdrawn", async () => {
   const harness = Harness.made();
   const [leader, follower] = [node(harness), node(harness)];
   const give = leader.orders.set.bind(leader.orders);
@@ -82,7 +82,7 @@ test('only superusers may change admin states, and the host files take precedenc
   assert.equal(checkNotExcluded(admission, '10.0.0.1:9867'), undefined);
 });
 
-test('a command stays with its datanode when two datanodes swap their addresses', async () => {
+test('an admin state stays with its datanode when two datanodes swap their addresses', async () => {
   const { clock, blocks, admission, orders } = node(Harness.made());
   await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'root' });
   clock.advance(10_000);

@@ -34,14 +34,14 @@ function setUp(t: TestContext, files: { included?: string; excluded?: string }, 
   return { directory, passedOver, write, admission, register };
 }
 
-test('without lists everyone is admitted and stays', async (t) => {
+test('without include and exclude lists, every datanode may register and stays in service', async (t) => {
   const { admission, register } = setUp(t, {});
   assert.equal(await admission.refresh(), undefined);
   assert.equal(admission.check('10.0.0.1', 9866, 'x'), undefined);
   assert.equal(register('10.0.0.1').adminState, 'NORMAL');
 });
 
-test('an address in a list means its datanode, however it is spelled', async (t) => {
+test('an address in a host list matches its datanode in any notation', async (t) => {
   const spellings = {
     '0:0:0:0:0:0:0:1': '::1',
     '[2001:0DB8:0::A]:9866': '2001:db8::a',
@@ -74,7 +74,7 @@ test('a datanode that is missing in a non-empty include list is refused with HDF
   assert.ok(admitted('10.0.0.4'));
 });
 
-test('an excluded datanode leaves when it registers or when the lists are read again, and may come back', async (t) => {
+test('an excluded datanode is decommissioned at registration or on refresh, and can be recommissioned', async (t) => {
   const { admission, register, write } = setUp(t, { excluded: '10.0.0.1:9866\n' });
   await admission.refresh();
   const first = register('10.0.0.1');

@@ -18,7 +18,7 @@ function setUp() {
   return { clock, racks, respond };
 }
 
-test('clients are looked up in batches, once each, and only by IP address', () => {
+test('the racks of clients are looked up in batches, once each, and only by IP address', () => {
   const { racks, respond } = setUp();
   for (const host of ['::1', '::1', '--help', '::2', '::3']) assert.equal(racks.rackOf(host), undefined);
   assert.deepEqual(respond(['/a', '/b']), ['::1', '::2']);

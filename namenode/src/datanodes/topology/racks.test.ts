@@ -21,7 +21,7 @@ function setUp(maxAddresses = 2) {
   return { target, requested, racks, done, resolve, respond };
 }
 
-test('with only a table, no caller waits', () => {
+test('rack resolution from a mapping table alone never makes a caller wait', () => {
   const target = new Target();
   const racks = new Racks(target);
   racks.replace(new Map([['h1', '/r1']]));
@@ -31,7 +31,7 @@ test('with only a table, no caller waits', () => {
   assert.equal(target.table.get('h1'), '/r1');
 });
 
-test('hosts that arrive during a query are collected for the next ones, and each is asked about only once', () => {
+test('hosts that arrive during a rack lookup are batched into the next lookups, and each host is resolved only once', () => {
   const { requested, done, resolve, respond } = setUp();
   for (const address of ['a', 'b', 'b', 'c', 'd']) resolve(address);
   assert.deepEqual(requested[0]?.addresses, ['a']);
@@ -45,7 +45,7 @@ test('hosts that arrive during a query are collected for the next ones, and each
   assert.equal(done.at(-1), 'c /r5', 'an address may belong to another host at its next registration');
 });
 
-test('a host in the default rack is asked about again, less and less often, until it has a rack', () => {
+test('a host in the default rack is resolved again, less and less often, until it has a rack', () => {
   const { target, requested, racks, resolve, respond } = setUp();
   resolve('a');
   respond('/default-rack');
@@ -60,7 +60,7 @@ test('a host in the default rack is asked about again, less and less often, unti
   assert.equal(target.table.get('a'), '/r1');
 });
 
-test('a host without a response gets no rack, and is asked about again when it comes back', () => {
+test('a host whose rack lookup gets no response has no rack, and is resolved again when it returns', () => {
   const { requested, done, resolve, respond } = setUp();
   resolve('a');
   requested.shift()?.respond(undefined);
@@ -70,7 +70,7 @@ test('a host without a response gets no rack, and is asked about again when it c
   assert.deepEqual(done, ['a -', 'a /r1']);
 });
 
-test('a response from before a refresh is ignored', () => {
+test('a rack lookup result from before a refresh is ignored', () => {
   const { requested, racks, done, resolve, respond } = setUp();
   resolve('a');
   racks.replace(new Map());

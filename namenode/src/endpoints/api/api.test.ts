@@ -8,7 +8,7 @@ function nameOf({ ipAddr, xferPort }: DatanodeFacts): string {
   return `${ipAddr}:${xferPort}`;
 }
 
-test('changes need a superuser, the header, a page of this group, and a valid body', async (t) => {
+test('mutating API requests need a superuser, the CSRF header, an origin in this group, and a valid body', async (t) => {
   const { request, address } = await openApiPort(t);
   const change = async (path: string, body: unknown, headers: Record<string, string> = {}) => {
     const all = { 'content-type': 'application/json', 'x-xsrf-header': '1', ...headers };

@@ -21,7 +21,7 @@ async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start'])
   return endpoint;
 }
 
-test('a check gets the caller and the parameters, and its text is the response', async (t) => {
+test('the fsck endpoint passes the caller and the parameters to fsck, and responds with its output', async (t) => {
   const requested: string[] = [];
   const start = (request: { parameters: URLSearchParams; identity: Identity }, output: TextOutput): void => {
     requested.push(`${request.identity.user} ${request.identity.clientAddress} ${request.parameters.get('path')}`);
@@ -73,7 +73,7 @@ async function openLongCheck(t: TestContext, pieces: number) {
   return { ended, reader };
 }
 
-test('a slow reader is waited for, and gets everything', async (t) => {
+test('a slow HTTP client receives the complete fsck output through backpressure', async (t) => {
   const { ended, reader } = await openLongCheck(t, 500);
   let bytes = 0;
   for await (const chunk of reader) bytes += (chunk as Uint8Array).length;
@@ -83,7 +83,7 @@ test('a slow reader is waited for, and gets everything', async (t) => {
   assert.deepEqual({ ...ran, waits: 0 }, { pieces: 500, waits: 0, closed: false });
 });
 
-test('a check stops when its reader disconnects', async (t) => {
+test('fsck stops when its HTTP client disconnects', async (t) => {
   const pieces = 100_000;
   const { ended, reader } = await openLongCheck(t, pieces);
   await once(reader, 'data');

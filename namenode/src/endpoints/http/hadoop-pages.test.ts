@@ -6,7 +6,7 @@ import { HttpAuthenticator } from '@rfs/protocol/http';
 import { hadoopPages, openHttp } from './index.js';
 import { DATANODE, SNAPSHOT } from './snapshot.fixture.js';
 
-test('scripts and commands find the settings and the racks where Apache has them', async (t) => {
+test('the configuration and the topology are served at the same HTTP paths as in Apache HDFS', async (t) => {
   const datanodes = [DATANODE, { ...DATANODE, rack: '/a', hostName: 'two' }];
   const setting = { name: 'dfs.replication', value: '3', default: '3', source: 'default', meaning: '' };
   const plugin = hadoopPages({ snapshot: () => ({ ...SNAPSHOT, datanodes }) }, () => [setting]);

@@ -80,14 +80,14 @@ test('the average time of calls covers the last ones, and is renewed every ten s
   assert.equal(averageMs(), 0, 'no calls since then');
 });
 
-test('a namenode without a filesystem has a view too', () => {
+test('a namenode without a filesystem still provides a monitoring view', () => {
   const { view } = setUp();
   const { filesystem, inodes, datanodes, safeMode } = view.snapshot();
   assert.deepEqual({ filesystem, inodes, datanodes }, { filesystem: undefined, inodes: 0, datanodes: [] });
   assert.match(safeMode ?? '', /Safe mode will be turned off automatically/);
 });
 
-test('the snapshot follows the namespace, the datanodes and the clock', () => {
+test('the monitoring view reflects changes of the namespace, the datanodes and the clock', () => {
   const { clock, blocks, machine, view } = setUp();
   const encoder = new CommandEncoder();
   const bootstrap = {

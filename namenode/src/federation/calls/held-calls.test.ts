@@ -23,7 +23,7 @@ test('the waiting calls of one user leave room for those of others', () => {
   assert.deepEqual(refusedCalls(new VirtualClock(), ['eve', 'eve', 'eve', 'bob']), ['eve']);
 });
 
-test('a call is repeated until its time is over', () => {
+test('a held call is retried until its deadline', () => {
   const clock = new VirtualClock();
   const ended = refusedCalls(clock, ['bob']);
   clock.advance(990);

@@ -4,7 +4,7 @@ import { decayOver, Popularity } from './popularity.js';
 
 const SECOND = decayOver(1000, 2000);
 
-test('a rate settles at the calls a second, and halves in each half-life without calls', () => {
+test('the estimated rate of a path converges to its calls per second, and halves in each idle half-life', () => {
   const popularity = new Popularity();
   for (let second = 0; second < 40; second++) {
     popularity.record(['a', 'b'], 100);

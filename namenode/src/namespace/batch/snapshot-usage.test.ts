@@ -84,8 +84,8 @@ const withoutMoves = fc.array(
 );
 const anything = fc.array(step, { minLength: 20, maxLength: 80 });
 
-describe('the use of quotas by what only snapshots have', () => {
-  test('is known for every directory after every change', () => {
+describe('quota usage of snapshot-only data', () => {
+  test('snapshot-only quota usage is known for every directory after every change', () => {
     fc.assert(
       fc.property(withoutMoves, (steps) => {
         const harness = withTwoSnapshots();
@@ -99,7 +99,7 @@ describe('the use of quotas by what only snapshots have', () => {
     );
   });
 
-  test('is 0 when all snapshots are deleted, whatever was moved', () => {
+  test('snapshot-only quota usage is 0 when all snapshots are deleted, whatever was moved', () => {
     fc.assert(
       fc.property(anything, (steps) => {
         const harness = withTwoSnapshots();
@@ -110,7 +110,7 @@ describe('the use of quotas by what only snapshots have', () => {
     );
   });
 
-  test('ends with the last snapshot that has the entry, even if an older one needs its row', () => {
+  test("an entry's quota usage ends with the last snapshot that has the entry, even if an older one needs its row", () => {
     const harness = withTwoSnapshots();
     for (const one of [
       { op: 'write', path: '/a/c', blocks: 1 },

@@ -35,7 +35,7 @@ function write(harness: Harness, path: string, lengthBytes = 9): void {
 }
 
 describe('the feed of changes', () => {
-  test('has an event for everything that a user can see, and none for what is refused', () => {
+  test('the change feed has an event for every user-visible change, and none for a refused operation', () => {
     const harness = Harness.made();
     const start = harness.log.length + 1;
     harness.run('root', CommandKind.MKDIRS, { path: '/a/b', mode: 0o755 });

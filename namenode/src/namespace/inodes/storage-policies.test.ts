@@ -38,7 +38,7 @@ function policyOf(harness: Harness, path: string): number {
   return status.storagePolicy;
 }
 
-test('a policy is valid for everything below it, unless a nearer directory has another one', () => {
+test('a storage policy is inherited by the whole subtree, unless a nearer directory sets another policy', () => {
   const harness = made();
   create(harness, '/a/b/f');
   setPolicy(harness, '/a', WARM);

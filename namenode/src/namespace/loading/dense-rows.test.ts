@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { LMDB_FILE, openLmdbStore } from '../../store/index.js';
 import { DenseRows } from './dense-rows.js';
 
-test('ascending rows of two tables all arrive, and fill more than four fifths of the store', async (t) => {
+test('a sorted bulk load of two tables stores all rows, with a fill factor above 80%', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-dense-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const [count, value] = [20_000, new Uint8Array(35)];

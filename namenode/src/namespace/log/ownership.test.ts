@@ -52,7 +52,7 @@ function federationOf(self: string, frozen: readonly string[]): Federation {
 
 const OWNERSHIPS = { frozen: federationOf('owner', ['/']), foreign: federationOf('third', []) };
 
-test('every kind of command is refused for a frozen and for a foreign subject, and changes no row', () => {
+test('every command is refused, and changes no row, if its target is frozen or belongs to another nameservice', () => {
   checkEveryKind(isCarriedOutOnlyByOwner);
 });
 

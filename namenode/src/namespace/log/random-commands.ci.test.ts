@@ -93,7 +93,7 @@ test('random commands cause no internal error, and all replicas give the same re
   checkReplicas(randomCommand, 200);
 });
 
-test('so do commands on deep trees, whose paths stay within their limits', () => {
+test('random commands on deep trees keep all replicas identical and all paths within their limits', () => {
   checkReplicas(deepTreeCommand, 12);
 });
 
@@ -119,7 +119,7 @@ class MissingStore extends MemoryStore {
   }
 }
 
-test('a miss at any read of a batch leaves no trace, also in the retry cache', () => {
+test('a cache miss at any read of a batch leaves no side effect, also in the retry cache', () => {
   // Each call comes twice, and the log is old enough at its end for the first calls to expire.
   const commands = fc.sample(randomCommand, 180).flatMap((command) => [{ ...command, stepMs: 5000 }, command]);
   const first = firstReplica(commands);

@@ -16,7 +16,7 @@ const ADVICE =
   'newest released version, make a new one: raise NEWEST_VERSION, let old versions ignore new fields, and add new kinds ' +
   'to RELEASE.since. Then write the new checksum into PINNED.';
 
-test('the commands change only together with the version', () => {
+test('the schema of log commands changes only together with the log version', () => {
   const read = (name: string): string => readFileSync(new URL(`../../../proto/${name}.proto`, import.meta.url), 'utf8');
   const source = read('command') + read('mounts');
   const commands = source.replace(/\/\/.*/g, '').replace(/\s+/g, ' ');

@@ -35,7 +35,7 @@ test('when a quota is exceeded, the refusal counts up to the first directory wit
   assert.equal(harness.outcome('root', CommandKind.DELETE, { path: '/q/a', recursive: true }), false);
 });
 
-test('if there are several masks, the last one in the list order is refused', () => {
+test('if there are several ACL mask entries, the last one in the list order is refused', () => {
   const harness = Harness.made();
   mkdirs(harness, '/d');
   const entry = (type: number, name = '') => ({ scope: AclScope.ACCESS, type, access: 7, name });

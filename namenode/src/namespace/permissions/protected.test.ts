@@ -30,7 +30,7 @@ function text(reply: unknown): string {
 
 for (const [what, attempt] of Object.entries(refusals)) {
   describe(`protected directories and a ${what}`, () => {
-    test('a protected directory with entries stays, and so do the directories above it', () => {
+    test('a non-empty protected directory and its ancestors cannot be removed', () => {
       const harness = cluster(['/a/b'], ['/a/b/c', '/a/d']);
       const begin = 'AccessControlException: Cannot delete/rename non-empty protected';
       assert.equal(text(attempt(harness, '/a/b')), `${begin} directory /a/b`);
@@ -38,12 +38,12 @@ for (const [what, attempt] of Object.entries(refusals)) {
       assert.equal(text(attempt(harness, '/a/b/c')), 'true');
     });
 
-    test('an empty one can be removed, and so can one whose name only starts the same way', () => {
+    test('an empty protected directory can be removed, and so can a directory that only shares its name prefix', () => {
       const harness = cluster(['/a/b', '/ab'], ['/a/b', '/ab/c']);
       assert.equal(text(attempt(harness, '/a')), 'true');
     });
 
-    test('the directories below it are only protected if this is configured', () => {
+    test('subdirectories of a protected directory are protected only if this is configured', () => {
       const directories = ['/a/b/c/d'];
       assert.equal(text(attempt(cluster(['/a'], directories), '/a/b')), 'true');
       const harness = cluster(['/a', '/a/b'], directories, true);
@@ -54,7 +54,7 @@ for (const [what, attempt] of Object.entries(refusals)) {
   });
 }
 
-test('the setting survives a restart', () => {
+test('the list of protected directories survives a restart', () => {
   const harness = cluster(['/a'], ['/a/b'], true);
   harness.restart();
   assert.equal(harness.machine.limits.protectedDirectories, '/a');

@@ -5,7 +5,7 @@ import { CommandKind } from '../index.js';
 import type { ResolvedPath } from '../tree/resolved-path.js';
 import { resolveFile } from './resolve.js';
 
-test('an inode id tells its path only to a caller who may pass through its directories', () => {
+test('an inode id reveals its path only to a caller with traverse permission on the ancestors', () => {
   const harness = Harness.made();
   harness.run('root', CommandKind.MKDIRS, { path: '/private/secret', mode: 0o700, createParent: true });
   const resolve = (user: User, path: string, id: number) =>

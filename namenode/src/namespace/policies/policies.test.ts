@@ -42,7 +42,7 @@ function directoryAt({ machine: { tree } }: Harness, path: string): Directory {
   return tree.byId((getFileInfo(tree, NOBODY, path) as { id: number }).id) as Directory;
 }
 
-test('a policy opens a path below a closed directory, and modes decide the rest', () => {
+test('an access policy grants a path below an inaccessible directory, and permission bits decide all other paths', () => {
   const harness = withPolicies([{ path: '/closed/a', allow: ALICE_ALL }]);
   assert.deepEqual(
     [may(harness, 'alice', '/closed/a'), may(harness, 'bob', '/closed/a'), may(harness, 'bob', '/open/a')],
@@ -58,7 +58,7 @@ test('a policy opens a path below a closed directory, and modes decide the rest'
   );
 });
 
-test('without the fallback, what no policy allows is denied, but not to a superuser', () => {
+test('without the fallback to permission bits, access that no policy allows is denied, except to a superuser', () => {
   const harness = withPolicies([{ path: '/', deny: { users: ['root'], access: Access.ALL } }], false);
   assert.deepEqual([may(harness, 'bob', '/open'), may(harness, 'root', '/open')], [false, true]);
 });
@@ -154,7 +154,7 @@ test('the checks of a deep path and of a deep tree are linear in its depth', (co
   assert.ok(requests.mock.callCount() < 3 * depth, `${requests.mock.callCount()} requests`);
 });
 
-test('a denial covers the path in snapshots, and by its inode id', () => {
+test('a deny policy covers the path in snapshots, and by its inode id', () => {
   const harness = withPolicies([{ path: '/open/a/secret', deny: ALICE_ALL }]);
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/open' });
   harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/open', name: 's' });
@@ -165,7 +165,7 @@ test('a denial covers the path in snapshots, and by its inode id', () => {
   assert.ok(may(harness, 'alice', '/open/.snapshot/s/a'));
 });
 
-test('a denial stops a recursive delete, a move to the trash and a content summary from above', () => {
+test('a deny policy stops a recursive delete, a move to the trash and a content summary of an ancestor', () => {
   const harness = withPolicies([{ path: '/open/a/secret', deny: ALICE_ALL }]);
   const { tree } = harness.machine;
   const summary = getContentSummary(tree, tree.store, callerOf('alice'), '/open');
@@ -193,7 +193,7 @@ test('a rename cannot replace an entry whose `write` is denied', () => {
   assert.equal(harness.outcome('bob', CommandKind.RENAME2, move), true);
 });
 
-test('an entry cannot be renamed or undeleted out of its own denial', () => {
+test('an entry cannot escape a deny policy by being renamed or undeleted', () => {
   const harness = withPolicies([{ path: '/open/a/secret*', deny: { ...ALICE_ALL, access: Access.READ } }]);
   const move = { source: '/open/a/secret', destination: '/open/mine', overwrite: false };
   assert.equal(harness.outcome('alice', CommandKind.RENAME, move), DENIED);
@@ -228,7 +228,7 @@ test('a difference of snapshots is refused if a denied directory is in it, howev
   }
 });
 
-test('modes must allow a whole recursive delete as soon as one directory is undecided', () => {
+test('permission bits must allow a whole recursive delete if the policies leave any directory undecided', () => {
   const top = { path: '/open/a', isRecursive: false, allow: ALICE_ALL };
   const harness = withPolicies([top]);
   harness.run('root', CommandKind.SET_PERMISSION, { path: '/open/a', mode: 0o755 });
@@ -237,7 +237,7 @@ test('modes must allow a whole recursive delete as soon as one directory is unde
   assert.equal(harness.outcome('alice', CommandKind.DELETE, { path: '/open/a', recursive: true }), true);
 });
 
-test('the scan of a large tree no longer counts after a change of the policies', () => {
+test('a policy change invalidates the permission scan of a large tree', () => {
   const harness = withPolicies([]);
   const { tree, appliedIndex } = harness.machine;
   const directory = directoryAt(harness, '/open');
@@ -248,7 +248,7 @@ test('the scan of a large tree no longer counts after a change of the policies',
   assert.ok(!isValid());
 });
 
-test('a change is decided with the address and the time in the log', () => {
+test('access policies evaluate a write with the client address and the time recorded in its log entry', () => {
   const period = [0, 2_000_000] as const;
   const conditions = [
     { kind: 'address', exact: ['10.0.0.1'], prefixes: [] },

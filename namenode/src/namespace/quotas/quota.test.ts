@@ -102,7 +102,7 @@ test('the owner of the parent directory may set a quota if this is configured', 
   assert.match(text(setQuota(harness, '/alice/none/d', 5, 5, 'alice')), /^FileNotFoundException/);
 });
 
-test('what only a snapshot still has counts until the snapshot is deleted', () => {
+test('data that exists only in a snapshot counts against the quota until the snapshot is deleted', () => {
   const harness = Harness.made();
   mkdirs(harness, '/d/a/b');
   setQuota(harness, '/d', 3);

@@ -52,7 +52,7 @@ function typesOf(harness: Harness, path: string): string {
 }
 
 describe('quotas by storage type', () => {
-  test('count the storage types of the policy, and nothing where no policy is set', () => {
+  test('storage type quotas count the storage types of the policy, and nothing where no policy is set', () => {
     const harness = Harness.made();
     write(harness, '/d/plain', 10);
     assert.equal(typesOf(harness, '/d'), '');
@@ -87,7 +87,7 @@ describe('quotas by storage type', () => {
     assert.match(typesOf(harness, '/d'), /^SSD:333\/600 /);
   });
 
-  test('apply to moves between directories and to more replicas', () => {
+  test('storage type quotas apply to renames between directories and to an increase of the replication factor', () => {
     const harness = Harness.made();
     for (const path of ['/ssd', '/plain']) mkdir(harness, path);
     setPolicy(harness, '/ssd', 'ONE_SSD');

@@ -33,7 +33,7 @@ function versionOf(harness: Harness, path: string): string | undefined {
   return entry?.version;
 }
 
-test('a page by keys is a slice of the sorted keys', () => {
+test('a paged listing by object key returns a contiguous range of the sorted keys', () => {
   const text = (...units: string[]) =>
     fc.string({ unit: fc.constantFrom('a', '-', '0', '\ufb01', '\u{1f600}', ...units), maxLength: 4 });
   const entries = fc.uniqueArray(fc.tuple(text(), fc.constantFrom('', '/')), {

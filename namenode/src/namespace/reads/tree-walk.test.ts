@@ -23,7 +23,7 @@ function make(harness: Harness, path: string): void {
   harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755, createParent: true });
 }
 
-test('visits each path once, sorted by its bytes, with steps of any length', () => {
+test('a tree walk visits each path once, in byte order, with any step size', () => {
   const name = fc.constantFrom('a', 'a-b', 'a!', 'a.b', 'ab', 'a0', 'é', '😀', '\n', 'a-');
   fc.assert(
     fc.property(fc.array(fc.array(name, { minLength: 1, maxLength: 4 }), { maxLength: 30 }), (paths) => {
@@ -57,7 +57,7 @@ test('only those who may list a directory see its entries', () => {
   assert.equal(walk(harness).length, 6);
 });
 
-test('the valid storage policy is that of the nearest directory with one', () => {
+test('the effective storage policy is that of the nearest directory with one', () => {
   const harness = Harness.made();
   make(harness, '/cold/a/b');
   make(harness, '/plain');

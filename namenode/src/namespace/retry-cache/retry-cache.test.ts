@@ -16,7 +16,7 @@ const clientId = Uint8Array.from({ length: 16 }, (_, i) => i);
 const created = { mode: 0o644, clientName: 'c', flags: 1, createParent: true, replication: 3, blockSizeBytes: 1000 };
 
 describe('the retry cache', () => {
-  test('gives a repeated call the first reply, also after a restart', () => {
+  test('the retry cache gives a repeated call the first reply, also after a restart', () => {
     const harness = Harness.made();
     const call = { clientId, callId: 3 };
     const first = harness.run('alice', CommandKind.CREATE, { ...created, path: '/f' }, call) as FileStatus;
@@ -30,7 +30,7 @@ describe('the retry cache', () => {
     assert.equal(harness.machine.retryEntries, 2);
   });
 
-  test('keeps no refusals, no "false", and nothing without a client id', () => {
+  test('the retry cache stores no errors, no "false" results, and no calls without a client id', () => {
     const harness = Harness.made();
     const call = { clientId, callId: 1 };
     assert.equal(harness.run('alice', CommandKind.DELETE, { path: '/f', recursive: false }, call), false);
@@ -44,7 +44,7 @@ describe('the retry cache', () => {
     assert.equal(harness.machine.retryEntries, 1);
   });
 
-  test('keeps one record for an attempt, however often it fails', () => {
+  test('the retry cache keeps one record for an attempt, however often it fails', () => {
     const harness = Harness.made();
     for (const attempt of [1, 1, 2, 2, 2, 1]) {
       harness.run('bob', CommandKind.DELETE, { path: '/no', recursive: true }, { clientId, callId: 1, attempt });
@@ -52,7 +52,7 @@ describe('the retry cache', () => {
     assert.equal(harness.machine.retryEntries, 2);
   });
 
-  test('refuses an attempt that arrives after a later one had no success, also after a restart', () => {
+  test('the retry cache refuses an attempt that arrives after a later one has failed, also after a restart', () => {
     const harness = Harness.made();
     const remove = (attempt?: number): unknown =>
       harness.run('alice', CommandKind.DELETE, { path: '/out', recursive: true }, { clientId, callId: 1, attempt });
@@ -105,7 +105,7 @@ describe('the retry cache', () => {
     assert.equal((harness.machine.tree.byId(inode) as File).lengthBytes, 7);
   });
 
-  test('distinguishes calls of different kinds with the same id', () => {
+  test('the retry cache distinguishes calls of different kinds with the same id', () => {
     const harness = Harness.made();
     const call = { clientId, callId: 7 };
     const file = { ...created, path: '/f' };
@@ -121,7 +121,7 @@ describe('the retry cache', () => {
     assert.deepEqual(isResponsive(), first);
   });
 
-  test('keeps every response for ten minutes, even if there are many', () => {
+  test('the retry cache keeps every response for ten minutes, even if there are many', () => {
     const store = new MemoryStore();
     const keys = new Keys();
     const cache = new RetryCache(1);
@@ -141,7 +141,7 @@ describe('the retry cache', () => {
     assert.deepEqual([0, 1, calls / 2, calls - 1, calls].map(find), [true, true, true, true, undefined]);
   });
 
-  test('removes responses by the time of the commands, and equally for any batches', () => {
+  test('the retry cache expires responses by log time, however the log is batched', () => {
     const harness = Harness.made();
     for (let i = 0; i < 200; i++) {
       harness.run('alice', CommandKind.CREATE, { ...created, path: `/f${i}` }, { clientId, callId: i });
@@ -164,7 +164,7 @@ describe('the retry cache', () => {
     assert.equal(computeDigest(again.store), computeDigest(harness.store));
   });
 
-  test('its index finds every stored call, also when calls have the same hash', () => {
+  test('the retry cache index finds every stored call, also when calls have the same hash', () => {
     const step = fc.record({
       hash: fc.integer({ min: -3, max: 40 }),
       rise: fc.boolean(),
@@ -198,7 +198,7 @@ describe('the retry cache', () => {
     );
   });
 
-  test('its index removes calls that are no longer stored', () => {
+  test('the retry cache index removes calls that are no longer stored', () => {
     const index = new RetryIndex();
     for (let call = 0; call < 2_000_000; call++) {
       index.add(Math.imul(call, 0x9e3779b1), call >> 6, (call >> 6) - 20);

@@ -92,7 +92,7 @@ function rowsOf(harness: Harness): string[] {
 }
 
 describe('the format of the store', () => {
-  test('matches docs/reference/formats/store.md byte by byte: a change needs a new version', () => {
+  test('the store format matches docs/reference/formats/store.md byte by byte: a change needs a new version', () => {
     assert.equal(NEWEST_VERSION, 1);
     assert.deepEqual(rowsOf(everything()), BASIC);
     const before = rowsOf(everything());
@@ -111,7 +111,7 @@ describe('the format of the store', () => {
     assert.deepEqual([...kept.filter((row) => row.startsWith('2')), ...blocks], SNAPSHOTS);
   });
 
-  test('has the rows of a retained entry', () => {
+  test('the store format includes the rows of a deleted entry that is retained for undelete', () => {
     const harness = everything();
     harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1000 });
     harness.run('alice', CommandKind.DELETE, { path: '/d/f', recursive: false });

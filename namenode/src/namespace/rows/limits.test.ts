@@ -25,7 +25,7 @@ function start() {
 }
 
 describe('a path is checked after it is resolved', () => {
-  test('for its length and depth', () => {
+  test('a resolved path is checked for its length and depth', () => {
     const { mkdirs, create, idOf } = start();
     for (const part of [LONG, '/y'.repeat(600)]) {
       assert.equal(mkdirs(part), 'done');
@@ -35,7 +35,7 @@ describe('a path is checked after it is resolved', () => {
     }
   });
 
-  test('for the names "." and ".."', () => {
+  test('a resolved path is checked for the names "." and ".."', () => {
     const { harness, mkdirs, create, rename, idOf } = start();
     mkdirs('/user/eve/file');
     const eve = `/.reserved/.inodes/${idOf('/user')}/eve`;
@@ -50,7 +50,7 @@ describe('a rename', () => {
     ['long', LONG],
     ['deep', '/y'.repeat(900)],
   ] as const) {
-    test(`does not make the paths below it too ${what}, also after a restart`, () => {
+    test(`a rename does not make the paths below its target too ${what}, also after a restart`, () => {
       const { harness, mkdirs, rename } = start();
       for (const top of ['/a', '/b', '/c']) mkdirs(top + part);
       assert.equal(rename('/a', `/b${part}/a`), 'done');
@@ -62,7 +62,7 @@ describe('a rename', () => {
       );
     });
 
-    test(`is not refused for ${what} paths that are gone`, () => {
+    test(`a rename is not refused for ${what} paths that no longer exist`, () => {
       const { mkdirs, rename, remove } = start();
       for (const top of ['/a', '/b', '/c']) mkdirs(top + part);
       rename('/a', `/b${part}/a`);
@@ -94,14 +94,14 @@ test('a mkdirs of many levels takes linear time, and a batch ends when it has ch
   assert.equal(harness.machine.tree.root()?.directoryCount, 990 + results.length - 1);
 });
 
-describe('names', () => {
+describe('limits on names', () => {
   const acl = (name: string) => ({
     path: '/d',
     change: AclChange.MODIFY,
     entries: [{ scope: 0, type: 0, access: 4, name }],
   });
 
-  test('in an ACL have a limited length, and take no memory after the list is gone', () => {
+  test('names in an ACL have a limited length, and take no memory after the ACL is removed', () => {
     const { harness, mkdirs } = start();
     mkdirs('/d');
     const { tree } = harness.machine;
@@ -115,7 +115,7 @@ describe('names', () => {
     assert.equal(tree.names.count, count);
   });
 
-  test('of owners and groups are limited, and those that are known still work at the limit', () => {
+  test('owner and group names are limited, and known names still work at the limit', () => {
     const { harness, create } = start();
     create('/f');
     harness.run('alice', CommandKind.SET_PERMISSION, { path: '/f', mode: 0o777 });
@@ -130,7 +130,7 @@ describe('names', () => {
     assert.equal(create('/g'), 'done');
   });
 
-  test('of clients have a limited length', () => {
+  test('client names have a limited length', () => {
     const message = { ...FILE, path: '/f', clientName: 'c'.repeat(513) };
     assert.equal(Harness.made().outcome('alice', CommandKind.CREATE, message), 'HadoopIllegalArgumentException');
   });
@@ -141,7 +141,7 @@ describe('extended attributes', () => {
     ...{ path, namespace: 0, name, value: new Uint8Array(32_000), flags: 3, limit: 1000 },
   });
 
-  test('are limited together, in the store and in a response', () => {
+  test('the total size of extended attributes is limited, in the store and in a response', () => {
     const { harness, create } = start();
     create('/f');
     let count = 0;
@@ -151,7 +151,7 @@ describe('extended attributes', () => {
     assert.match(textOf(getXAttrs(harness.machine.tree, callerOf('alice'), '/f', wanted)), /larger than 2097152 bytes/);
   });
 
-  test('count for the limit of a purge, which copies them for snapshots', () => {
+  test('extended attributes count toward the limit of a purge, which copies them for snapshots', () => {
     const { harness, create, remove } = start();
     for (let i = 0; i < 40; i++) {
       create(`/s/d/${i}`);

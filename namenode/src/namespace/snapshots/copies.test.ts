@@ -84,7 +84,7 @@ function rowsOf(harness: Harness, table: number): string[] {
 const steps = fc.array(step, { minLength: 10, maxLength: 60, size: 'max' });
 
 describe('snapshots compared with complete copies', () => {
-  test('show each directory in its old state, whatever happens to it, and keep exactly the blocks in them', () => {
+  test('snapshots preserve each directory through any later change, and retain exactly the blocks that they reference', () => {
     fc.assert(
       fc.property(steps, fc.boolean(), (some, capture) => {
         const harness = Harness.made({ maxCachedDirectories: 3, defectFound });
@@ -113,7 +113,7 @@ describe('snapshots compared with complete copies', () => {
     );
   });
 
-  test('write the same rows for any batches of the log, and leave no rows after their deletion', () => {
+  test('snapshots write the same rows however the log is batched, and leave no rows after their deletion', () => {
     fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 9 }), (some, size) => {
         const harness = Harness.made({ defectFound });
@@ -198,7 +198,7 @@ for (const [capture, lengthBytes] of [
     assert.equal(lengthAt(harness, '/a/.snapshot/s/c'), lengthBytes);
   });
 
-  test(`a snapshot during a truncate does not promise what is cut off (capture: ${capture})`, () => {
+  test(`a snapshot during a truncate does not include the truncated bytes (capture: ${capture})`, () => {
     const harness = Harness.made();
     begin(harness);
     run(harness, { op: 'write', path: '/a/b', blocks: 1 });

@@ -77,7 +77,7 @@ describe('names and paths', () => {
 });
 
 describe('permissions', () => {
-  test('refusals have the same text as in HDFS', () => {
+  test('permission errors have the same text as in HDFS', () => {
     const harness = Harness.made({}, 0o755);
     harness.run('root', CommandKind.MKDIRS, { path: '/home', mode: 0o1777 });
     assert.equal(
@@ -118,7 +118,7 @@ describe('permissions', () => {
     assert.equal(modeText(0o1770), 'rwxrwx--T');
   });
 
-  test('are not checked when they are switched off, and changes are refused in safe mode', () => {
+  test('permissions are not checked when they are switched off, and changes are refused in safe mode', () => {
     const harness = Harness.made({}, 0o755);
     harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, permissionsEnabled: false });
     assert.equal(harness.run('bob', CommandKind.MKDIRS, { path: '/x', mode: 0o755 }), true);
@@ -133,7 +133,7 @@ describe('permissions', () => {
   });
 });
 
-describe('many entries', () => {
+describe('large directories', () => {
   function filled(files: number): Harness {
     const harness = Harness.made();
     harness.run('alice', CommandKind.MKDIRS, { path: '/big/deep/er', mode: 0o755 });
@@ -144,7 +144,7 @@ describe('many entries', () => {
     return harness;
   }
 
-  test('are listed in pages that contain the number of remaining entries', () => {
+  test('large directories are listed in pages that contain the number of remaining entries', () => {
     const { tree } = filled(2500).machine;
     const caller = callerOf('alice');
     const names: string[] = [];
@@ -161,7 +161,7 @@ describe('many entries', () => {
     assert.deepEqual(remaining, [1501, 1, 0]);
   });
 
-  test('disappear at once for all clients, and are purged in commands of limited size', () => {
+  test('large deleted trees disappear at once for all clients, and are purged in commands of limited size', () => {
     const harness = filled(3000);
     const { machine } = harness;
     const blockless = machine.state.blockCount;
@@ -177,7 +177,7 @@ describe('many entries', () => {
     assert.deepEqual(harness.rows().filter((row) => /^1[0-4]/.test(row)).length, 1, 'only the root is left');
   });
 
-  test('need a check of the permissions in a large tree before its removal, in slices', () => {
+  test('the permissions of a large tree are checked in slices before a recursive delete', () => {
     const harness = filled(5000);
     harness.run('alice', CommandKind.SET_PERMISSION, { path: '/big', mode: 0o777 });
     harness.run('alice', CommandKind.SET_PERMISSION, { path: '/big/deep', mode: 0o777 });
@@ -200,7 +200,7 @@ describe('many entries', () => {
     );
   });
 
-  test('have sums on every directory, for callers who may read everything in it', () => {
+  test('every directory has subtree totals, for callers who may read the whole subtree', () => {
     const harness = filled(10);
     const { tree } = harness.machine;
     const summary = getContentSummary(tree, harness.store, callerOf('root'), '/big');
@@ -213,7 +213,7 @@ describe('many entries', () => {
     assert.match(text(requested.scan.refusal), /user=bob, access=READ_EXECUTE, inode="\/big\/deep\/er":alice/);
   });
 
-  test('provide all their blocks for the block map, slice by slice', () => {
+  test('all blocks of a large tree are scanned for the block map, slice by slice', () => {
     const harness = filled(20);
     for (let i = 0; i < 20; i++) {
       const block = { fileId: 0, clientName: 'c', targets: [{ datanodeUuid: 'd', storageId: 's' }], minimal: [] };

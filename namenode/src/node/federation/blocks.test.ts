@@ -10,7 +10,7 @@ import type { TestGroup, TestNode } from '../group.fixture.js';
 import { Cluster, SharedDatanode } from './datanodes.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
-test('readers and writers find the replicas at once after a move, and a delete leaves none', () => {
+test('readers and writers find the replicas at once after a move between nameservices, and a delete leaves none', () => {
   const cluster = new Cluster();
   const closed = cluster.write('/d/closed');
   const [open, close] = cluster.open('/d/open');

@@ -16,7 +16,7 @@ function membershipOf({ voters, outgoing }: { voters: number[]; outgoing: number
 const hasMajority = (voters: readonly number[], yes: (peer: number) => boolean): boolean =>
   voters.filter(yes).length * 2 > voters.length;
 
-test('the agreed index is the highest one that a majority of each half has', () => {
+test('in joint consensus, the agreed index is the highest one stored by a majority of both configurations', () => {
   fc.assert(
     fc.property(joint, matches, (halves, match) => {
       const holds = (index: number): boolean =>
@@ -33,7 +33,7 @@ test('the agreed index is the highest one that a majority of each half has', () 
   );
 });
 
-test('an election is won by a majority of each half, and lost when that is no longer possible', () => {
+test('an election is won by a majority of both joint configurations, and lost when that is no longer possible', () => {
   const responses = fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 });
   fc.assert(
     fc.property(joint, responses, (halves, response) => {

@@ -111,7 +111,7 @@ test('no member is elected while another one holds a lease', () => {
   assert.ok(leases > SEEDS * 20, `a lease was held in only ${leases} ticks`);
 });
 
-test('after a leader has ended, a successor is elected as soon as the lease is over, and not before', () => {
+test('after a leader has died, a successor is elected as soon as its lease expires, and not before', () => {
   const network = new TestNetwork([1, 2, 3], { electionTicks: 30, leaseTicks: LEASE_TICKS });
   network.elect(1);
   network.tickAll(5);

@@ -111,7 +111,7 @@ test('without journal nodes a member that is down does not prevent others from r
   assert.ok(group.leader!.replicator.firstIndex > 10);
 });
 
-test('old entries are removed even if there is space, except those after a copy that is being fetched', () => {
+test('old log entries are removed even if there is space, except those after a snapshot that is being fetched', () => {
   const group = new SimulatedGroup([1, 2, 3]);
   const limits = { retainedBytes: MIB, retainedMs: 60_000, segmentBytes: 4200 };
   for (const id of [1, 2, 3]) group.open(id, { limits }).start();
@@ -129,7 +129,7 @@ test('old entries are removed even if there is space, except those after a copy 
   assert.ok(replicator.firstIndex > 10, `the journal starts with ${replicator.firstIndex}`);
 });
 
-test('entries that are kept for a copy that is being fetched never stop changes', () => {
+test('log entries that are retained for a snapshot transfer never block writes', () => {
   const limits = { retainedBytes: 0, segmentBytes: 4200, maxJournalBytes: 60_000 };
   const group = new SimulatedGroup([1, 2, 3], { limits });
   group.run(2000);

@@ -114,7 +114,7 @@ test('events are sent from the wanted index on, up to the newest', async (t) => 
   assert.deepEqual(requested[0], { user: 'bob', below: '/a/b', from: 10 });
 });
 
-test('the response begins with the place from which it continues, also when there are no events yet', async (t) => {
+test('the change stream begins with its resume position, even when there are no events yet', async (t) => {
   const { get } = await openEvents(t);
   assert.equal(await (await get('follow=false&from=now')).text(), 'retry: 1000\nid: 12\n\n');
 });
@@ -129,7 +129,7 @@ test('an invalid query is refused, and one for deleted events names the oldest t
   assert.match(await gone.text(), /MissingEventsException.*the oldest is 10/);
 });
 
-test('a reader who follows gets new events as they come', async (t) => {
+test('a client that follows the change stream receives new events as they occur', async (t) => {
   const { get, add } = await openEvents(t);
   const reader = (await get('from=now')).body?.getReader();
   let text = '';
@@ -178,7 +178,7 @@ test('many readers together use the event loop no longer than one', async (t) =>
   assert.equal(maxTurns(), 1);
 });
 
-test('one user cannot take the places of all readers', async (t) => {
+test('one user cannot occupy all subscriber slots of the change stream', async (t) => {
   const { port, get } = await openEvents(t);
   // `fetch` would connect again after a connection was closed.
   const open = (): Promise<IncomingMessage> =>
@@ -193,7 +193,7 @@ test('one user cannot take the places of all readers', async (t) => {
   while ((await send('ann')).includes('RetriableException'));
 });
 
-test('a namenode gives no sign of life while it may be behind, so that readers go to another one', async (t) => {
+test('a namenode that may be stale sends no keepalives on the change stream, so that clients fail over', async (t) => {
   let questions = 0;
   const findNewest = async (applied: number): Promise<number | Failure> =>
     ++questions < 3 ? failure('RetriableException', 'nobody leads') : applied;

@@ -133,7 +133,7 @@ test('a remote store is reported when it is unavailable or behind', () => {
   assert.deepEqual([{}, { bufferBytes: 30 }, { error: 'refused' }].map(levelWith), ['ok', 'warning', 'danger']);
 });
 
-test('a dead datanode is shown with its time, and copying with the time that is left', () => {
+test('the overview shows since when a datanode is dead, and the remaining time of re-replication', () => {
   const missing = { ...DATANODE, alive: false, lastContactMs: 3_600_000 };
   const state = stateOf({
     datanodes: [DATANODE, DATANODE, DATANODE, missing],
@@ -226,7 +226,7 @@ test('the fault of a follower is reported while it runs', () => {
   assert.doesNotMatch(stateOf({ faulty: 'nn2', group: { members: [member(1, true), member(2, false)] } }).text, /disk/);
 });
 
-test('a lost quorum is named with those who are missing', () => {
+test('the overview reports a lost quorum and names the missing members', () => {
   const members = [member(1, undefined), member(2, false), member(3, false)];
   assert.match(
     stateOf({ group: { leading: false, leader: 0, members } }).text,
@@ -234,13 +234,13 @@ test('a lost quorum is named with those who are missing', () => {
   );
 });
 
-test('a forecast is a warning only when the end is near, and not much further away than its basis is long', () => {
+test('a capacity forecast warns only if exhaustion is near, and not much further ahead than the observed history', () => {
   const levelOf = (basisDays: number, days: number) =>
     stateOf({ forecast: { bytesPerDay: 1, basisMs: basisDays * 86_400_000, fullInMs: days * 86_400_000 } }).level;
   assert.deepEqual([levelOf(7, 3), levelOf(7, 30), levelOf(0.1, 3)], ['warning', 'ok', 'ok']);
 });
 
-test('a dead datanode is one cause, however many sentences and files follow from it', () => {
+test('a dead datanode counts as one root cause, however many findings and affected files result from it', () => {
   const { sentences } = stateOf({
     datanodes: [DATANODE, DATANODE, { ...DATANODE, alive: false }],
     stats: { lowRedundancyBlocks: 53, missingBlocks: 2, deadDatanodes: 1 },
@@ -253,7 +253,7 @@ test('a dead datanode is one cause, however many sentences and files follow from
   );
 });
 
-test('disks are full when more is reserved for other programs than there is', () => {
+test('disks count as full when the space reserved for non-DFS use exceeds the available space', () => {
   const stats = { capacityBytes: 0, remainingBytes: 0 };
   const space = { capacityBytes: 0, usedBytes: 0, remainingBytes: 0 };
   const storage = { id: 'DS-1', type: 1, health: 'NORMAL', blocks: 0, ...space } as const;
@@ -281,7 +281,7 @@ test('missing replicas do not count as healing when there are too few datanodes'
   );
 });
 
-test('a block that nobody copies now waits, and the next step shows why', () => {
+test('a block that is not being re-replicated is shown as waiting, and the suggested next step shows why', () => {
   const state = stateOf({ stats: { lowRedundancyBlocks: 1 } });
   assert.equal(state.text, 'All data is safe. One block is waiting for re-replication.');
   assert.deepEqual(state.next, { text: 'See why', page: 'problems', request: null });
@@ -306,7 +306,7 @@ test('a slow disk is reported with its directory, unless its datanode is dead', 
   assert.equal(shown?.slow, 'Its disk /data/3 needs 120 ms per operation.');
 });
 
-test('an unusually busy datanode is called slow, and a leaving one shows the time that is left', () => {
+test('the overview reports an overloaded datanode as slow, and the remaining time of a decommissioning datanode', () => {
   const busy = { ...DATANODE, xferPort: 2, transfers: 80 };
   const leaving = { blocks: 25, openBlocks: 1, outOfServiceOnlyBlocks: 3, forMs: 30_000 };
   const gone = { ...DATANODE, xferPort: 3, blocks: 100, adminState: 'DECOMMISSION_INPROGRESS' as const, leaving };
@@ -330,7 +330,7 @@ test('an unusually busy datanode is called slow, and a leaving one shows the tim
   });
 });
 
-test('the overview says that all is well only if it is in every nameservice', () => {
+test('the overview reports a healthy cluster only if every nameservice is healthy', () => {
   const counts = { term: 1, directories: 1, files: 1, blocks: 1, missingBlocks: 0, changes: 0 };
   const facts = { ...counts, areBlocksKnown: true, isInSafeMode: false, members: [] };
   const said = (other: Omit<Neighbours['others'][number], 'name'>, silentMs?: number, root = 'ns1'): string => {

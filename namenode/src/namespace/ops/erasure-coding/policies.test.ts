@@ -123,7 +123,7 @@ test('a snapshot has the policy that its directory had', () => {
   );
 });
 
-test('a striped file grows only by new groups, and is joined only with files of its policy', () => {
+test('a striped file grows only by new block groups, and is concatenated only with files of its policy', () => {
   const harness = withPolicy();
   for (const path of ['/ec/a', '/ec/b']) write(harness, path, [10]);
   write(harness, '/ec/plain', [10], 'replication');

@@ -35,7 +35,7 @@ test('after a swap every range has the present blocks, and the file remembers it
   assert.equal(formerBlockSize(), file.blockSizeBytes);
 });
 
-test('a swap keeps the content version, and the next change of the content ends it', () => {
+test('a block swap keeps the content version, and the next change of the content invalidates that version', () => {
   const { harness, file, swap } = beforeSwap();
   const version = () => contentVersion(harness.machine.tree, harness.machine.tree.byId(file.id) as File);
   const before = version();

@@ -21,7 +21,7 @@ const blocksAt = (harness: Harness, path: string): string[] =>
   copyOf(harness.machine.tree, path).filter((line) => line.startsWith(' block '));
 
 describe('a file that is truncated inside a block of a snapshot', () => {
-  test('gets a copy of the remaining bytes, and the snapshot keeps the whole block', () => {
+  test('a file truncated inside a snapshotted block gets a copy of the remaining bytes, and the snapshot keeps the block', () => {
     const harness = cut();
     const [allocated, ordered] = harness.told;
     assert.match(allocated!, new RegExp(`^allocated ${COPY} 1002 \\d+ 2 \\[\\]$`));
@@ -36,7 +36,7 @@ describe('a file that is truncated inside a block of a snapshot', () => {
     assert.equal(harness.machine.state.blockCount, 1);
   });
 
-  test('gets another copy when its recovery is started again', () => {
+  test('copy-on-truncate allocates another block when its recovery is restarted', () => {
     const harness = cut();
     assert.equal(run(harness, { op: 'recover', path: '/a/b', again: true }), false);
     assert.ok(harness.told.includes(`removed ${COPY}`));
@@ -44,7 +44,7 @@ describe('a file that is truncated inside a block of a snapshot', () => {
     assert.deepEqual(blocksAt(harness, '/a/b'), [` block ${COPY + 1} 50`]);
   });
 
-  test('can be deleted before the copy is done: the snapshot keeps its block unchanged', () => {
+  test('a file can be deleted during copy-on-truncate, and the snapshot keeps its block unchanged', () => {
     const harness = cut();
     harness.outcome('root', CommandKind.DELETE, { path: '/a/b', recursive: false });
     assert.deepEqual(harness.told.slice(2), [`removed ${COPY}`, `completed ${WHOLE} 1001 100`]);

@@ -37,7 +37,7 @@ function blockIds({ machine }: Harness, path: string): number[] {
   return found.blocks.map(({ id }) => id);
 }
 
-test('one command closes a staged file, describes it and renames it', () => {
+test('one publish command closes a staged file, sets its attributes and renames it', () => {
   const harness = withPolicy();
   const command = { ...stage(harness), mode: Mode.CREATE_NEW, xattrs: [{ name: 'a', value: Uint8Array.of(1) }] };
   assert.equal(publish(harness, { ...command, minimal: [] }), undefined, 'the block has no replica yet');
@@ -61,7 +61,7 @@ test('after a refusal the target is unchanged, and the closed file can be publis
   assert.equal(blocksOf(harness, '/d/f').file.id, command.fileId);
 });
 
-test('new content keeps the inode, and a snapshot keeps the old content', () => {
+test('publishing new content to a file keeps the inode, and a snapshot keeps the old content', () => {
   const harness = withPolicy();
   const old = write(harness, '/d/f', [2048, 5]);
   const { id } = blocksOf(harness, '/d/f').file;
@@ -78,7 +78,7 @@ test('new content keeps the inode, and a snapshot keeps the old content', () => 
   assert.equal(publish(harness, caught), 'SnapshotException');
 });
 
-test('content comes only from a file that the caller may read and remove, and goes only to one that they may write', () => {
+test('publishing content needs permission to read and delete the source file, and to write the target', () => {
   const harness = withPolicy();
   write(harness, '/d/f', [5]);
   const command = stage(harness, { mode: 0o600 });

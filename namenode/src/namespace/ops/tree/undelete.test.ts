@@ -41,7 +41,7 @@ function setUp() {
   };
 }
 
-test('a deleted tree counts for no quota, no id leads to it, and it comes back after a restart', () => {
+test('a deleted tree uses no quota, is unreachable by inode id, and can be undeleted after a restart', () => {
   const { h, at, write, rm, undelete, removedBlocks } = setUp();
   const id = write('/q/t/part/f');
   rm('/q/t');
@@ -57,7 +57,7 @@ test('a deleted tree counts for no quota, no id leads to it, and it comes back a
   assert.deepEqual([at('/q/t/part/f')?.id, retainedSpace(tree).files, removedBlocks()], [id, 0, 0]);
 });
 
-test('what a create or a rename has replaced comes back, the newest first, and never over another entry', () => {
+test('files overwritten by create or rename can be undeleted, newest first, and never over an existing entry', () => {
   const { h, at, write, rm, undelete } = setUp();
   const ids = [write('/f'), write('/f'), write('/g')];
   h.run('alice', CommandKind.RENAME2, { source: '/g', destination: '/f', overwrite: true });
@@ -75,7 +75,7 @@ test('what a create or a rename has replaced comes back, the newest first, and n
   assert.deepEqual([undelete('/f'), at('/f')?.id], [true, ids[2]]);
 });
 
-test('the content that a publication has replaced comes back as a file with the same attributes', () => {
+test('content overwritten by a publish can be undeleted as a file with the same attributes', () => {
   const { h, at, open, closing, write, undelete, removedBlocks } = setUp();
   const id = write('/f', 10);
   const entries = [{ scope: 0, type: 0, access: 4, name: 'bob' }];
@@ -112,7 +112,7 @@ test('an undelete needs the right to have deleted the entry from its own directo
   assert.deepEqual([undelete('/private/f', 'carol'), undelete('/renamed/f')], ['FileNotFoundException', true]);
 });
 
-test('whoever gets a directory after it was emptied neither sees nor undeletes what was in it', () => {
+test('the new owner of an emptied directory can neither list nor undelete its former entries', () => {
   const { h, mkdir, write, rm, undelete } = setUp();
   const listed = (user: User) => (listDeleted(h.machine.tree, callerOf(user), '/top/d', '', 1) as Retained[]).length;
   mkdir('/top', 0o700);
@@ -128,7 +128,7 @@ test('whoever gets a directory after it was emptied neither sees nor undeletes w
   assert.deepEqual([listed('carol'), undelete('/top/d/b', 'carol'), undelete('/top/d/a')], [1, true, true]);
 });
 
-test('an entry comes back only into its encryption zone', () => {
+test('an entry can be undeleted only into its original encryption zone', () => {
   const { h, at, mkdir, rm, undelete } = setUp();
   mkdir('/zone/plain', 0o777);
   rm('/zone/plain');

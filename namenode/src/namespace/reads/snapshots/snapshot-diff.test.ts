@@ -154,7 +154,7 @@ test('the difference of two snapshots equals the result of a walk through both t
   );
 });
 
-test('a comparison is refused as soon as its paths take too much memory', () => {
+test('a snapshot diff is refused as soon as its paths take too much memory', () => {
   const harness = withTwoSnapshots();
   run(harness, { op: 'write', path: '/a/a/b/a', blocks: 1 });
   const { tree } = harness.machine;
