@@ -33,7 +33,7 @@ async function start(t: TestContext, capacityBytes = 3 * PAGE) {
   return { store, clock, slots, cache, replicas, damaged };
 }
 
-test('a replica is locked in whole pages, within the capacity, until it is deleted', async (t) => {
+test('a cached replica is locked in memory in whole pages, within the capacity, until it is deleted', async (t) => {
   const { store, cache, replicas } = await start(t);
   await Promise.all([cache.cache(replicas, ONE), cache.cache(replicas, ONE)]);
   await cache.cache(replicas, TWO);

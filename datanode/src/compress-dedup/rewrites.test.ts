@@ -101,7 +101,7 @@ test('any range of a compressed replica can be read, and decompressing brings ba
   assertUsage(store);
 });
 
-test('advice about a range of a compressed replica applies to its frames', async (t) => {
+test('fadvise on a range of a compressed replica applies to its frames', async (t) => {
   const { store } = await nodeWith(t, [TEXT]);
   await compress(store, 1);
   const replica = await openForRead(store, block(1), 0);
@@ -113,7 +113,7 @@ test('advice about a range of a compressed replica applies to its frames', async
   assert.ok(first![2] < 32_768 / 2);
 });
 
-test('what does not shrink stays plain, and a restart does not forget that', async (t) => {
+test('an incompressible replica stays uncompressed, and is still known as incompressible after a restart', async (t) => {
   const node = await nodeWith(t, [bytes(600_000), bytes(50_000), Buffer.alloc(4000), Buffer.alloc(1)]);
   const blocks = [1, 2, 3, 4].map((id) => block(id));
   for (const one of blocks) assert.equal(await setCodec(unpaced(node.store), one, LZ4), Outcome.INCOMPRESSIBLE);
@@ -125,7 +125,7 @@ test('what does not shrink stays plain, and a restart does not forget that', asy
   );
 });
 
-test('a start finds compressed and shared replicas, also without the catalog', async (t) => {
+test('a start finds compressed and deduplicated replicas, also without the catalog', async (t) => {
   const node = await nodeWith(t, [TEXT, TEXT, TEXT, TEXT], 2);
   await compress(node.store, 1);
   await share(node.store, 2, 1);
@@ -149,7 +149,7 @@ test('a start finds compressed and shared replicas, also without the catalog', a
   assertUsage(store);
 });
 
-test('a block whose content is a compressed replica is not taken for one', async (t) => {
+test('a block whose user data looks like a compressed replica is not mistaken for a compressed replica', async (t) => {
   const node = await nodeWith(t, [TEXT]);
   await compress(node.store, 1);
   const inner = fs.readFileSync(dataPath(node.store, 1));
@@ -160,7 +160,7 @@ test('a block whose content is a compressed replica is not taken for one', async
 });
 
 for (const isCompressed of [false, true]) {
-  test(`changing or deleting a ${isCompressed ? 'compressed' : 'plain'} shared replica changes no other`, async (t) => {
+  test(`changing or deleting a ${isCompressed ? 'compressed' : 'plain'} deduplicated replica changes no other`, async (t) => {
     const node = await nodeWith(t, [TEXT, TEXT, TEXT, TEXT, TEXT]);
     const { store } = node;
     if (isCompressed) await compress(store, 1);
@@ -215,7 +215,7 @@ test('damage in a compressed replica prevents no truncation, and is still found 
   assertUsage(store);
 });
 
-test('a recovery that keeps all bytes needs no room: the replica stays compressed and shared', async (t) => {
+test('a recovery that keeps all bytes needs no free space: the replica stays compressed and deduplicated', async (t) => {
   const node = await nodeWith(t, [TEXT, TEXT]);
   await compress(node.store, 1);
   await share(node.store, 2, 1);
@@ -248,7 +248,7 @@ test('a replica whose checksums cannot tell its length does not get a compressed
   assertUsage(store);
 });
 
-test('too many links are no failure', async (t) => {
+test('reaching the hard link limit during deduplication is not treated as a failure', async (t) => {
   const { store, files } = await nodeWith(t, [TEXT, TEXT]);
   files.link = () => Promise.reject(Object.assign(new Error('too many links'), { code: 'EMLINK' }));
   assert.equal(await shareReplica(unpaced(store), block(2), block(1)), Outcome.UNSHAREABLE);
@@ -272,7 +272,7 @@ test('no damaged byte of a compressed file reaches a reader', async (t) => {
   await assertContent(store, 1, TEXT);
 });
 
-test('damage is neither compressed nor spread by sharing', async (t) => {
+test('a corrupt replica is not compressed, and deduplication does not spread its corruption', async (t) => {
   const { store } = await nodeWith(t, [TEXT, TEXT, TEXT]);
   for (const id of [1, 2]) flip(dataPath(store, id), 100_000);
   await assert.rejects(compress(store, 1), /does not match its checksum/);
@@ -302,7 +302,7 @@ test('a replica that is truncated during its compression keeps its new content',
   assertUsage(store);
 });
 
-test('a rewrite keeps to the rate, tells that it is running, and makes a damaged replica suspect', async (t) => {
+test('a replica rewrite respects the rate limit, reports that it is running, and marks a corrupt replica as suspect', async (t) => {
   const { store } = await nodeWith(t, [TEXT, TEXT]);
   const clock = store.clock as VirtualClock;
   const suspects: number[] = [];

@@ -30,7 +30,7 @@ async function replace(
   return (await connection.nextMessage(BlockOpResponseProto)).status;
 }
 
-test('a compressed replica is read and moved like any other, and a shared one is pinned', async () => {
+test('a compressed replica is read and moved like any other, and a deduplicated one is pinned', async () => {
   const [from, to] = [await TestNode.start('from', ['DISK', 'ARCHIVE']), await TestNode.start('to')];
   for (const id of [1, 2, 3]) await stored(from.store, block(id), TEXT);
   for (const id of [1, 2]) await compress(from.store, id);

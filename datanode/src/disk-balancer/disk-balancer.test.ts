@@ -13,7 +13,7 @@ const load = (usedBytes: number, capacityBytes = 1000, more: Partial<VolumeLoad>
   ...more,
 });
 
-test('only a working volume of the same type that is far below the mean is filled, by its share', () => {
+test('the disk balancer fills only a healthy volume of the same type that is far below the mean usage, up to its share', () => {
   const target = (lengthBytes: number, ...volumes: VolumeLoad[]) =>
     volumes.indexOf(targetFor({ volume: volumes[0]!, lengthBytes }, volumes, 0.1)!);
   assert.equal(target(10, load(800), load(100), load(0)), 2);

@@ -76,12 +76,12 @@ test('beans count directories that could not be opened among the failed ones', a
   assert.deepEqual((await read('FSDatasetState-u-1')).FailedStorageLocations, ['/d2', '/d3']);
 });
 
-test('beans tell what compression and sharing save on the working volumes', async () => {
+test('JMX beans report the space that compression and deduplication save on healthy volumes', async () => {
   const { RfsCompressionSavedBytes, RfsSharingSavedBytes } = await read('FSDatasetState');
   assert.deepEqual([RfsCompressionSavedBytes, RfsSharingSavedBytes], [20, 30]);
 });
 
-test('DataNodeInfo tells how the datanode stands with each namenode', async () => {
+test('DataNodeInfo reports the state of the connection to each namenode', async () => {
   const info = await read('DataNodeInfo');
   assert.deepEqual(JSON.parse(info.NamenodeAddresses), { nn1: 'BP-1', nn2: 'BP-1' });
   const [first, second] = JSON.parse(info.BPServiceActorInfo);

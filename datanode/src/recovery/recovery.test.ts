@@ -157,7 +157,7 @@ function candidate(originalState: RecoveryInfo['originalState'], lengthBytes: nu
   return { info: { ...block(1), generationStamp, originalState, lengthBytes } satisfies RecoveryInfo };
 }
 
-test('finalized replicas decide; otherwise those being written, otherwise those left by crashes', () => {
+test('block recovery uses finalized replicas first, then RBW replicas, then RWR replicas', () => {
   const [finalized, same, short, left, leftShort] = [
     candidate('FINALIZED', 10),
     candidate('RBW', 10),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ActiveNamenodeTracker } from './active-namenode.js';
 
-test('the newest claim wins, and a namenode may repeat its own last claim', () => {
+test('the namenode with the newest claim to be active is accepted as active, and may repeat its own last claim', () => {
   const choice = new ActiveNamenodeTracker<string>();
   assert.equal(choice.onHeartbeatResponse('a', true, 10), 'taken');
   assert.equal(choice.onHeartbeatResponse('b', true, 10), 'older');

@@ -51,7 +51,7 @@ test('many unknown addresses share one query, and a removed datanode is forgotte
   assert.equal(await cluster.has('one', 1), false);
 });
 
-test("Apache's namenode is requested its report, and only its refusal lifts the check", async () => {
+test("peer addresses are checked against an Apache namenode's datanode report, unless the namenode refuses that request", async () => {
   let report: unknown = { di: [{ id: datanode(1) }] };
   const unknownMethod = failure('RpcNoSuchMethodException', 'Unknown method');
   const { cluster, warnings } = clusterOf(

@@ -57,7 +57,7 @@ class Datanode {
   }
 }
 
-test('a replica is reported to all until a leader owns it, and a new one to the issuer of its stamp', () => {
+test('a replica is reported to all nameservices until one claims it, and a new one to the issuer of its generation stamp', () => {
   const datanode = new Datanode();
   assert.deepEqual(datanode.told, [0, 1, 2]);
   datanode.say(2, 'owned');
@@ -76,7 +76,7 @@ test('a replica is reported to all until a leader owns it, and a new one to the 
   );
 });
 
-test('a replica that has moved goes to its new owner alone, or to all if that does not know it', () => {
+test('a moved replica is reported only to its new nameservice, or to all if that nameservice does not know it', () => {
   for (const isHinted of [true, false]) {
     const datanode = new Datanode();
     datanode.say(0, 'owned');
@@ -98,7 +98,7 @@ test('a replica that has moved goes to its new owner alone, or to all if that do
   }
 });
 
-test('a late claim takes no replica from its owner, and one for a deleted replica is corrected', () => {
+test('a late ownership claim takes no replica from its nameservice, and a claim for a deleted replica is corrected', () => {
   const datanode = new Datanode();
   datanode.say(1, 'owned');
   datanode.say(0, 'owned');
@@ -109,7 +109,7 @@ test('a late claim takes no replica from its owner, and one for a deleted replic
   assert.deepEqual(scope.respond(scope.begin()!, new IncrementalReports(), () => undefined).absent, [ID]);
 });
 
-test('a nameservice without a leader loses its replicas, unless the datanode itself was cut off', () => {
+test('a leaderless nameservice loses its claims on replicas, unless the datanode itself was partitioned', () => {
   const datanode = new Datanode();
   datanode.say(2, 'owned');
   for (const scope of datanode.scopes) scope.reportedAll();
@@ -134,7 +134,7 @@ test('a restored namenode sees the stamps that it has lost, whoever owns their b
   );
 });
 
-test('too many rechecks become a full report', () => {
+test('too many pending replica rechecks are replaced by a full block report', () => {
   const scope = new Datanode().scopes[0]!;
   for (let id = 0; id <= MAX_RECHECKS; id++) scope.recheck(id as BlockId);
   assert.deepEqual([scope.takeOverflow(), scope.takeOverflow(), scope.begin()], [true, false, undefined]);

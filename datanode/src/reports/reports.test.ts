@@ -227,7 +227,7 @@ test('each nameservice has an active namenode of its own, whatever their numbers
   await fixture.end();
 });
 
-test('a namenode that comes back in another nameservice does not take the place of the active one in its former', async () => {
+test('a namenode that rejoins in another nameservice does not displace the active namenode of its former nameservice', async () => {
   const fixture = new Fixture([1]).start(2, (namenode, index) => Object.assign(namenode, { txid: 9 - index }));
   const [active, spare] = fixture.namenodes as [FakeNamenode, FakeNamenode];
   await Promise.all([active, spare].map((namenode) => namenode.until(() => namenode.reports.length === 1)));
@@ -265,7 +265,7 @@ test('a full report waits for the commands that another nameservice has sent', a
   await fixture.end();
 });
 
-test('the response to a new owner waits for the commands of the former one, and lacks what they delete', async () => {
+test("the replica report to a destination nameservice waits for the source's commands, and omits what they delete", async () => {
   const fixture = new Fixture([1, 2]).start(2, (namenode, number) => {
     Object.assign(namenode, { number, nameservice: number === 0 ? undefined : 'ns2' });
   });
@@ -318,7 +318,7 @@ test('a full report leaves out replicas that will be deleted soon', async () => 
   await fixture.end();
 });
 
-test('a leader that requests a full report gets one soon, and is corrected when its order does not fit', async () => {
+test('a leader that requests a full report gets one soon, and is corrected when its command does not match', async () => {
   const fixture = new Fixture([5]);
   const [namenode] = fixture.start().namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);

@@ -17,14 +17,14 @@ function measured(runsAt: (dueMs: number) => number): number {
   return delay.medianMs;
 }
 
-test('a process that runs a tenth of the time has a delay, whatever the period is', () => {
+test('a process that gets a tenth of the CPU time measures a scheduling delay, whatever the throttling period is', () => {
   for (const periodMs of [100, 1000]) {
     const delayMs = measured((ms) => (ms % periodMs < periodMs / 10 ? ms : Math.ceil(ms / periodMs) * periodMs));
     assert.ok(delayMs > periodMs / 4, `${delayMs} ms`);
   }
 });
 
-test('a single long pause causes no delay', () => {
+test('a single long pause does not count as scheduling delay', () => {
   assert.equal(
     measured((ms) => Math.max(ms, 19_000)),
     0,

@@ -33,7 +33,7 @@ test('each namenode gets a verified report after the findings, even if the verif
   await fixture.end();
 });
 
-test('a namenode that does not know unverified reports never gets one', async () => {
+test('a namenode that does not support unverified block reports never receives one', async () => {
   const alone = start(false);
   await alone.namenodes[0]!.until(() => alone.namenodes[0]!.reports.length === 1);
   assert.deepEqual(flagsOf(alone.namenodes[0]!), [undefined]);

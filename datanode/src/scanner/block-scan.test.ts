@@ -54,7 +54,7 @@ test('truncated data, truncated checksums and an invalid header count as damage'
   await node.end();
 });
 
-test('a round respects its bandwidth, and the next one begins when the period is over', async () => {
+test('a block scan respects its bandwidth limit, and the next one begins when the period is over', async () => {
   const node = await ScannedStore.open(1);
   await node.add(spread(5), 2_000_000);
   const { counters } = node.scan({ bytesPerSecond: 1_048_576 });

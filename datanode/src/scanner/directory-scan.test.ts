@@ -135,7 +135,7 @@ test('when two volumes have a replica of the same block, the newer one is kept',
   await node.end();
 });
 
-test('a file that cannot be read does not end the comparison', async () => {
+test('a file that cannot be read does not abort the directory scan', async () => {
   const node = await ScannedStore.open(1);
   await node.add([1, 300]);
   const { data } = node.paths(1);

@@ -45,7 +45,7 @@ function put(fixture: Fixture, volume: number, id: BlockId, { state, stamp: at, 
   fs.writeFileSync(meta, Buffer.concat([encodeMetaHeader(FORMAT), checksumsOf(FORMAT, DATA.subarray(0, lengthBytes))]));
 }
 
-test('of two replicas the right one is kept, whichever volume it is on and whichever is found first', async () => {
+test('of two replicas of one block the right one is kept, whichever volume it is on and whichever is found first', async () => {
   const fixture = await new Fixture(2).start();
   const cases = PAIRS.flatMap(([better, worse], i) =>
     [0, 1].map((volume) => ({ id: (100 + i * 2 + volume) as BlockId, volume, better, worse })),

@@ -9,7 +9,7 @@ import { ReplicaMap, SharedReplicaMap } from './replica-map.js';
 const id = fc.oneof(fc.integer({ min: 0, max: 40 }), fc.maxSafeInteger()).map((value) => value as BlockId);
 const step = fc.record({ id, remove: fc.boolean(), stamp: fc.nat(), length: fc.maxSafeNat(), volume: fc.nat(200) });
 
-test('has the same content as a Map after any sets and deletes', () => {
+test('the replica map has the same content as a Map after any sets and deletes', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
       const map = new ReplicaMap();
@@ -38,7 +38,7 @@ test('has the same content as a Map after any sets and deletes', () => {
   );
 });
 
-test('finds all of 100,000 sequential and striped ids', () => {
+test('the replica map finds all of 100,000 sequential and striped ids', () => {
   const map = new ReplicaMap();
   for (let i = 1; i <= 100_000; i++)
     map.set((i % 2 === 0 ? i + 2 ** 30 : -i) as BlockId, i as GenerationStamp, i, i % 3);

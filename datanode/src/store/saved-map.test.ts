@@ -39,7 +39,7 @@ function untilChanged(path: string, change: () => void): void {
   while (fs.statSync(path).ctimeMs === ctimeMs);
 }
 
-test('a saved map gives the same state as a scan, without a look at the finalized replicas or the trash', async (t) => {
+test('a saved replica map gives the same state as a scan, without reading the finalized replicas or the trash', async (t) => {
   const fixture = await withReplicas(t);
   const ids = [1, 2, 3, 4, 5, groupId(1), 7];
   for (const id of [3, 4, 5, groupId(1), 6]) await stored(fixture.store, block(id), TEXT);
@@ -72,7 +72,7 @@ test('a saved map gives the same state as a scan, without a look at the finalize
   assert.deepEqual(loaded, stateOf(fixture.store, ids));
 });
 
-test('a map is durably removed before the first change, whether it is used or not', async (t) => {
+test('a saved replica map is durably removed before the first change, whether it is used or not', async (t) => {
   const fixture = await withReplicas(t, 1);
   for (const start of [() => fixture.resume(), () => fixture.start()]) {
     await fixture.stop();

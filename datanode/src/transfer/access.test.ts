@@ -170,7 +170,7 @@ for (const format of ['legacy', 'protobuf'] as const) {
     assert.equal(readFileSync(`${node.store.volumes[0]?.directories.rbw}/blk_1`).length, 1024);
   });
 
-  test(`a ${format} token of a user allows no longer read, and nothing that is for daemons`, async () => {
+  test(`a user's ${format} block token allows neither reading beyond its length nor operations reserved for daemons`, async () => {
     const node = await start({});
     await writeBlock(client, [node], 1, DATA);
     node.service.access.addKeys(TEST_KEYS);
@@ -224,7 +224,7 @@ test('idle writers of one user reserve at most half of a volume', async () => {
   assert.equal((await openAs(node, 'ann', 11, 2 ** 28)).reply?.status, Status.SUCCESS);
 });
 
-test('a user who has all connections loses one to another user, and gets no additional one', async () => {
+test('a user who holds all connection slots loses one to another user, and cannot open more', async () => {
   const node = await start({ keys: TEST_KEYS });
   const { maxConnections } = node.service.settings;
   for (let blockId = 1; blockId <= maxConnections; blockId++) await openAs(node, 'eve', blockId, 1024);
@@ -316,7 +316,7 @@ for (const security of [...QOPS.map((qop) => ({ qops: [qop] })), { encrypts: tru
   });
 }
 
-test('a login is refused with its cause, and gives access to no block by itself', async () => {
+test('an invalid SASL login is refused with its cause, and a login alone gives access to no block', async () => {
   const general = await start({ keys: TEST_KEYS, qops: ['auth-conf'], allowsOldCiphers: false });
   const token = keys.issue('alice', block, [Mode.READ]);
   const login = { ...digestCredentials(token), qops: QOPS };

@@ -33,7 +33,7 @@ test('the balancer moves a replica with a hint for the namenode', async () => {
   for (const node of [from, to]) await node.end();
 });
 
-test('a replica that its client wanted on this datanode is not moved', async () => {
+test('a replica that is pinned to its favored datanode is not moved', async () => {
   const from = await TestNode.start('node0');
   const to = await TestNode.start('node1');
   const data = testData(1000);

@@ -53,7 +53,7 @@ async function tenSeconds(clock: VirtualClock): Promise<void> {
   }
 }
 
-test('a client with a hundred transfers moves as much as one with a single transfer, and as background work', async () => {
+test('a client with a hundred transfers gets the same bandwidth as one with a single one, and as background work', async () => {
   const [greedy = [], ...others] = await moved({ greedy: 100, modest: 1, [BACKGROUND]: 10 }, 0, async () => {
     for (let turn = 0; turn < 100; turn++) await nextTurn();
   });

@@ -41,13 +41,13 @@ test('other nodes are told where to copy the secret to, and start with the copy'
   assert.equal(statSync(path).mode & 0o777, 0o600, 'other users cannot read it');
 });
 
-test('the secret may be in another file', (t) => {
+test('the path of the cluster secret file is configurable', (t) => {
   const path = join(scratch(t), 'shared');
   const elsewhere = config({ 'rfs.cluster.secret-file': path });
   assert.ok(knowSame(openSecret(elsewhere, scratch(t), true), openSecret(elsewhere, scratch(t), false)));
 });
 
-test('a node that has run closed starts open only on purpose', (t) => {
+test('a node that has run in secure mode starts in insecure mode only with an explicit override', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-closed-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const start = (value: string): void =>

@@ -61,7 +61,7 @@ function adopted() {
   return { group, node, store: node.machine.tree.store, token, holder, issue };
 }
 
-test("Apache's tokens prove their users, are renewed and cancelled, and its key signs nothing else", () => {
+test('tokens issued by Apache HDFS authenticate, renew and cancel, and their imported key signs nothing else', () => {
   const { group, node, token, holder } = adopted();
   assert.equal(holder(signed(token)), 'ann by oozie');
   assert.equal(holder(signed({ ...token, sequenceNumber: 40 })), 'InvalidToken');
@@ -74,7 +74,7 @@ test("Apache's tokens prove their users, are renewed and cancelled, and its key 
   assert.equal(holder(signed(token)), 'InvalidToken');
 });
 
-test('tokens from the trial are valid under Apache, unless they have groups; later ones use derived keys', () => {
+test('tokens from the trial migration are valid under Apache, unless they have groups; later ones use derived keys', () => {
   const { group, node, store, holder, issue } = adopted();
   const [plain, withGroups] = [issue({ realUser: 'hive' }), issue({ groups: ['analysts'] })];
   assert.deepEqual([holder(plain), holder(withGroups)], ['alice by hive', 'alice by undefined']);

@@ -36,7 +36,7 @@ test('the leader makes a change that a follower received, for the same caller, a
   assert.equal(group.node(1).router.counts.changesServed, 1);
 });
 
-test("the leader's refusal comes back as it is, with the state id of what it was judged by", () => {
+test("a follower returns the leader's error unchanged, with the state id at which the leader refused the call", () => {
   const group = new TestGroup();
   group.node(3).lags = true;
   const heard = group.node(3).call('setOwner', { src: '/', username: 'eve', groupname: '' });
@@ -67,7 +67,7 @@ test('a follower that is behind waits until its apply loop has caught up', () =>
   group.clock.advance(1000);
 });
 
-test('and lets the leader serve the read when that takes too long', () => {
+test('a lagging follower forwards a read to the leader when catching up takes too long', () => {
   const group = new TestGroup();
   const follower = group.node(2);
   follower.lags = true;
@@ -102,7 +102,7 @@ test('msync is served by any replica once it has the newest index', () => {
   assert.equal(heard.stateId, group.log.length);
 });
 
-test('without a leader calls are held, and served by the next one: here or elsewhere', () => {
+test('calls are held while there is no leader, and are served by the next leader, whether local or remote', () => {
   const group = new TestGroup();
   group.loseLeader();
   const here = group.node(2).call('mkdirs', mkdirs('/here'));
@@ -198,7 +198,7 @@ test('a leader whose lease has expired gives no responses that may be outdated b
   assert.deepEqual(reads[2]?.response, { result: true });
 });
 
-test('as a follower it gives no such responses either, before it has the changes of the next leader', () => {
+test("a deposed leader serves no stale responses as a follower before it has applied the next leader's changes", () => {
   const group = new TestGroup();
   const paused = group.node(1);
   paused.lags = true;
@@ -280,7 +280,7 @@ test('a leader that has just started lets its clients wait for its datanodes', (
   assert.deepEqual([here.response, there.response], [{ result: true }, { result: true }]);
 });
 
-test('and tells them the reason when none registers', () => {
+test('a leader that has just started tells its clients the reason when no datanode registers', () => {
   const group = new TestGroup(2);
   group.elect(group.node(2));
   const heard = group.node(2).call('mkdirs', mkdirs('/here'));
@@ -289,7 +289,7 @@ test('and tells them the reason when none registers', () => {
   assert.match(String(heard.refusal?.message), /SafeModeException: Cannot create directory/);
 });
 
-test('a leader whose lease has expired sends no orders to datanodes, but keeps them', () => {
+test('a leader whose lease has expired sends no commands to datanodes, but keeps them', () => {
   const { blocks, cluster } = new TestGroup().node(1);
   const sender = registerDatanode({ blocks, cluster });
   const datanode = blocks.datanodes.get('dn')!;
@@ -304,7 +304,7 @@ function registerDatanode({ blocks, cluster }: Pick<TestNode, 'blocks' | 'cluste
   return new TestDatanode(blocks, cluster.clock);
 }
 
-test('access times of files read at a follower become due at the leader', () => {
+test('reading a file at a follower schedules its access time update at the leader', () => {
   const group = new TestGroup();
   group.node(1).call('create', create('/f'));
   group.clock.advance(3_600_001);

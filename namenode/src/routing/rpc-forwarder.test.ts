@@ -137,13 +137,13 @@ test('the leader gets the complete call, and its response has the id of the stat
   assert.equal(way.inFlight, 0);
 });
 
-test('a refusal keeps its code', async () => {
+test('the error of a forwarded call keeps its exception code', async () => {
   const { member } = await leaderThat(() => failure('AccessControlException', 'no'));
   const { response } = await forward(link(), member, mkdirs('/a'));
   assert.equal((response as HdfsFailure).code, 'AccessControlException');
 });
 
-test('calls at a former leader end when another one leads', async () => {
+test('calls forwarded to a former leader are aborted when another namenode becomes leader', async () => {
   const silent = await leaderThat(() => undefined);
   const next = await leaderThat(yes);
   const way = link();
@@ -156,7 +156,7 @@ test('calls at a former leader end when another one leads', async () => {
   assert.ok((await forward(way, next.member, mkdirs('/c'))).response instanceof Uint8Array);
 });
 
-test('calls at a leader end when there is no known leader any more', async () => {
+test('forwarded calls are aborted when no leader is known any more', async () => {
   const silent = await leaderThat(() => undefined);
   const way = link();
   const lost = forward(way, silent.member, mkdirs('/a'));

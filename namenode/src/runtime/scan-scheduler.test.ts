@@ -54,7 +54,7 @@ function start(t: TestContext) {
   return { logged, directory, store, machine, responses, readTwice, step, scans };
 }
 
-test('more work may wait than LMDB has places for readers, and each piece sees one state', async (t) => {
+test('more scans can be queued than LMDB has reader slots, and each scan sees one consistent state', async (t) => {
   const { store, responses, readTwice, step } = start(t);
   const texts = Array.from({ length: 100 }, (_, i) => `${i}`);
   for (const _ of texts) {
@@ -73,7 +73,7 @@ test('more work may wait than LMDB has places for readers, and each piece sees o
   );
 });
 
-test('work begins again when the content of the store was replaced', async (t) => {
+test('a scan restarts when the content of the store was replaced', async (t) => {
   const { directory, store, machine, responses, readTwice, step } = start(t);
   const other = openLmdbStore(join(directory, 'other'));
   await Promise.all([put(store, 'old'), put(other, 'new')]);
@@ -99,7 +99,7 @@ test('a bug in one read refuses that call, and the next one is served', async (t
   assert.equal(logged.length, 1);
 });
 
-test("a read does not wait for the end of another user's, and more users may read than LMDB has places", async (t) => {
+test("a scan does not wait for another user's scan to end, and more users can scan than LMDB has reader slots", async (t) => {
   const { store, responses, readTwice, step, scans } = start(t);
   scans.addForClient({ step: () => false }, ({ message }) => assert.fail(message), 'eve');
   for (let i = 0; i < 70; i++) readTwice(`user${i}`);

@@ -35,7 +35,7 @@ function openFlushing(t: TestContext, flushBytes = 10_000): Flushing {
   return { clock, store, written };
 }
 
-test('rows are collected until their time is over, or until there are enough of them', async (t) => {
+test('buffered rows are flushed after the flush interval, or when enough have accumulated', async (t) => {
   const { clock, store, written } = openFlushing(t);
   store.write((writer) => writer.put(KEY, Buffer.from('1')));
   clock.advance(999);
@@ -66,7 +66,7 @@ test('overwritten values do not fill the buffer, and a snapshot keeps the values
   snapshot.close();
 });
 
-test('a request for durability does not wait for that time, and writes the last value of each key', async (t) => {
+test('a request for durability does not wait for the flush interval, and writes the last value of each key', async (t) => {
   const { store, written } = openFlushing(t);
   for (let i = 0; i < 5; i++) {
     store.write((writer) => {

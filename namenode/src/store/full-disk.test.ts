@@ -47,7 +47,7 @@ test('on a full disk the rows stay readable, and are written when there is space
   view?.close();
 });
 
-test('an input/output error on a disk with space is final', async (t) => {
+test('an I/O error on a disk with free space fails the store permanently', async (t) => {
   const { store, put, flush } = failingOnce(t, constants.errno.EIO);
   put('a');
   await assert.rejects(flush());

@@ -69,7 +69,7 @@ test('rows keep their values while their memory grows, while they are written to
   await settled((done) => again.close(done));
 });
 
-test('a visit finds all rows in order, however many of them are still in memory', async (t) => {
+test('a range scan finds all rows in order, however many of them are still in memory', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-many-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const flushOptions = { clock: new VirtualClock(), flushIntervalMs: 1000, flushBytes: 1 << 28 };

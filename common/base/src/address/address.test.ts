@@ -35,7 +35,7 @@ test('what is not an address is refused', () => {
   assert.throws(() => requireAddress('name'), /"name" is not host:port/);
 });
 
-test('a name that begins like an address is a name', () => {
+test('a host name that begins like an IP address is parsed as a host name', () => {
   assert.deepEqual(['127.0.0.2', '::1', '127.0.0.1.example'].map(isLoopback), [true, true, false]);
   assert.deepEqual(['10.0.0.1', '::1', '10.0.0.1.example', 'cafe'].map(isIpAddress), [true, true, false, false]);
 });

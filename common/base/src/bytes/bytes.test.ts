@@ -126,7 +126,7 @@ test('any 64-bit value is read as the nearest double, or as a foreign id', () =>
   assert.ok(Number.isNaN(new ByteReader(Uint8Array.from(naiveVarint(2n ** 60n))).varintId()));
 });
 
-test('text and bytes of any length, with and without a length prefix', () => {
+test('text and bytes of any length, with and without a length prefix, survive a round trip', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 200 }), fc.uint8Array({ maxLength: 300 }), (text, bytes) => {
       const writer = new ByteWriter(1);
@@ -201,7 +201,7 @@ describe('malformed bytes', () => {
     (r) => r.skipField(0),
   ];
 
-  test('a varint that is longer than ten bytes, or that does not end', () => {
+  test('a varint that is longer than ten bytes, or that does not end, is refused', () => {
     for (const read of reads) {
       assert.throws(() => read(new ByteReader(new Uint8Array(11).fill(0xff))), MalformedBytes);
       assert.throws(() => read(new ByteReader(new Uint8Array(4).fill(0x80))), MalformedBytes);
@@ -209,7 +209,7 @@ describe('malformed bytes', () => {
     }
   });
 
-  test('lengths past the end, negative lengths and unknown wire types', () => {
+  test('lengths past the end, negative lengths and unknown wire types are refused', () => {
     assert.throws(() => new ByteReader(Uint8Array.of(5, 1, 2)).delimitedEnd(), MalformedBytes);
     assert.throws(() => new ByteReader(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x0f)).delimitedEnd(), MalformedBytes);
     assert.throws(() => new ByteReader(new Uint8Array(4)).bytes(5), MalformedBytes);

@@ -5,7 +5,7 @@ import { AssertionFailure } from '../assert/index.js';
 import { seededRandom } from '../system/index.js';
 import { IdMap, LruCache, Permits, RingBuffer } from './index.js';
 
-test('a ring behaves like a queue', () => {
+test('a ring buffer behaves like a queue', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: -3, max: 40 })), (steps) => {
       const ring = new RingBuffer<number>();
@@ -28,7 +28,7 @@ test('a ring behaves like a queue', () => {
   );
 });
 
-test('a ring keeps many values in order and shrinks afterwards', () => {
+test('a ring buffer keeps many values in order and shrinks afterwards', () => {
   const ring = new RingBuffer<number>();
   for (let i = 0; i < 200_000; i++) ring.push(i);
   for (let i = 0; i < 199_990; i++) assert.equal(ring.shift(), i);
@@ -133,7 +133,7 @@ test('an LRU cache drops the entry that was used least recently', () => {
   assert.equal(cache.size, 0);
 });
 
-test('no user can take all places', () => {
+test('no single user can occupy all slots of a shared limit', () => {
   const places = new Permits({ what: 'readers', max: 3, maxPerUser: 2 });
   const take = (user: string): string => places.acquire(user) ?? 'taken';
   assert.deepEqual([take('ann'), take('ann')], ['taken', 'taken']);

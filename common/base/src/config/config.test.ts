@@ -54,7 +54,7 @@ function problemsOf(load: () => unknown): string {
   return assert.fail('no error');
 }
 
-describe('sources', () => {
+describe('configuration sources', () => {
   test('flags override -D, environment variables, files and defaults', () => {
     const sources = {
       flags: { name: 'flag' },
@@ -134,7 +134,7 @@ describe('sources', () => {
   });
 });
 
-describe('substitution', () => {
+describe('variable substitution', () => {
   const value = (text: string, properties: Record<string, string> = {}) =>
     loadConfig(table, {
       environment: { HOME_DIR: '/home', EMPTY: '' },
@@ -142,7 +142,7 @@ describe('substitution', () => {
       xml: xml(file({ ...properties, 'x.name': text })),
     }).get(table.name);
 
-  test('can refer to properties, defaults, system facts and environment variables', () => {
+  test('a variable in a value can refer to properties, defaults, system facts and environment variables', () => {
     assert.equal(value(`${ref('a')}/${ref('b')}`, { a: `1${ref('b')}`, b: '2' }), '12/2');
     assert.equal(value(`${ref('x.count')}`), '3');
     assert.equal(value(`/tmp/${ref('user.name')}`), '/tmp/ann');
@@ -159,7 +159,7 @@ describe('substitution', () => {
   });
 });
 
-describe('errors', () => {
+describe('configuration errors', () => {
   test('all bad values are reported together, each with key, value, source and what is expected', () => {
     const files = xml(file({ 'x.count': 'many' }));
     assert.equal(
@@ -238,7 +238,7 @@ test('no key or flag is declared twice in a table', () => {
   }
 });
 
-test('types', () => {
+test('option types', () => {
   const duration = types.duration('s');
   assert.deepEqual(
     ['5', '5ms', '2 m', '1H', '1d', '1500us', '-1', '1.5s', 's', ''].map((text) => duration.parse(text)),
@@ -283,7 +283,7 @@ test('types', () => {
     assert.equal(types.directories().parse(bad), undefined, bad);
 });
 
-describe('files', () => {
+describe('configuration files', () => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-config-'));
   after(() => rmSync(directory, { recursive: true }));
 
@@ -364,7 +364,7 @@ test('values written as XML are read back unchanged', () => {
   );
 });
 
-test('the page lists every option by key, with its flag and environment variable', () => {
+test('the configuration reference lists every option by key, with its flag and environment variable', () => {
   const page = configurationPage([{ title: 'Things', intro: 'All of them.', table }]);
   assert.match(page, /^## Things\n\nAll of them\.\n\n\| key \|/);
   assert.deepEqual(

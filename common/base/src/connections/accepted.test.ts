@@ -16,14 +16,14 @@ async function start() {
   return { connections, closed, open };
 }
 
-test('a flood gets a quarter of the descriptors, and closes only its own oldest connections', async () => {
+test('an unauthenticated connection flood gets a quarter of the file descriptors, and evicts only its own oldest ones', async () => {
   const { connections, closed, open } = await start();
   connections.logIn(open('logged in'), 'ann');
   for (const name of 'abcde') open(name);
   assert.deepEqual([closed, connections.anonymous.size, connections.anonymous.evicted], [['a', 'b'], 4, 2]);
 });
 
-test('users get half of the descriptors, and the one who has the most loses the newest', async () => {
+test('authenticated users get half of the file descriptors, and the user with the most connections loses the newest', async () => {
   const { connections, closed, open } = await start();
   for (const name of 'abcdefghi') connections.logIn(open(name), 'eve');
   assert.deepEqual(closed, ['i']);

@@ -23,7 +23,7 @@ function content(file: DiskFile): string {
 /** What every implementation of Disk must do. */
 function diskSuite(name: string, disk: Disk, directory: string): void {
   describe(name, () => {
-    test('a missing directory has no names; a new directory and its parents exist', async () => {
+    test('a missing directory lists as empty, and creating a directory also creates its parents', async () => {
       assert.deepEqual(disk.list(join(directory, 'nowhere')), []);
       disk.makeDirectory(join(directory, 'a/b'));
       disk.makeDirectory(join(directory, 'a/b'));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setPermissions } from './index.js';
 
-test('a directory that others could read is closed to them', (t) => {
+test('a directory that other users can read has its permissions restricted', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-rights-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const mode = (): number => statSync(directory).mode & 0o7777;

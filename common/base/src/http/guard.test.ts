@@ -14,7 +14,7 @@ async function serve(t: TestContext, policy: SitePolicy, listener: RequestListen
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-test('a port on loopback responds only to its own names, and any other port to all unless they are listed', () => {
+test('a loopback port accepts only its own names in the Host header, and other ports accept all unless a list is set', () => {
   const accepted = (policy: SitePolicy, isOnLoopback: boolean, hosts: string[]) =>
     hosts.filter((host) => checkHost(policy, isOnLoopback, { headers: { host } }) === undefined);
   const own = ['localhost:1', '127.0.0.2', '[::1]:1', '10.0.0.1:1', 'namenode1:1', 'a.localhost', 'NN.example.:1'];
@@ -27,7 +27,7 @@ test('a port on loopback responds only to its own names, and any other port to a
   assert.deepEqual(accepted({ allowedHosts: ['*'] }, true, ['evil.test']), ['evil.test']);
 });
 
-test('a page is accepted if it is our own, is listed, or was sent by a namenode', () => {
+test("a browser origin is accepted if it is the server's own, is configured, or was announced by a namenode", () => {
   const policy = { allowedOrigins: () => ['http://nn2:9870'], datanodeUuid: 'u' };
   const accepts = (origin: string, url = '/', more = {}, by: SitePolicy = policy) =>
     checkOrigin(by, { url, headers: { host: 'nn1:9870', origin, ...more } }) === undefined;
@@ -40,7 +40,7 @@ test('a page is accepted if it is our own, is listed, or was sent by a namenode'
   }
 });
 
-test('a refused request reaches no listener, and only an accepted page may read the response', async (t) => {
+test('a refused request reaches no listener, and only an accepted origin may read the response', async (t) => {
   let calls = 0;
   const { port } = await serve(t, { allowedOrigins: () => ['http://friend'] }, (_, response) =>
     response.end(`${++calls}`),

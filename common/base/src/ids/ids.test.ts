@@ -17,7 +17,7 @@ const wireValue = fc.oneof(
   fc.constantFrom(0n, 1n, -1n, 2n ** 32n, 2n ** 53n - 1n, 2n ** 53n, -(2n ** 63n), -(2n ** 63n) + 2n ** 53n - 1n),
 );
 
-test('every wire value becomes the number that the rule gives, or a foreign id', () => {
+test('every 64-bit wire id maps to its specified JavaScript number, or is marked as a foreign id', () => {
   fc.assert(
     fc.property(wireValue, (wire) => {
       const unsigned = BigInt.asUintN(64, wire);

@@ -15,7 +15,7 @@ function setUp() {
   return { clock, events, logger, lifecycle: new Lifecycle(clock, logger, 1000) };
 }
 
-test('parts are closed once, in reverse order of opening', async () => {
+test('components are closed once, in reverse order of opening', async () => {
   const { events, lifecycle } = setUp();
   for (const name of ['store', 'journal', 'server']) {
     const component = await lifecycle.open(
@@ -43,7 +43,7 @@ test('parts are closed once, in reverse order of opening', async () => {
   );
 });
 
-test('when a part fails to open, the parts before it are closed', async () => {
+test('when a component fails to open, the components before it are closed', async () => {
   const { events, lifecycle } = setUp();
   await lifecycle.open(
     'one',
@@ -59,7 +59,7 @@ test('when a part fails to open, the parts before it are closed', async () => {
   assert.deepEqual(events, ['one closed']);
 });
 
-test('when a part fails to close or hangs, the others are still closed', async () => {
+test('when a component fails to close or hangs, the others are still closed', async () => {
   const { clock, events, lifecycle } = setUp();
   lifecycle.add('first', () => void events.push('first'));
   lifecycle.add('hangs', () => {
@@ -77,7 +77,7 @@ test('when a part fails to close or hangs, the others are still closed', async (
   ]);
 });
 
-test('a part that is still opening at shutdown is closed too', async () => {
+test('a component that is still opening at shutdown is closed too', async () => {
   const { events, lifecycle } = setUp();
   let opened: (value: string) => void = () => undefined;
   const opening = lifecycle.open(
@@ -100,7 +100,7 @@ class FakeProcess extends EventEmitter implements HostProcess {
   }
 }
 
-test('the first signal closes all parts in order, the second ends the process at once', async () => {
+test('the first signal closes all components in order, the second ends the process at once', async () => {
   const { events, lifecycle, logger } = setUp();
   const host = new FakeProcess();
   const exits: number[] = [];
@@ -115,7 +115,7 @@ test('the first signal closes all parts in order, the second ends the process at
   assert.deepEqual(exits, [0, 130]);
 });
 
-test('an uncaught error ends the process without closing the parts', () => {
+test('an uncaught error ends the process without closing the components', () => {
   const { events, lifecycle, logger } = setUp();
   const host = new FakeProcess();
   const exits: number[] = [];

@@ -9,7 +9,7 @@ import { openLog, silentLogger } from './index.js';
 
 const clock = new VirtualClock(1_700_000_000_123);
 
-test('lines are JSON with time, level, message and facts, also the facts of parent loggers', () => {
+test('log lines are JSON with time, level, message and fields, including the fields of parent loggers', () => {
   const lines: string[] = [];
   const { logger, flush } = openLog({ level: 'info', clock, sink: (line) => lines.push(line) });
   logger.child({ component: 'raft' }).child({ term: 4 }).info('became leader', { votes: 2 });

@@ -14,7 +14,7 @@ describe('a rolling file', () => {
   });
   afterEach(() => rmSync(directory, { recursive: true }));
 
-  test('continues an old file, and has all lines in order when it is closed', async () => {
+  test('a rolling log appends to an existing file, and has all lines in order when it is closed', async () => {
     writeFileSync(join(directory, 'log'), 'old\n');
     const options = { path: join(directory, 'log'), maxBytes: 1e6, oldFiles: 2, logger: silentLogger };
     const file = await RollingFileAppender.open(options);
@@ -26,7 +26,7 @@ describe('a rolling file', () => {
     assert.equal(read('log'), `old\n${Array.from({ length: 1000 }, (_, i) => `${i}\n`).join('')}`);
   });
 
-  test('keeps the newest full files, without losing a line in them', async () => {
+  test('a rolling log keeps the newest full files, without losing a line in them', async () => {
     const options = { path: join(directory, 'new', 'log'), maxBytes: 4, oldFiles: 2, logger: silentLogger };
     for (const line of ['one\n', 'two\n', 'six\n', 'ten\n', '5\n']) {
       const file = await RollingFileAppender.open(options);
@@ -40,7 +40,7 @@ describe('a rolling file', () => {
     );
   });
 
-  test('continues in the same file when it cannot be renamed, and says so once', async () => {
+  test('a rolling log continues in the same file when it cannot be renamed, and says so once', async () => {
     const errors: string[] = [];
     const logger: Logger = { ...silentLogger, error: (message) => void errors.push(message) };
     mkdirSync(join(directory, 'log.1'));
@@ -54,7 +54,7 @@ describe('a rolling file', () => {
     assert.deepEqual(errors, ['a log file cannot be written']);
   });
 
-  test('counts lines that it cannot write, and never fails', async () => {
+  test('a rolling log counts lines that it cannot write, and never fails', async () => {
     const file = await RollingFileAppender.open({
       path: '/dev/full',
       maxBytes: 1e6,

@@ -68,7 +68,7 @@ test('series with one label are counted without a look-up, and appear with the o
   assert.throws(() => metrics.counters('rfs_call_seconds', 'Again', 'method'), /rfs_call_seconds/);
 });
 
-test('a blocked event loop shows in the maximum', async () => {
+test('a blocked event loop shows in the maximum of the event-loop delay metric', async () => {
   const delay = new EventLoopDelay(systemClock);
   await new Promise(setImmediate);
   await new Promise((resolve) => setTimeout(resolve, 2));

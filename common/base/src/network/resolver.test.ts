@@ -20,7 +20,7 @@ function setUp() {
   return { clock, queries, cache, respond, resolveTo };
 }
 
-test('callers share one query, and its response is used until it expires', async () => {
+test('callers share one DNS query, and its response is used until it expires', async () => {
   const { clock, queries, cache, resolveTo } = setUp();
   const first = cache.resolve('a');
   await resolveTo('10.0.0.1');

@@ -50,7 +50,7 @@ test('bytes returns the requested number of bytes, and every value occurs', () =
   assert.notDeepEqual(systemRandom().bytes(16), systemRandom().bytes(16));
 });
 
-test('the streams of the system do not follow from each other', () => {
+test('system-seeded random streams are independent of each other', () => {
   const random = systemRandom();
   assert.notDeepEqual(random.fork('client').bytes(16), random.fork('client').bytes(16));
 });

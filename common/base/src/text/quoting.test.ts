@@ -21,7 +21,7 @@ test('a shell reads every name back as one word', () => {
   assert.deepEqual(printed.split('\0').slice(0, -1), names);
 });
 
-test('a name is no pattern', () => {
+test('glob characters in a name are escaped', () => {
   assert.equal(literalGlob('/a*/{b,c}?[d]\\'), '/a\\*/\\{b,c\\}\\?\\[d\\]\\\\');
 });
 

@@ -35,7 +35,7 @@ test('errors and Failures keep their class and their fields', async () => {
   }
 });
 
-test('marked buffers move', async () => {
+test('buffers marked as transferable are transferred between threads instead of copied', async () => {
   const bytes = Uint8Array.of(1, 2);
   assert.deepEqual(await open().call('same', transferring(bytes, [bytes.buffer])), Uint8Array.of(1, 2));
   assert.equal(bytes.length, 0);

@@ -64,7 +64,7 @@ test('the limit on connections is that of the process', async (t) => {
   acceptedConnections.anonymous.max = max;
 });
 
-test('a worker that dies costs only its connections, and counters do not go back', async (t) => {
+test("a worker crash drops only that worker's connections, and counters do not decrease", async (t) => {
   const { pool, metrics, lost, greeted } = await start(t, 2);
   const [first, second] = [await greeted(), await greeted()];
   await metrics.text();

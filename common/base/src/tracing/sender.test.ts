@@ -93,7 +93,7 @@ test('what a busy collector does not take is sent again, and what it refuses is 
   assert.equal(reports.length, 3);
 });
 
-test('after a refusal, the next spans are gathered again', async (t) => {
+test('after the collector rejects a batch, later spans are batched again', async (t) => {
   const { server, bodies, url } = await collector(t, 302, 302);
   const { tracer, clock, reports } = await open(url);
   tracer.start('one').end();
@@ -109,7 +109,7 @@ test('after a refusal, the next spans are gathered again', async (t) => {
   assert.deepEqual(bodies.map(count), [1, 2]);
 });
 
-test('a response that does not end counts as none', async (t) => {
+test('a collector response that never completes is treated as no response', async (t) => {
   const endless = createServer((_request, response) => void response.writeHead(200).write('{'));
   await once(endless.listen(0, '127.0.0.1'), 'listening');
   t.after(() => endless.closeAllConnections());

@@ -17,7 +17,7 @@ test('the header of W3C Trace Context is read and written', () => {
   assert.equal(parseTraceParent(`cc-${TRACE}-${SPAN}-01-what-the-future-brings`)?.spanId, SPAN);
 });
 
-test('everything else is ignored', () => {
+test('a malformed traceparent header is ignored', () => {
   const bad = [
     '',
     GOOD.slice(1),
@@ -32,7 +32,7 @@ test('everything else is ignored', () => {
   for (const text of bad) assert.equal(parseTraceParent(text), undefined, text.slice(0, 80));
 });
 
-test('the field of Hadoop holds the same text', () => {
+test("the trace field of Hadoop's RPC header carries the W3C traceparent text", () => {
   assert.equal(traceParentFrom(Buffer.from(GOOD))?.traceId, TRACE);
   for (const bytes of [undefined, new Uint8Array(0), new Uint8Array(55), Buffer.from(`${GOOD}-more`)]) {
     assert.equal(traceParentFrom(bytes), undefined);

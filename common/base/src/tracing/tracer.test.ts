@@ -64,7 +64,7 @@ test('the caller decides whether a request is traced, unless the sampler does no
   assert.deepEqual(isResponsive('always_off'), [false, false, false]);
 });
 
-test('a ratio chooses its share of the traces, and tells the others that theirs was not chosen', () => {
+test('ratio sampling selects its share of the traces, and propagates the others as not sampled', () => {
   const { tracer, spans } = make('parentbased_traceidratio', 0.1);
   const roots = Array.from({ length: 10_000 }, () => tracer.start('call'));
   for (const root of roots) root.child('part').end();

@@ -87,7 +87,7 @@ test('any internal blocks can be computed from any others, from cells of any len
   );
 });
 
-test('a policy without a code here is refused by name', () => {
+test('an erasure coding policy with an unsupported codec is refused by name', () => {
   const legacy = SYSTEM_POLICIES.find(({ codec }) => codec === 'rs-legacy')!;
   assert.throws(() => new ErasureCoder(legacy), /RS-LEGACY-6-3-1024k has the codec rs-legacy/);
   assert.throws(() => new ErasureCoder(policyOf('xor', 2, 2)), /xor with one parity unit/);

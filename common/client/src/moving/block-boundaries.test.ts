@@ -13,7 +13,7 @@ import { convertedLengths, unambiguousLengths } from './block-boundaries.js';
 const policy = (codec: string, dataUnits: number, parityUnits: number, cellSizeBytes: number) =>
   namedPolicy({ id: 64, codec, dataUnits, parityUnits, cellSizeBytes });
 
-test('replicated blocks are joined so that the way back finds the same boundaries', () => {
+test('conversion to erasure coding merges blocks so that converting back restores the same block boundaries', () => {
   const replicated = { policy: REPLICATION_POLICY, blockSizeBytes: 10 };
   const striped = { policy: policy('rs', 3, 2, 4), blockSizeBytes: 12 };
   const blocks = [10, 10, 10, 10, 7, 3, 10, 10, 1];
@@ -28,7 +28,7 @@ test('block groups are split where they do not fit, and never joined', () => {
   assert.deepEqual(convertedLengths([24, 24, 6], layout(3), layout(6)), [24, 24, 6]);
 });
 
-test('no lengths help between policies that differ only in cell size or codec', () => {
+test('no safe block lengths exist for a conversion between policies that differ only in cell size or codec', () => {
   const from = policy('rs', 3, 1, 4096);
   assert.equal(unambiguousLengths([99_999], from, policy('rs', 3, 1, 8192)), undefined);
   assert.equal(unambiguousLengths([99_999], from, policy('xor', 3, 1, 4096)), undefined);
@@ -42,7 +42,7 @@ function contentOf({ name, dataUnits, cellSizeBytes }: ErasureCodingPolicy, grou
   return positions.filter((at) => Math.floor(at / cellSizeBytes) % dataUnits === index);
 }
 
-test('whatever a datanode serves to a stream with the former policy is what that stream expects', () => {
+test('a reader that still uses the policy from before a conversion is served only the bytes that it expects', () => {
   const policies = SYSTEM_POLICIES.filter(({ codec }) => codec !== 'rs-legacy').map((each) =>
     policy(each.codec, each.dataUnits, each.parityUnits, 2),
   );

@@ -289,7 +289,7 @@ test('a nameservice refers to its namenodes, anything else is a host and port', 
   );
 });
 
-test('a call leaves a namenode that hangs and keeps its id, but it stays with a slow one', async () => {
+test('a call fails over from a namenode that hangs and keeps its id, but it stays with a slow one', async () => {
   const clock = new VirtualClock();
   const nodes = [await Namenode.start(), await Namenode.start()];
   let slow: AnyCall | undefined;
@@ -313,7 +313,7 @@ test('a call leaves a namenode that hangs and keeps its id, but it stays with a 
   assert.ok((await passing(clock, group.call('delete', erase))).tookMs < 100);
 });
 
-test('a call leaves a namenode that hangs as soon as another one leads', async () => {
+test('a call fails over from a namenode that hangs as soon as another one leads', async () => {
   const clock = new VirtualClock();
   const nodes = [await Namenode.start(), await Namenode.start(), await Namenode.start()];
   nodes[0]!.respond = () => 'answered';

@@ -6,7 +6,7 @@ import { ReadSizer } from './read-sizer.js';
 
 const KIB = 1024;
 
-test('parts get larger for a reader faster than the socket buffers, and smaller for a slow one', () => {
+test('read requests get larger for a reader faster than the socket buffers, and smaller for a slow one', () => {
   const clock = new VirtualClock();
   const parts = new ReadSizer(clock);
   const sizes = (count: number, eachMs: number): number[] =>

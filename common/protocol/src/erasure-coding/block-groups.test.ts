@@ -25,7 +25,7 @@ test('groups and internal blocks have the ids that Apache HDFS gives them', () =
   assert.equal(owningBlockId(1073741825 as BlockId), 1073741825);
 });
 
-test('the lengths of the internal blocks are those of dealing out the bytes one by one', () => {
+test('internal block lengths match a byte-by-byte simulation of striping', () => {
   const dealt = [0, 0, 0];
   for (let length = 0; length < 40; length++) {
     const expected = [...dealt, dealt[0] as number, dealt[0] as number];

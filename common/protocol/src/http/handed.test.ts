@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { HandedConnections } from './handed.js';
 
-test('a request that never ends holds up the close only for the time to drain', async (t) => {
+test("a request that never ends delays the server's shutdown only until the drain timeout", async (t) => {
   const [clock, http] = [new VirtualClock(), createHttpServer()];
   const connections = new HandedConnections(http, undefined);
   const port = createServer((socket) => connections.accept({ kind: 'http', open: () => socket }));

@@ -17,7 +17,7 @@ function cookieIn({ headers }: Answer): string {
   return (headers['set-cookie'] as string[]).at(-1)?.split(';')[0] as string;
 }
 
-test('a name without proof is asked to log in, also at an encoded path', async (t) => {
+test('a request with an unauthenticated user name is challenged to log in, also at a percent-encoded path', async (t) => {
   const { request, failed } = await openClosed(t);
   for (const path of [`${ME}?user.name=hdfs`, '/%6amx', '/metrics']) {
     const { status, headers, body } = await request(path);
@@ -68,7 +68,7 @@ test('a JWT needs the signature of the provider, its issuer, our audience and an
   assert.equal(failed.length, bad.length);
 });
 
-test('claims make nobody a superuser or a proxy user, unless that is allowed', async (t) => {
+test('JWT claims make nobody a superuser or a proxy user, unless that is allowed', async (t) => {
   const { settings, sign } = await startProvider(t);
   const claims = { ...settings, 'rfs.oidc.groups-claim': 'realm.roles' };
   const member = bearer(await sign({ realm: { roles: ['staff', 'supergroup'] } }));
@@ -86,7 +86,7 @@ test('claims make nobody a superuser or a proxy user, unless that is allowed', a
   assert.deepEqual([user, realUser, groups], ['bob', 'ann', undefined]);
 });
 
-test('a provider that is unavailable is no failed login', async (t) => {
+test('an unavailable identity provider is not reported as a failed login', async (t) => {
   const { request, failed } = await openClosed(t, {
     'rfs.oidc.issuer': 'http://127.0.0.1:2',
     'rfs.oidc.audiences': 'rfs',
@@ -136,7 +136,7 @@ test('a revocation ends the older cookies and JWTs of a user, with which they co
   assert.deepEqual(await Promise.all(statuses), [401, 401, 401, 200, 200]);
 });
 
-test('a stream ends with its token, and with a revocation', async (t) => {
+test('a streaming response is closed when its token becomes invalid, and on a revocation', async (t) => {
   const { settings, sign } = await startProvider(t);
   const { clock, cancelled, revokedAtMs, port } = await openClosed(t, settings);
   const open = async (text: string) => fetch(`http://127.0.0.1:${port}/events`, { headers: bearer(text) });
@@ -148,7 +148,7 @@ test('a stream ends with its token, and with a revocation', async (t) => {
   for (const stream of [ofToken, ofJwt]) await assert.rejects(stream.text(), /terminated/);
 });
 
-test('instrumentation can be kept for administrators', async (t) => {
+test('instrumentation endpoints can be restricted to administrators', async (t) => {
   const { request } = await openClosed(t, {
     'hadoop.security.instrumentation.requires.admin': 'true',
     'dfs.cluster.administrators': 'nobody ops',
@@ -159,14 +159,14 @@ test('instrumentation can be kept for administrators', async (t) => {
   assert.deepEqual(await Promise.all(statuses), [403, 200, 200, 200]);
 });
 
-test('a server with a route that is not in the table does not start', async () => {
+test('a server with a route that is not in the access control table does not start', async () => {
   const plugin: HttpPlugin = (scope) => void scope.get('/new', () => 'secret');
   const options = { http: { host: '127.0.0.1', port: 0 }, logger: silentLogger, plugins: [plugin] };
   const authenticator = new HttpAuthenticator({ staticUser: 'dr.who' });
   await assert.rejects(openHttpServer({ ...options, authenticator }), /who may call \/new/);
 });
 
-test('URLs lose their secrets', () => {
+test('secrets are redacted from URLs', () => {
   assert.equal(
     withoutSecrets('/a%20b?op=OPEN&DELEGATION=x&%74oken=y&offset=1'),
     '/a%20b?op=OPEN&DELEGATION=<redacted>&%74oken=<redacted>&offset=1',

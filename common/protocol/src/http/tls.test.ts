@@ -28,7 +28,7 @@ async function open(t: TestContext) {
   return { ...cluster, ...(await openClosed(t, {}, { https })) };
 }
 
-test('only a certificate of the cluster is believed, also in a resumed session', async (t) => {
+test('only a certificate of the cluster is trusted, also in a resumed session', async (t) => {
   const { request, watcher } = await open(t);
   const { ca } = watcher.options;
   const stranger = { ...(await newCluster(t)).watcher.options, ca };

@@ -17,7 +17,7 @@ function mapper(rules: string | undefined, mechanism = 'hadoop'): (principal: st
   };
 }
 
-test('the first rule that applies gives the name', () => {
+test('the first matching auth_to_local rule gives the short name', () => {
   const map = mapper(String.raw`
     RULE:[1:$1@$0](.*@OTHER\.TEST)s/@.*///L
     RULE:[2:$1@$0]([nd]n@HOME.TEST)s/.*/hdfs/
@@ -38,7 +38,7 @@ test('the first rule that applies gives the name', () => {
   for (const [principal, name] of Object.entries(expected)) assert.equal(map(principal), name, principal);
 });
 
-test('a principal of another realm, or with odd parts, gets no name', () => {
+test('a principal of another realm, or with invalid components, gets no short name', () => {
   assert.match(mapper('DEFAULT')('hdfs@FAR.TEST'), /^refused: .*No rules applied to hdfs@FAR.TEST/);
   assert.match(mapper('RULE:[1:$1@$0]')('joe@FAR.TEST'), /^refused: .*Non-simple name/);
   assert.match(mapper('RULE:[1:$1]s/.*//')('joe@FAR.TEST'), /^refused: .*Non-simple name/);

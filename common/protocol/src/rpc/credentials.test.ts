@@ -18,7 +18,7 @@ function tokenOf(owner: string, more: Partial<DelegationToken> = {}) {
   return { identifier, password: new Uint8Array(20), kind: DELEGATION_TOKEN_KIND, service: '' };
 }
 
-test("the owner of a token is never cut, and only the principal in Apache's token follows the rules", () => {
+test("a token's owner name is never shortened, and auth_to_local rules apply only to the principal in an Apache token", () => {
   const rules = { 'hadoop.security.auth_to_local': 'RULE:[1:$1@$0](.*@OWN)s/@.*//' };
   const userOf = (properties: Record<string, string>, owner: string, more = {}) =>
     new Credentials(configOf(properties), { onlyToken: tokenOf(owner, more) }).user;

@@ -24,7 +24,7 @@ function login(options: Pick<DigestOptions, 'qops' | 'ciphers'>) {
   return { client, server: layer };
 }
 
-test('the example of RFC 2831', () => {
+test('DIGEST-MD5 reproduces the example of RFC 2831', () => {
   const names = { protocol: 'imap', serverName: 'elwood.innosoft.com', qops: ['auth'] } as const;
   const server = new DigestServer({ ...names, nonce: 'OA6MG9tEQGm2hh' });
   const chris = { username: 'chris', password: 'secret' };
@@ -78,7 +78,7 @@ test('a wrong password, a replay and a weaker protection are refused', () => {
   assert.throws(() => new DigestServer(strict).readResponse(downgraded), /protection other than auth-conf/);
 });
 
-test('a wrapped stream arrives whole, however it is cut', () => {
+test('a SASL-wrapped stream arrives intact, however it is fragmented', () => {
   const { client, server } = login({ qops: ['auth-conf'], ciphers: ['rc4'] });
   const [sender, receiver] = [new WrappedStream(client, false), new WrappedStream(server, false)];
   const plain = Buffer.alloc(2 * client.maxPlainBytes + 1, 'abcdefg');

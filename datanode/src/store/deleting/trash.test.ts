@@ -70,7 +70,7 @@ test('a replica from the trash replaces only a worse one, which goes to the tras
   await fixture.end();
 });
 
-test('a replica stays for a day, counted from the last start', async () => {
+test('a replica stays in the trash for a day, counted from the last start', async () => {
   const fixture = await withTrash([1]);
   await emptyAfter(fixture, 23 * HOUR_MS);
   await fixture.crash();
@@ -85,7 +85,7 @@ test('a replica stays for a day, counted from the last start', async () => {
   await fixture.end();
 });
 
-test('when space runs out, the trash gives up as much as is needed, but not for a disk that is only silent', async () => {
+test('the replica trash frees as much space as a full disk needs, but nothing for a disk that is only unresponsive', async () => {
   const fixture = await withTrash([1, 2, 3, 4], (one) => GIB + 2 * spaceOf(700) - trashOf(one).bytes);
   fixture.files.isResponsive = () => false;
   await emptyAfter(fixture, 0);
@@ -112,7 +112,7 @@ test('a crash at any step of a move to the trash or back loses nothing', async (
   await fixture.end();
 });
 
-test("a trial keeps all deleted replicas over restarts and on a full disk, and its end frees Apache's trash too", async () => {
+test("a trial migration keeps all deleted replicas across restarts and on a full disk, and its end frees Apache's trash too", async () => {
   const fixture = await withTrash([], () => 0);
   const { apacheTrash, upgradeMarker, current } = fixture.store.volumes[0]!.directories;
   const follow = async (isFinalized: boolean): Promise<void> => {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { GroupCommit } from './group-commit.js';
 
-test('an item never joins a run that has begun, and a failure reaches only the items of its run', async () => {
+test('a request never joins a group commit that has begun, and a failure affects only the requests of that commit', async () => {
   const runs: { items: string; end: (error?: Error) => void }[] = [];
   const commits = new GroupCommit<string, number>(
     (key, items) =>

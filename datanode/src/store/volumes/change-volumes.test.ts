@@ -57,7 +57,7 @@ test('a removed volume stops only its own writers, lets readers finish, and brin
   assert.deepEqual([store.volumes[2]!.storageId, store.volumes[2]!.trash.replicas], [storageId, 1]);
 });
 
-test('a wrong disk is refused with the reason, and the other changes are made', async (t) => {
+test('reconfiguration refuses an invalid volume with the reason, and applies the other volume changes', async (t) => {
   const { root, change } = await start(t);
   const copy = (name: string, from: RegExp, to: string) => {
     fs.cpSync(join(root, 'data0'), join(root, name), { recursive: true });

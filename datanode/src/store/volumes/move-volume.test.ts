@@ -49,7 +49,7 @@ test('a crash at any step of a move leaves exactly one replica, with all its byt
   assert.equal(places.size, 2, 'some crashes are before the moment of decision, some after it');
 });
 
-test('a copy that differs is thrown away, and a good one stays pinned', async () => {
+test('a move between volumes discards a copy that differs from its source, and preserves the pinning of a replica', async () => {
   const fixture = await new Fixture(2).start();
   const { store } = fixture;
   await stored(store, BLOCK, DATA);

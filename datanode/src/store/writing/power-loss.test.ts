@@ -140,7 +140,7 @@ async function startOn(image: Image, check: (store: ReplicaStore) => Promise<voi
 }
 
 for (const [name, { before, change, keptBytes = SYNCED, ...promised }] of Object.entries(CHANGES)) {
-  test(`${name}: a power loss takes no synced byte, and nothing that the namenode may have recorded`, async () => {
+  test(`${name}: a power loss loses no synced byte, and nothing that the namenode may have recorded`, async () => {
     const disk = new PowerLoss();
     const node = await new Fixture(1, disk.files).start();
     const writer = await before(node.store);

@@ -183,7 +183,7 @@ test('an internal block that was decoded wrongly, or only in part, never becomes
   );
 });
 
-test('a command without targets checks the parity, and a mismatch has nothing deleted', async (t) => {
+test('a reconstruction command without targets verifies the parity, and a mismatch causes no deletion', async (t) => {
   for (const flip of [0, 1]) {
     const group = await Group.start(t, DATA.length, {}, (internalBlocks) => {
       internalBlocks[1]![4 * CELL + 999]! ^= flip;
@@ -201,7 +201,7 @@ test('a command without targets checks the parity, and a mismatch has nothing de
   }
 });
 
-test('the checksums of a group and of its beginnings are the same when internal blocks are missing', async (t) => {
+test('the checksums of a group and of its prefixes are the same when internal blocks are missing', async (t) => {
   const group = await Group.start(t, DATA.length);
   const { MD5CRC, COMPOSITE_CRC } = BlockChecksumTypeProto;
   for (const length of [1, CELL, CELL + 513, 12 * CELL, DATA.length - 1, DATA.length]) {

@@ -20,7 +20,7 @@ async function compare(mine: Buffer, chunks = CHUNKS) {
   return { ranges: ranges.map(({ first, end }) => `${first}-${end}`).join(), sentBytes };
 }
 
-test('a comparison descends only to what differs', async () => {
+test('a Merkle tree comparison descends only into subtrees that differ', async () => {
   assert.deepEqual(await compare(LEAVES), { ranges: '', sentBytes: 512 });
   const mine = Buffer.from(LEAVES);
   mine[4 * 200_000]! ^= 1;
@@ -29,7 +29,7 @@ test('a comparison descends only to what differs', async () => {
   assert.equal((await compare(mine)).ranges, '0-1,16383-16385,200000-200001,262143-262144');
 });
 
-test('what a shorter replica lacks is one range, at every border of the tree', async () => {
+test('the missing tail of a shorter replica is reported as one range, at every node boundary of the Merkle tree', async () => {
   for (const chunks of [1, 128, 129, 16_384, 16_385]) {
     for (const kept of [0, 1, 127, 128, 16_384].filter((count) => count < chunks)) {
       assert.equal((await compare(LEAVES.subarray(0, 4 * kept), chunks)).ranges, `${kept}-${chunks}`);
@@ -37,7 +37,7 @@ test('what a shorter replica lacks is one range, at every border of the tree', a
   }
 });
 
-test('the comparison with quite another replica is cut short', async () => {
+test('a Merkle tree comparison with a completely different replica stops early', async () => {
   const { ranges, sentBytes } = await compare(Buffer.alloc(LEAVES.length));
   assert.equal(ranges, `0-${CHUNKS}`);
   assert.ok(sentBytes < 150_000);

@@ -7,7 +7,7 @@ const KB = 1024;
 const LENGTH_BYTES = 256 * KB;
 const BAD_SECTOR = 100 * KB;
 
-test('a bad sector costs only the 64 KB around it', async () => {
+test('a bad sector makes only the surrounding 64 KB of a replica unusable for its repair', async () => {
   const read = (into: Uint8Array, position: number, done: (error: Error | null) => void): void => {
     const isDamaged = position <= BAD_SECTOR && BAD_SECTOR < position + into.length;
     into.fill(1);

@@ -59,7 +59,7 @@ for (const [name, security] of Object.entries({
   SASL: CLOSED,
   encrypted: { keys: TEST_KEYS, encrypts: true },
 })) {
-  test(`a flipped byte costs one chunk, and a second link keeps the old file: ${name}`, async (t) => {
+  test(`repairing a flipped byte transfers one chunk, and a second hard link keeps the old file: ${name}`, async (t) => {
     const { target, pull } = await start(t, 2, security);
     await stored(target.store, BLOCK, DATA);
     await pinReplica(target.store, target.store.exact(BLOCK));
@@ -77,7 +77,7 @@ for (const [name, security] of Object.entries({
   });
 }
 
-test('a tree is only given for a block token', async (t) => {
+test('a request for the Merkle tree of a replica needs a block token', async (t) => {
   const { target, sources } = await start(t, 2, { keys: TEST_KEYS });
   const connection = await connectToPeer(target.service, sources[0]!.info.id, undefined, 60_000);
   const request = { header: { block: blockToProto(BLOCK) }, level: 0, parent: 0 };
@@ -109,7 +109,7 @@ test('damaged checksums and a short file are repaired', async (t) => {
   assert.deepEqual(await pull(), ['verified', DATA.length]);
 });
 
-test('a damaged frame of a compressed replica costs 64 KiB, also from a compressed source', async (t) => {
+test('repairing a corrupt frame of a compressed replica transfers 64 KiB, also from a compressed source', async (t) => {
   const { target, sources, pull } = await start(t, 2);
   await stored(target.store, BLOCK, DATA);
   for (const { store } of [target, ...sources]) await compress(store, 5);
@@ -132,7 +132,7 @@ test('a repair is reported before a deletion that has waited for it', async (t) 
   assert.deepEqual(told, ['verified', 'deleted']);
 });
 
-test('two replicas with different damage give a good one, and with the same damage nothing changes', async (t) => {
+test('two replicas corrupt in different places are merged into a good one, and identical corruption changes nothing', async (t) => {
   const { target, sources, pull } = await start(t, 2);
   await stored(target.store, BLOCK, DATA);
   flip(pathsAt(target).data, 1000);
@@ -145,7 +145,7 @@ test('two replicas with different damage give a good one, and with the same dama
   assert.ok(before.equals(fs.readFileSync(pathsAt(target).data)));
 });
 
-test('a copy comes from all sources that work', async (t) => {
+test('a replica is pulled from all healthy source datanodes', async (t) => {
   const { sources, pull } = await start(t, 4);
   sources[0]!.refuse();
   assert.deepEqual(await pull(), ['received', DATA.length]);

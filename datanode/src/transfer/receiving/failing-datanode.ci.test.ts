@@ -115,7 +115,7 @@ for (const fault of ['dies', 'hangs'] as const) {
   });
 }
 
-test('when the client is silent for too long, no datanode is blamed for the one after it', async (t) => {
+test('when the client times out, no datanode of the pipeline is blamed for a failure of its downstream datanode', async (t) => {
   const cluster = await SmallCluster.start(t, 4);
   const out = await begun(cluster);
   await cluster.clientSleeps();

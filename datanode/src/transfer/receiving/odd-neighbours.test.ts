@@ -77,7 +77,7 @@ test('a slow datanode gets the whole of a copy that another one forwards', async
   assert.ok(received > data.length + data.length / 128, `only ${received} bytes`);
 });
 
-test('a datanode does not keep what follows the last packet', async (t) => {
+test('a datanode does not buffer bytes that arrive after the last packet', async (t) => {
   const { node, writer } = await writeThrough(t);
   writer.packet(0, NOTHING, { last: true });
   await new Promise((resolve) => writer.connection.send(Buffer.alloc(32 * MB), resolve));
@@ -101,7 +101,7 @@ test('a datanode that acknowledges packets that it never got is disconnected', a
   assert.ok((await lost(writer.connection)) instanceof ConnectionLost);
 });
 
-test('ids and stamps that no file name can have leave nothing behind', async () => {
+test('a write with a block id or generation stamp that is invalid in a file name leaves no files behind', async () => {
   const node = await TestNode.start();
   const writes = [
     [testBlock(2 ** 60), 0],

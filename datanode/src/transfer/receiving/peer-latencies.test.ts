@@ -32,7 +32,7 @@ test('peers that are much slower than the others are found', () => {
   assert.deepEqual(slow([1, 75], { ...LIMITS, minPackets: 101 }), []);
 });
 
-test('a report has the numbers of HDFS, and the address of the web port', () => {
+test('the slow peer report has the same statistics as in HDFS, and the address of the HTTP port', () => {
   const times = measured([1, 2]);
   times.record(peer(80, 443), { packets: 100, waitedMs: 9000 }, 0);
   const expected = { aggregateLatency: 90, median: 2, mad: 1.4826, upperLimitLatency: 2 + 3 * 1.4826 };

@@ -34,7 +34,7 @@ function observed(isOnlyReplica: boolean) {
 }
 const NOTHING = [1 / PACKET, false, 0];
 
-test('a sender with a wide window is gathered after a megabyte, until a packet is different', () => {
+test('socket reads from a sender with a large window are coalesced after one megabyte, until a packet differs', () => {
   const { arrive } = observed(false);
   assert.deepEqual(arrive(16, 10), NOTHING);
   assert.deepEqual(arrive(1, 1), [4, true, 2]);
@@ -42,16 +42,16 @@ test('a sender with a wide window is gathered after a megabyte, until a packet i
   assert.deepEqual(arrive(16, 1), NOTHING);
 });
 
-test('short packets are never gathered', () => {
+test('socket reads of short packets are never coalesced', () => {
   assert.deepEqual(observed(true).arrive(1000, 10, 4096), NOTHING);
 });
 
-test('half of a narrow window is gathered, but not in a pipeline', () => {
+test("socket reads are coalesced up to half of a sender's small window, but not in a pipeline", () => {
   assert.deepEqual(observed(true).arrive(20, 6), [3, false, 2]);
   assert.deepEqual(observed(false).arrive(20, 6), NOTHING);
 });
 
-test('a stream that continues after a pause gets more time, but the next stream does not', () => {
+test('the coalescing timeout grows for a stream that resumes after a pause, but not for the next stream', () => {
   const { now, arrive } = observed(false);
   arrive(20, 10);
   for (const timeoutMs of [4, 8, 16, 16]) {
@@ -63,7 +63,7 @@ test('a stream that continues after a pause gets more time, but the next stream 
   assert.deepEqual(arrive(20, 1), [4, true, 2]);
 });
 
-test('a sender that flushes each packet is not gathered any more, until it streams again', () => {
+test('read coalescing stops for a sender that flushes each packet, until it streams again', () => {
   const { now, arrive } = observed(false);
   arrive(20, 10);
   for (const expected of [[4, true, 4], [4, true, 8], NOTHING]) {

@@ -28,7 +28,7 @@ test('many readers at the same time get the right data', async (t) => {
   );
 });
 
-test('the rest of a packet is sent from memory, wherever the kernel has stopped', async (t) => {
+test('after a partial zero-copy send, the rest of the packet is sent from memory, at any offset', async (t) => {
   const node = await nodeWithBlock(t);
   const { sendFile } = Connection.prototype;
   // Head and checksums of a large packet have 4127 bytes.

@@ -43,17 +43,17 @@ async function read(from: number, to: number, scene: Scene = {}): Promise<{ data
   return advised;
 }
 
-test('a positional read and its checksums are each requested at once, and nothing follows them', async () => {
+test('the data and the checksums of a positional read are each prefetched at once, without further readahead', async () => {
   assert.deepEqual(await read(70, 71), { data: ['70-71'], meta: ['512-1024'] });
   assert.deepEqual((await read(10, 27)).data, ['10-18', '18-27']);
 });
 
-test('nothing is requested for a short range or for cached data', async () => {
+test('no readahead is issued for a short range or for cached data', async () => {
   assert.deepEqual(await read(1, 1 + 1 / 16), { data: [], meta: [] });
   assert.deepEqual(await read(0, 128, { isCached: true }), { data: [], meta: [] });
 });
 
-test('the windows of a stream grow, and only a sequential reader has one requested in advance', async () => {
+test('the readahead windows of a stream grow, and only a sequential reader has one requested in advance', async () => {
   const first = ['0-1', '1-2.5', '2.5-5', '5-8.5', '8.5-13', '13-18.5'];
   assert.deepEqual((await read(0, 128, { stop: 2 })).data, first.slice(0, 2));
   assert.deepEqual((await read(0, 128, { stop: 16 })).data, first);
@@ -62,7 +62,7 @@ test('the windows of a stream grow, and only a sequential reader has one request
   assert.deepEqual([data.length, data.at(-2), meta], [20, '112.5-120.5', ['0-512', '512-1024']]);
 });
 
-test('a copy reads large windows from the start', async () => {
+test('a replica copy uses large readahead windows from the start', async () => {
   assert.deepEqual((await read(0, 128, { reader: { client: BACKGROUND }, stop: 1 })).data, ['0-8', '8-16']);
 });
 

@@ -119,7 +119,7 @@ const CHANGES: Readonly<Record<string, (node: TestNode) => unknown>> = {
   'is on a disk that fails': ({ store }) => store.failVolume(store.volumes[0]!, new Error('broken')),
 };
 for (const [what, change] of Object.entries(CHANGES)) {
-  test(`the slot becomes invalid when the replica ${what}`, async (t) => {
+  test(`the shared memory slot becomes invalid when the replica ${what}`, async (t) => {
     const { node, connect, segment } = await start(t);
     const { slotId, isValid } = await segment();
     const connection = await connect();
@@ -193,7 +193,7 @@ test("a hostile user cannot touch another one's slots, resize a segment, or keep
   assert.deepEqual([own.isValid(), victim.isValid()], [false, true]);
 });
 
-test('a path that is in use is left alone', async (t) => {
+test('a domain socket path that is in use is not taken over', async (t) => {
   const { node, path } = await start(t);
   const listen = (at: string) => listenOnDomainSocket(at, (socket) => socket.destroy());
   await assert.rejects(listen(path), /another process listens there/);

@@ -9,7 +9,7 @@ import { nodeNetwork } from './node-sockets.js';
 import { SegmentPool } from './segments.js';
 import type { TransferSocket } from './sockets.js';
 
-test('connecting to a datanode ends much earlier than the wait for its responses', async () => {
+test('the connect timeout for a datanode is much shorter than the response timeout', async () => {
   const limits: number[] = [];
   const network = {
     ...nodeNetwork,

@@ -5,7 +5,7 @@ import { PacketMemory } from './packet-memory.js';
 /** Half of the limit. */
 const BYTES = 8 * 1024 * 1024;
 
-test('memory of the same size is used again, up to a limit', () => {
+test('packet buffers of the same size are reused, up to a limit', () => {
   const packets = new PacketMemory();
   const [first, second, third] = [packets.take(BYTES), packets.take(BYTES), packets.take(BYTES)];
   for (const memory of [first, second, third]) packets.give(memory);

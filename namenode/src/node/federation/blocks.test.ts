@@ -30,7 +30,7 @@ test('readers and writers find the replicas at once after a move between nameser
   cluster.until(() => cluster.datanode.replicas.size === 0);
 });
 
-test('the former owner, with its old table, does not tell a writer that its new file is missing', () => {
+test('a source nameservice with an outdated mount table does not tell a writer that its new file is missing', () => {
   const cluster = new Cluster();
   cluster.move('/d', 'ns2');
   cluster.settle();
@@ -58,7 +58,7 @@ test('the former owner, with its old table, does not tell a writer that its new 
   assert.deepEqual([repeated.refusal?.message, repeated.response], [undefined, { result: true }]);
 });
 
-test('an orphan is deleted when all nameservices deny it, and a moved block never', () => {
+test('an orphan replica is deleted when no nameservice owns its block, and a moved block is never deleted', () => {
   const cluster = new Cluster();
   const moved = cluster.write('/d/f');
   cluster.move('/d', 'ns2');
@@ -72,7 +72,7 @@ test('an orphan is deleted when all nameservices deny it, and a moved block neve
   assert.deepEqual([...cluster.datanode.replicas.keys()], [moved.id]);
 });
 
-test('a block that moves between the responses about it is no orphan', () => {
+test('a block that moves between nameservices during an ownership query is not treated as an orphan', () => {
   const cluster = new Cluster();
   const block = cluster.write('/d/f');
   cluster.move('/d', 'ns2');
@@ -97,7 +97,7 @@ test('a block that moves between the responses about it is no orphan', () => {
   assert.deepEqual([held.length, [...cluster.datanode.replicas.keys()]], [2, [block.id]]);
 });
 
-test('a start during a copy or an eviction loads the blocks that are or may become its own', () => {
+test('a namenode that starts during a subtree copy or eviction loads the blocks that it owns or may come to own', () => {
   const cluster = new Cluster();
   cluster.write('/stays');
   for (let i = 0; i < 12; i++) cluster.write(`/d/${i % 2 === 0 ? '' : 'below/'}f${i}`);
@@ -144,7 +144,7 @@ test('a balancer gets the blocks of all nameservices that are up', () => {
   assert.deepEqual(listed(), ids.slice(0, 1));
 });
 
-test('a move waits until its target knows the datanodes', () => {
+test('a subtree move waits until the destination nameservice knows the datanodes', () => {
   const cluster = new Cluster(false);
   cluster.write('/d/f');
   assert.ok(!isFailure(cluster.request('/d', 'ns2')));

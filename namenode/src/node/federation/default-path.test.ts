@@ -34,7 +34,7 @@ async function countsOfCreate(cluster: TestFederation): Promise<Map<string, numb
   return counts;
 }
 
-test('a create in a cluster with one nameservice runs no file of the federation', async () => {
+test('a create in a cluster with one nameservice executes no federation code', async () => {
   const ran = [...(await countsOfCreate(new TestFederation(1))).keys()];
   assert.ok(ran.includes('clients/dispatcher.js#serve'));
   // node/federation has this test and its fixture.
@@ -44,7 +44,7 @@ test('a create in a cluster with one nameservice runs no file of the federation'
   );
 });
 
-test('the namenode that owns the path of a create finds the owner once', async () => {
+test('a create resolves the owning nameservice of its path only once at the namenode that owns the path', async () => {
   const counts = await countsOfCreate(new TestFederation(2));
   assert.equal(counts.get('federation/calls/plan.js#planOf'), 1);
 });

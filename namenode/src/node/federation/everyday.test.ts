@@ -46,7 +46,7 @@ class Office extends Cluster {
   }
 }
 
-test('what no snapshot has goes to the trash in another nameservice, without a new mount point', () => {
+test('an entry that is in no snapshot moves to a trash in another nameservice without a new mount point', () => {
   const office = new Office();
   office.snapshot('/d');
   office.write('/d/new');
@@ -83,7 +83,7 @@ test('a snapshot of the trash does not show what arrives later, and keeps what i
   office.until(() => office.datanode.replicas.size === 0);
 });
 
-test('for what a snapshot has, the trash comes to its nameservice until it is emptied', () => {
+test("trashing a snapshotted entry moves the trash to the entry's nameservice until the trash is emptied", () => {
   const office = new Office();
   const block = office.write('/d/file');
   office.mkdirs('/d/a/b');
@@ -99,7 +99,7 @@ test('for what a snapshot has, the trash comes to its nameservice until it is em
   assert.deepEqual([office.names('/d/.snapshot/s'), office.datanode.replicas.has(block.id)], [['a', 'file'], true]);
 });
 
-test('a home with a quota comes as a whole, and the quota counts the trash', () => {
+test('a home directory with a quota moves between nameservices together with its trash, which counts against the quota', () => {
   const office = new Office();
   office.write('/d/file');
   office.snapshot('/d');
@@ -115,7 +115,7 @@ test('a directory that is too large for a rename between nameservices goes to th
   assert.equal(office.trash('/d/big'), undefined);
 });
 
-test('the trash stays where it is if it has snapshots of its own, or belongs to another user', () => {
+test('the trash does not move to another nameservice if it has snapshots of its own, or belongs to another user', () => {
   const office = new Office();
   office.write('/d/file');
   office.snapshot('/d');
@@ -127,7 +127,7 @@ test('the trash stays where it is if it has snapshots of its own, or belongs to 
   assert.equal(office.table.shared.size, 2);
 });
 
-test('a long count is exact, and is not begun again for renames between nameservices', (context) => {
+test('a long-running content summary is exact, and is not restarted by renames between nameservices', (context) => {
   const office = new Office();
   for (const path of ['/d/x', '/e']) office.mkdirs(path);
   const count = (): Answer<{ summary: { directoryCount: number } }> =>
@@ -148,7 +148,7 @@ test('a long count is exact, and is not begun again for renames between nameserv
   assert.equal(response.response?.summary.directoryCount, 7);
 });
 
-test('a rename changes the epoch only of the directories above its two sides', () => {
+test('a rename changes the epoch only of the ancestors of its source and destination', () => {
   const office = new Office();
   for (const path of ['/d/x', '/e/far']) office.mkdirs(path);
   office.move('/e/far', 'ns2');
@@ -189,7 +189,7 @@ test('the attributes of one mount point take no room from another', () => {
   assert.equal(set('bob', 'bob', 'a', 4000), undefined);
 });
 
-test('a trash that was emptied comes to the nameservice of a snapshot again', () => {
+test('an emptied trash moves again to the nameservice of a snapshotted entry that is deleted', () => {
   const office = new Office();
   for (const path of ['/d/a', '/d/b']) office.mkdirs(path);
   office.snapshot('/d');

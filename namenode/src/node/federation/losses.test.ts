@@ -65,14 +65,14 @@ test('a lost nameservice that owns nothing is removed, and then nothing waits fo
   federation.until(() => federation.root.leader?.blocks.safeMode.isEpochConfirmed === true);
 });
 
-test('a nameservice that is given up keeps its blocks also if it owns nothing, because it may retain deleted files', () => {
+test('an abandoned nameservice keeps its blocks even if it owns no path, because it may retain deleted files', () => {
   const federation = new TestFederation(2);
   lose(federation, federation.groups[1] as TestGroup);
   orThrow(remove(federation, { name: 'ns2', isLost: true, isConfirmed: true }));
   assert.deepEqual(federation.table.abandoned, ['ns2']);
 });
 
-test('giving a nameservice up says first what is lost, and its blocks stay until the operator says otherwise', () => {
+test('abandoning a nameservice first reports what will be lost, and its blocks stay until the operator releases them', () => {
   const cluster = new Cluster();
   const moved = cluster.write('/d/moved');
   const other = cluster.write('/other');
@@ -102,7 +102,7 @@ for (const [old, present] of [
   ['ns1', 'ns2'],
   ['ns2', 'ns1'],
 ] as const) {
-  test(`${old}, restored alone, is recovered: nothing stays doubled, and no living file loses a replica`, () => {
+  test(`${old}, restored alone, is recovered: nothing stays duplicated, and no live file loses a replica`, () => {
     const cluster = new Cluster();
     const group = old === 'ns1' ? cluster.root : cluster.second;
     const blocks = ['/a/stays', '/a/renamed', '/b/moved', '/c/x'].map((path) => cluster.write(path));
@@ -145,7 +145,7 @@ for (const [old, present] of [
   });
 }
 
-test('a recovery names each entry whose only copy is below a doubled directory, also in additional responses', () => {
+test('a recovery names each entry whose only copy is below a duplicated directory, also in additional responses', () => {
   const cluster = new Cluster();
   // The deepest directory is the oldest, so its entries come before the directories above it.
   for (const path of ['/d/old/f', '/d/in/kept', '/d/in/sub/g']) cluster.write(path);
@@ -167,7 +167,7 @@ test('a recovery names each entry whose only copy is below a doubled directory, 
   assert.deepEqual(recover(cluster, true).mismatches, mismatches);
 });
 
-test('a root group that has recovered without another one does not trust it when it returns', () => {
+test('a root nameservice that was recovered without another nameservice does not trust that one when it returns', () => {
   const cluster = new Cluster();
   const { root, second } = cluster;
   cluster.write('/d/f');
@@ -190,7 +190,7 @@ test('a root group that has recovered without another one does not trust it when
   );
 });
 
-test('a group is not recovered while another one is absent that may have its files', () => {
+test('a nameservice is not recovered while another nameservice that may have its files is unavailable', () => {
   const federation = new TestFederation(3);
   const [, second, third] = federation.groups as [TestGroup, TestGroup, TestGroup];
   for (const src of ['/b/renamed', '/c']) federation.call('mkdirs', { src, ...MKDIR });
@@ -215,7 +215,7 @@ test('a group is not recovered while another one is absent that may have its fil
   );
 });
 
-test('a recovery that would take a file from a snapshot is refused, and names the other ways', () => {
+test('a federation recovery that would remove a file from a snapshot is refused, and lists the alternatives', () => {
   const cluster = new Cluster();
   cluster.write('/d/f');
   cluster.move('/d', 'ns2');

@@ -23,7 +23,7 @@ test('only a superuser changes the federation, and sees paths in its status', ()
   assert.doesNotMatch(JSON.stringify(status('alice')), /\/a/);
 });
 
-test('a repeated move or cancel does nothing more', () => {
+test('requests to move a subtree or to cancel a move are idempotent', () => {
   const federation = withDirectory();
   federation.move('/a', 'ns2');
   federation.settle();

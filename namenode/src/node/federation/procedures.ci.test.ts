@@ -34,7 +34,7 @@ function ownerOf(federation: TestFederation, path: string): string {
   return federation.table.nameOf(federation.table.ownerOf(path.split('/').slice(1)));
 }
 
-test('a move and a rename keep the ids, and the former owner keeps no rows', () => {
+test('a move and a rename between nameservices preserve the ids, and the source keeps no rows', () => {
   const federation = twoGroups();
   const id = idOf(federation, '/near/d1/below') as number;
   assert.equal(rename(federation, '/near/d1', '/far/new'), undefined);
@@ -85,7 +85,7 @@ test('a call that is repeated after a move gets its first response, and is not d
   assert.notEqual(idOf(federation, '/far/d1'), undefined);
 });
 
-test('nor is it when the wall clock has jumped by hours, and after ten minutes the former owner is not needed', () => {
+test('a call retried after a move is not re-executed despite a clock jump, and needs the source for only ten minutes', () => {
   const federation = twoGroups();
   const remove = (callId: number, retryCount: number) =>
     federation.call('delete', { src: '/far/d1', recursive: true }, { callId, retryCount }, federation.root).response;
@@ -101,7 +101,7 @@ test('nor is it when the wall clock has jumped by hours, and after ten minutes t
   assert.deepEqual(remove(10_000, 1), { result: true });
 });
 
-test('nor is a change of attributes, after its directory has become shared or is no longer', () => {
+test('a retried attribute change is not re-executed after its directory became or ceased to be shared by nameservices', () => {
   const federation = twoGroups();
   const chmod = (perm: number, callId: number, retryCount: number) =>
     assert.ok(
@@ -133,7 +133,7 @@ test('a repeated call gets its first response at every nameservice when its inod
   }
 });
 
-test('nor is it done again through a namenode that has no mount table yet', () => {
+test('a retried call is not re-executed through a namenode that has no mount table yet', () => {
   const federation = new TestFederation(1);
   const behind = federation.root.node(2);
   behind.lags = true;
@@ -157,7 +157,7 @@ test('nor is it done again through a namenode that has no mount table yet', () =
   assert.notEqual(idOf(federation, '/far/d'), undefined);
 });
 
-test('nor by the group that is requested an earlier response, and owns the path again', () => {
+test('a retried call is not re-executed by a nameservice that is queried for the cached response and owns the path again', () => {
   const federation = twoGroups();
   const request = { src: '/far/d1', recursive: true };
   federation.move('/far', 'ns1');
@@ -173,7 +173,7 @@ test('nor by the group that is requested an earlier response, and owns the path 
   assert.notEqual(idOf(federation, '/far/d1'), undefined);
 });
 
-test('a repeated rename between groups is not done again', () => {
+test('a retried rename between nameservices is not re-executed', () => {
   const federation = twoGroups();
   const attempt = (retryCount: number) =>
     federation.call('rename', { src: '/far/d1', dst: '/near/x' }, { callId: 9999, retryCount }).response;
@@ -183,7 +183,7 @@ test('a repeated rename between groups is not done again', () => {
   assert.notEqual(idOf(federation, '/far/d1'), undefined);
 });
 
-test('a delete with the call id of a rename between groups is another call', () => {
+test('a delete that reuses the call id of a rename between nameservices is not treated as its retry', () => {
   const federation = twoGroups();
   for (const [at, src] of ['/near/d2', '/far'].entries()) {
     const call = { callId: 9990 + at };
@@ -193,7 +193,7 @@ test('a delete with the call id of a rename between groups is another call', () 
   }
 });
 
-test('a move ends although a leader is replaced at any of its messages', () => {
+test('a subtree move completes despite a leader failover at any of its messages', () => {
   for (const group of [0, 1]) {
     for (let fatal = 1, isReached = true; isReached; fatal++) {
       const federation = twoGroups();
@@ -265,7 +265,7 @@ test('while one nameservice is down the others continue, and calls about it say 
   assert.equal(list('/near/d1').response?.dirList?.partialListing.length, 1);
 });
 
-test('a quota moves with its directory, and a divided directory gets none', () => {
+test('a quota moves with its directory, and no quota can be set on a directory that spans nameservices', () => {
   const federation = twoGroups();
   const setQuota = (path: string) =>
     federation.call('setQuota', { path, namespaceQuota: 21, storagespaceQuota: -1 }).refusal;
@@ -289,7 +289,7 @@ test('nothing that a snapshot has leaves its nameservice, wherever it was rename
   assert.match(rename(federation, '/near/d2/out/a/b/c', '/far/c') ?? '', /a snapshot has/);
 });
 
-test('a plain user cannot take all shared directories by renaming a mount point into a deep tree', () => {
+test('an ordinary user cannot exhaust the limit of shared directories by renaming a mount point into a deep tree', () => {
   const federation = twoGroups();
   const deep = '/x'.repeat(600);
   mkdirs(federation, deep, 'alice');
@@ -369,7 +369,7 @@ test('a refresh of rights reaches every namenode of the other nameservices, or n
   assert.match(refresh() ?? 'it has worked', /nameservice ns2/);
 });
 
-test('a rename between groups has a limit', () => {
+test('a rename between nameservices has a size limit', () => {
   const federation = twoGroups();
   for (let i = 0; i < 10; i++) mkdirs(federation, `/near/d1/${i}${'/x'.repeat(100)}`);
   assert.match(

@@ -11,7 +11,7 @@ for (const [former, present] of [
   ['ns1', 'ns2'],
   ['ns2', 'ns1'],
 ] as const) {
-  test(`${former}, restored from before it gave a directory away, changes nothing and says what to do`, () => {
+  test(`${former}, restored from before it moved a directory to another nameservice, refuses changes and names the remedy`, () => {
     const federation = new TestFederation(2);
     const group = federation.groups[former === 'ns1' ? 0 : 1] as TestGroup;
     federation.call('mkdirs', { src: '/d/living', masked: { perm: 0o777 }, createParent: true });
@@ -30,7 +30,7 @@ for (const [former, present] of [
     if (group === federation.root) assert.match((federation.request('/', 'ns2') as Failure).message, advice);
   });
 
-  test(`${former}, restored while ${present} is down, changes no file that it has given away`, () => {
+  test(`${former}, restored while ${present} is down, changes no file that it has moved to another nameservice`, () => {
     const cluster = new Cluster();
     const [group, other] = (former === 'ns1' ? cluster.groups : cluster.groups.toReversed()) as [TestGroup, TestGroup];
     cluster.move('/d', former);
@@ -122,7 +122,7 @@ test('while a nameservice is down, only a restart of the whole root group needs 
   assert.ok(isConfirmed(root));
 });
 
-test('nor does a root group that was restored from before the federation began', () => {
+test('a root nameservice that was restored from before the federation began makes no changes', () => {
   const federation = new TestFederation(1);
   federation.call('mkdirs', { src: '/d/living', masked: { perm: 0o777 }, createParent: true });
   const { root } = federation;

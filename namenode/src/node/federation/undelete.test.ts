@@ -23,7 +23,7 @@ function setUp() {
   return { federation, call, mkdirs, listed };
 }
 
-test('a spread directory is merged for its deletion, and comes back whole', () => {
+test('a directory spread over nameservices is merged for its deletion, and is undeleted completely', () => {
   const { federation, call, mkdirs } = setUp();
   for (let number = 0; number < 8; number++) mkdirs(`/table/${number}`);
   federation.move('/table', 'spread');
@@ -35,7 +35,7 @@ test('a spread directory is merged for its deletion, and comes back whole', () =
   assert.equal(call('getContentSummary', { path: '/table' }).response?.summary.directoryCount, 9);
 });
 
-test('an entry stays in its nameservice when its directory moves, and is listed, undeleted and purged there', () => {
+test('a deleted entry stays in its nameservice when its directory moves, and is listed, undeleted and purged there', () => {
   const { federation, call, mkdirs, listed } = setUp();
   for (const path of ['/d/a', '/d/b', '/other']) mkdirs(path);
   call('delete', { src: '/d/a', recursive: true });

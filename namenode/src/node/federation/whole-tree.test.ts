@@ -38,7 +38,7 @@ function divided() {
   return { federation, request: send, root, second, third };
 }
 
-test('only these calls are served by whichever nameservice gets them', () => {
+test('only a fixed list of RPC methods is served by any nameservice without routing by path', () => {
   const local = (Object.keys(calls) as ClientMethod[]).filter((method) => calls[method].target === 'ANY');
   const expected = `getServerDefaults getDataEncryptionKey getHAServiceState msync
     getStoragePolicies getErasureCodingPolicies getErasureCodingCodecs getECTopologyResultForPolicies
@@ -101,7 +101,7 @@ test('the lists of open files and of snapshottable directories have all nameserv
   );
 });
 
-test('a spread directory can get an earlier time', () => {
+test('the timestamp of a directory that is spread over nameservices can be set to an earlier time', () => {
   const { request } = divided();
   request('setTimes', { src: '/s', mtime: 1, atime: -1 });
   assert.equal(request('getFileInfo', { src: '/s' }).fs?.modification_time, 1);
@@ -133,7 +133,7 @@ test('renewLease waits for no other nameservice, a gathered call counts once, an
   assert.match(federation.call('getCurrentEditLogTxid', {}).refusal?.message ?? '', /Use "rfs events"/);
 });
 
-test('another nameservice verifies tokens at the root group, and notices their end', () => {
+test('another nameservice verifies tokens at the root group, and notices when they become invalid', () => {
   const { federation, request, root, second } = divided();
   const { tokens } = second.node(2).services;
   const answerOf = (start: (done: (result: unknown) => void) => void): unknown => {
@@ -157,7 +157,7 @@ test('another nameservice verifies tokens at the root group, and notices their e
   federation.until(() => tokens.hasEnded(token.identifier));
 });
 
-test('the fingerprint of a path changes with its owners, and not with other decisions', () => {
+test('the routing fingerprint of a path changes with its owning nameservices, and not with unrelated mount table changes', () => {
   const { federation, request } = divided();
   const fingerprints = () => ['/', '/s', '/m/f'].map((path) => scopeOf(federation.table, path).fingerprint);
   const before = fingerprints();

@@ -36,7 +36,7 @@ test('a store that holds a namespace is not overwritten', async () => {
   await assert.rejects(copy(await storeWith('a'), await storeWith('b')), /already holds cluster CID/);
 });
 
-test('a namenode that still writes to the old store ends the migration', async () => {
+test('a store migration aborts if a namenode still writes to the old store', async () => {
   const source = await storeWith('a');
   const write = () => void source.commit(source.head, Buffer.from('later'), []);
   await assert.rejects(copy(source, new MemoryEngine(), write), /Stop all namenodes/);
@@ -48,7 +48,7 @@ test('an old store that has lost a row is not copied', async () => {
   await assert.rejects(copy(source, new MemoryEngine()), /rows are missing or outdated/);
 });
 
-test('a new store that loses a row is not finished', async () => {
+test('a store migration does not complete if the new store loses a row', async () => {
   const target = new MemoryEngine();
   const lose = () => target.rows.write((writer) => writer.delete(Buffer.from('a1')));
   await assert.rejects(copy(await storeWith('a'), target, lose), /differ from those written \(4999 of 5000\)/);

@@ -21,7 +21,7 @@ test('the address is that of this node, or of the file system when there is no n
   assert.equal(rpcAddress(configOf({ 'fs.defaultFS': 'hdfs://single' })).host, 'single');
 });
 
-test('a namenode that does not know which one it is says so, and does not look for a host named like the nameservice', () => {
+test('a namenode that cannot determine its own id reports that, and does not resolve the nameservice as a host name', () => {
   assert.throws(
     () => rpcAddress(configOf(GROUP)),
     (error) =>

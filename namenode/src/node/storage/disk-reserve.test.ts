@@ -5,7 +5,7 @@ import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import { DiskReserve } from './disk-reserve.js';
 
-test('ordinary users are refused within the reserve, until space is freed on the disk or in the store', async () => {
+test("ordinary users' changes are refused when only the disk reserve is left, until disk or store space is freed", async () => {
   const clock = new VirtualClock();
   const disk = { totalBytes: 1000, availableBytes: 500, reusableBytes: 0 };
   const changes: boolean[] = [];

@@ -51,7 +51,7 @@ function coldFollower(cacheBytes: number, depth = DEPTH) {
   return { local, replicas, position, open, next: local.entry('root', CommandKind.MKDIRS, mkdirs(`${DEEP_PATH}/new`)) };
 }
 
-test('access policies of many rows apply after a miss has undone a batch', () => {
+test('access policies of many rows apply after a cache miss has rolled back a batch', () => {
   const { local, replicas, open } = coldFollower(0, 20);
   const { machine, applier } = open();
   const denials = Array.from({ length: 500 }, (_, at) => ({
@@ -78,7 +78,7 @@ function roundTripsOf({ counters }: RemoteStore, work: () => void): number {
   return counters.reads - before;
 }
 
-test('an entry and a call with hundreds of misses let the event loop run in between, and end with any cache', () => {
+test('a log entry and a call with hundreds of cache misses yield to the event loop, and complete with any cache size', () => {
   const sizes = { cacheBytes: 64 << 20, mostWaits: 150 };
   for (const { cacheBytes, mostWaits } of [sizes, { cacheBytes: 0, mostWaits: 2 * DEPTH }]) {
     const { local, replicas, open, next } = coldFollower(cacheBytes);
@@ -116,7 +116,7 @@ test('a namenode stops when another cluster appears in its store', () => {
   assert.match(replicas.fatal.join(), /belongs to cluster CID-2, but this namenode to CID-1/);
 });
 
-test('a store whose head is not that of its rows is refused', () => {
+test('a remote store whose head record does not match its rows is refused', () => {
   const { replicas, open } = coldFollower(0, 0);
   replicas.connection.head = undefined;
   assert.throws(() => open().applier.opened(0 as LogIndex, {} as OpenedJournal), /the remote store is incomplete/);

@@ -77,7 +77,7 @@ function namenode(settings: Partial<CallQueueSettings> = {}) {
   return { clock, queue, begun, refused, unanswered, call, turns, callsOf, work };
 }
 
-test('a light user is next, however many calls of a heavy one wait, and waits for one slice at most', () => {
+test("a light user's call runs next and waits at most one time slice, however many calls a heavy user has queued", () => {
   const { call, turns, begun, queue } = namenode();
   call('light');
   call('heavy', { count: 1000 });
@@ -93,7 +93,7 @@ test('a light user is next, however many calls of a heavy one wait, and waits fo
   assert.ok(queue.total('waitedMs') > 100_000);
 });
 
-test('users who wait get the same time, and not the same number of calls', () => {
+test('users with queued calls get equal processing time, not equal numbers of calls', () => {
   const { call, turns, callsOf } = namenode();
   call('costly', { ms: 1, count: 1000 });
   call('cheap', { ms: 1 / 64, count: 20_000 });
@@ -102,7 +102,7 @@ test('users who wait get the same time, and not the same number of calls', () =>
   assert.ok(ratio > 55 && ratio < 70, String(ratio));
 });
 
-test('who has cost the most recently gets the lowest weight, unless they are a service user or a superuser', () => {
+test('the user with the highest recent cost gets the lowest weight, unless they are a service user or a superuser', () => {
   const shareOf = (heavy: string, serviceUsers: string[]): number => {
     const { call, turns, callsOf, clock, begun } = namenode({ serviceUsers });
     call(heavy, { ms: 1000 });
@@ -202,7 +202,7 @@ test('the waiting HTTP requests of a throttled user count with the memory of the
   assert.ok(queue.length > 1000 && queue.length <= 1024, `${queue.length} requests wait`);
 });
 
-test('a call whose client does not read steps aside, and one that meets a bug fails alone', () => {
+test('a call whose client does not read responses yields to other calls, and a call that hits a bug fails alone', () => {
   const { call, turns, callsOf, refused } = namenode();
   const held: (() => void)[] = [];
   call('ann', { ms: 10 });
@@ -225,7 +225,7 @@ test('users who have stopped calling are forgotten', () => {
   assert.equal(queue.accounts().length, 0);
 });
 
-test('neither a pause of the process nor the time beside a throttled user becomes a long debt', () => {
+test('neither a process pause nor time used while another user is throttled penalizes a user for long', () => {
   const { call, turns, callsOf, queue } = namenode();
   queue.setThrottles(new Map([['etl', 1]]));
   call('etl', { ms: 0, count: 10 });

@@ -38,7 +38,7 @@ for (const [version, ids] of [
   }
 }
 
-test('a new leader recognizes a late copy, because it got a copy itself', () => {
+test('a new leader recognizes a late duplicate of a hedged call, because it received the call itself', () => {
   const group = new TestGroup();
   hadoop(group.node(1))('delete', REMOVAL);
   hadoop(group.node(2))('delete', REMOVAL);
@@ -50,7 +50,7 @@ test('a new leader recognizes a late copy, because it got a copy itself', () => 
   assert.ok(exists(group, '/output'));
 });
 
-test('each copy of a call that fails gets the real exception, so that the client does not fail over', () => {
+test('each duplicate of a hedged call that fails gets the real exception, so that the client does not fail over', () => {
   const group = new TestGroup();
   group.flows = false;
   const heard = [1, 2, 3].map((id) => hadoop(group.node(id))('setOwner', { src: '/', username: 'eve', groupname: '' }));
@@ -140,7 +140,7 @@ test('a stream of equal calls at one namenode does not keep a call from another 
   assert.deepEqual(answered, [0, 1]);
 });
 
-test('the newest calls are remembered, and older ones make room', () => {
+test('the table of hedged calls keeps the newest calls and evicts older ones', () => {
   const recent = new RecentCalls(8);
   const keyOf = (call: number) => ({ high: call, low: call % 3 });
   for (let callId = 0; callId < 100; callId++) {

@@ -17,7 +17,7 @@ function filled(): VerifiedStore<MemoryStore> {
   return store;
 }
 
-test('the checksum is pinned, and changes with each bit of the key and the value', () => {
+test('the row checksum has a stable format, and changes with each bit of the key and the value', () => {
   const [key, value] = [Buffer.from('a key'), Buffer.from('and a value')];
   const stored = withChecksum(key, value);
   assert.equal(stored.subarray(value.length).toString('hex'), '2d672d73cdf6');

@@ -21,7 +21,7 @@ function many(prefix: string, count: number): Record<string, string> {
   return Object.fromEntries(Array.from({ length: count }, (_, at) => [prefix + String(at).padStart(6, '0'), 'v']));
 }
 
-test('the head row is pinned, and a foreign, newer or unfinished one is refused', () => {
+test('the head row has a stable format, and a foreign, newer or unfinished head row is refused', () => {
   const replicas = new Replicas();
   const { text } = headOf({ clusterId: 'CID', index: 7, term: 2, checksum: 9, undoEnd: 3 });
   assert.equal(text, '{"version":1,"clusterId":"CID","index":7,"term":2,"checksum":9,"undoEnd":3}');
@@ -56,7 +56,7 @@ test('an undo row has the values before its checkpoint, and only the newest ones
   assert.equal(last.readUInt32BE(4), leader.checkpoints.applied.checksum);
 });
 
-test('a replica behind the store reads its own state, also beside a heartbeat, until the undo rows no longer reach it', () => {
+test('a namenode that lags behind the remote store reads its own older state, as long as the undo rows cover that state', () => {
   const replicas = new Replicas();
   const leader = replicas.open(true);
   apply(leader, { a: '1', b: '1' });
@@ -83,7 +83,7 @@ test('a replica behind the store reads its own state, also beside a heartbeat, u
   assert.deepEqual(replicas.fatal, []);
 });
 
-test('a fetch that is older than the rows that have left the buffer is not used', () => {
+test('a remote fetch is discarded if it is older than rows that have since been flushed from the write buffer', () => {
   const replicas = new Replicas();
   const { connection } = replicas;
   const leader = replicas.open(true, { cacheBytes: 1 << 20 });
@@ -129,7 +129,7 @@ test('a scan reads ahead, and the cache keeps its limit', () => {
   assert.ok(cacheBytes < 600 << 10, `${cacheBytes} bytes`);
 });
 
-test('the misses of many readers share one round trip', () => {
+test('the cache misses of many readers share one round trip', () => {
   const replicas = new Replicas();
   apply(replicas.open(true), many('a', 2000));
   replicas.run();
@@ -140,7 +140,7 @@ test('the misses of many readers share one round trip', () => {
   for (const read of reads) assert.equal(store.misses.orMiss(read, 'THROW'), undefined);
 });
 
-test('a store that goes back stops the replica', () => {
+test('a namenode stops if its remote store is rolled back', () => {
   const replicas = new Replicas();
   const leader = replicas.open(true);
   apply(leader, { a: '1' });
@@ -154,7 +154,7 @@ test('a store that goes back stops the replica', () => {
   assert.ok(leader.misses.orMiss(() => rowsOf(leader)) instanceof RowMiss);
 });
 
-test('of two logs with the same indexes and terms, the one that comes second stops and writes nothing', () => {
+test('if two Raft logs with equal indexes and terms share a remote store, the second writer stops and writes nothing', () => {
   const replicas = new Replicas();
   const [first, second] = [replicas.open(true), replicas.open(true)];
   apply(first, { a: 'first' });

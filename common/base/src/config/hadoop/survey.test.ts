@@ -23,20 +23,20 @@ const survey = (properties: Record<string, string>) =>
   surveySettings(loadConfig(namenodeOptions, { properties, system }, namenodeRules));
 
 describe('the table of HDFS keys', () => {
-  test('has a group for every key of the default files that is not an option', () => {
+  test("the table of HDFS keys classifies every key of Hadoop's default files that is not an rfs option", () => {
     const current = Object.keys(HDFS_DEFAULTS).filter((key) => !DEPRECATED_KEYS.has(key));
     const isOption = (key: string) => [...options].some((pattern) => fits(key, pattern.replace(/<\w+>/, '*')));
     const lost = current.filter((key) => !isOption(key) && groupOf(key) === undefined);
     assert.deepEqual(lost, [], 'declare an option, or say in key-groups.ts why there is none');
   });
 
-  test('has no pattern that matches no key', () => {
+  test('every pattern in the table of HDFS keys matches at least one key', () => {
     const keys = [...Object.keys(HDFS_DEFAULTS), ...Object.keys(UNLISTED_KEYS)];
     const idle = KEY_GROUPS.flatMap((group) => group.keys).filter((each) => !keys.some((key) => fits(key, each)));
     assert.deepEqual(idle, []);
   });
 
-  test('a star stands for any text, also for none', () => {
+  test('an asterisk in a key pattern matches any text, including the empty string', () => {
     for (const [key, pattern, expected] of [
       ['dfs.a.b', 'dfs.a.b', true],
       ['dfs.a.b', 'dfs.a', false],
@@ -56,7 +56,7 @@ describe('protection that rfs does not have', () => {
   const load = (properties: Record<string, string>) => () =>
     loadConfig(datanodeOptions, { properties, system }, datanodeRules);
 
-  test('stops the start with an error that names the key and what to do', () => {
+  test('an unsupported protection setting prevents startup with an error that names the key and what to do', () => {
     assert.throws(
       load({ 'hadoop.rpc.protection': 'privacy' }),
       /hadoop\.rpc\.protection, .* = "privacy, .*" \(-D .*requires authentication/,
@@ -70,13 +70,13 @@ describe('protection that rfs does not have', () => {
     }
   });
 
-  test('for the placement of blocks stops only namenodes', () => {
+  test('an unsupported block placement safeguard prevents only namenodes from starting', () => {
     const properties = { 'dfs.block.replicator.classname': 'org.example.UpgradeDomains' };
     assert.throws(() => survey(properties), /does not support upgrade domains/);
     load(properties)();
   });
 
-  test('is not requested by default or empty values', () => {
+  test('default or empty values do not count as a request for an unsupported protection', () => {
     load(Object.fromEntries(PROTECTIONS.map(({ key }) => [key, ''])))();
     load(Object.fromEntries(PROTECTIONS.map(({ key }) => [key, HDFS_DEFAULTS[key] ?? ''])))();
     assert.deepEqual(
@@ -88,7 +88,7 @@ describe('protection that rfs does not have', () => {
 });
 
 describe('settings in a configuration', () => {
-  test('without effect are reported with the reason, unless they have the default value of HDFS', () => {
+  test('settings without effect are reported with the reason, unless they have the default value of HDFS', () => {
     const { missing, needless, misspelt } = survey({
       'dfs.namenode.audit.loggers': 'com.example.Audit',
       'dfs.namenode.top.enabled': 'false',
@@ -103,21 +103,21 @@ describe('settings in a configuration', () => {
     assert.equal(misspelt.size, 0);
   });
 
-  test('are reported also when they are not in the default files of HDFS', () => {
+  test('settings without effect are reported also when they are not in the default files of HDFS', () => {
     const ordered = 'dfs.namenode.snapshot.deletion.ordered';
     assert.deepEqual([...survey({ [ordered]: 'true' }).missing.values()], [[ordered]]);
     assert.equal(survey({ [ordered]: 'false' }).missing.size, 0);
     assert.equal(survey({ 'ssl.server.exclude.cipher.list': 'TLS_RSA_WITH_AES_128_CBC_SHA' }).missing.size, 1);
   });
 
-  test('are reported when nobody knows them, or when they have a suffix that is not read', () => {
+  test('unknown settings are reported, and so are settings with a suffix that is not read', () => {
     const unused = ['dfs.datanode.registered.port', 'rfs.no.such.thing', 'dfs.blocksize.ns1'];
     const others = ['dfs.client.of.tomorrow', 'dfs.ha.namenodes.ns1', 'dfs.namenode.name.dir.ns1.nn1', 'hive.port'];
     const { missing } = survey(Object.fromEntries([...unused, ...others].map((key) => [key, '1'])));
     assert.deepEqual([...missing.values()].flat(), unused);
   });
 
-  test('with a typing mistake are recognized; names of nameservices, users and ports are no mistakes', () => {
+  test('misspelled keys are detected, and names of nameservices, users and ports are not mistaken for typos', () => {
     const { misspelt } = survey({
       'dfs.replicaton': '2',
       'dfs.replication.mx': '2',
@@ -142,7 +142,7 @@ describe('settings in a configuration', () => {
     );
   });
 
-  test('are accepted in the form in which other clusters write them', () => {
+  test('settings are accepted in the form in which other clusters write them', () => {
     const properties = {
       'dfs.client.socket-timeout': '0',
       'dfs.datanode.socket.write.timeout': '0',

@@ -116,7 +116,7 @@ test('the next call to any server has the highest state id of all responses, als
   assert.deepEqual(shown, [-1, 1000, 1000]);
 });
 
-test('a client sees no state when it is sent elsewhere or the response does not depend on the state', async () => {
+test('a client does not record a state id from a redirect, or from a response that does not depend on the state', async () => {
   const shown: number[] = [];
   const handlers: ClientHandlers = {
     getHAServiceState: (call) => call.reply({ state: HAServiceStateProto.OBSERVER }),
@@ -163,7 +163,7 @@ test('a repeated call keeps its id and contains the number of the attempt', asyn
   ]);
 });
 
-test('calls sent with `tell` are executed in order and get no response', async () => {
+test('one-way calls are executed in order and get no response', async () => {
   const heard: string[] = [];
   const server = await serve({
     mkdirs: (call, { src }) => {
@@ -254,7 +254,7 @@ test('a reconnecting client pauses after a failure, and connects when the server
   assert.ok(caller.connected);
 });
 
-test('a client leaves a server that does not react, but waits for a slow one that does', async () => {
+test('a client disconnects from an unresponsive server, but waits for a slow one', async () => {
   const clock = new VirtualClock();
   const witness = await connect((await serve({ msync: (call) => call.reply({}) })).port);
   let hangs = false;

@@ -131,7 +131,7 @@ async function intercept(t: TestContext, port: number, change: (piece: Buffer) =
 }
 
 for (const protection of ['authentication', 'integrity', 'privacy']) {
-  test(`${protection}: the token says who calls, and calls of any size arrive in order`, async (t) => {
+  test(`${protection}: the token identifies the caller, and calls of any size arrive in order`, async (t) => {
     const { port, seen } = await intercept(t, (await serve(t, secure(protection))).port, (piece) => [piece]);
     const client = await connect(port, holding(tokenOf('bob'), secure(protection)));
     assert.ok(!isFailure(client));
@@ -149,7 +149,7 @@ for (const protection of ['authentication', 'integrity', 'privacy']) {
   });
 }
 
-test('a connection ends with its token', async (t) => {
+test('an RPC connection is closed when its token becomes invalid', async (t) => {
   const [settings, clock] = [secure('privacy'), new VirtualClock()];
   const { port } = await serve(t, settings, true, clock);
   const [bob, revoked] = await Promise.all(
@@ -163,7 +163,7 @@ test('a connection ends with its token', async (t) => {
   bob.close();
 });
 
-test('a client without proof is refused with the cause, which is recorded', async (t) => {
+test('a client without credentials is refused with the cause, which is recorded', async (t) => {
   const settings = secure('privacy');
   const { port, stats, failed } = await serve(t, settings);
   assert.equal(
@@ -200,7 +200,7 @@ test('a client accepts neither less protection nor a server without a login', as
   }
 });
 
-test('an open server with tokens takes both kinds of clients', async (t) => {
+test('an insecure server with tokens accepts both token and simple authentication', async (t) => {
   const { port } = await serve(t, {});
   const fallsBack = { ...secure('authentication'), 'ipc.client.fallback-to-simple-auth-allowed': 'true' };
   assert.match(await request(port, holding(tokenOf('ann'), {})), /^ann undefined TOKEN/);
@@ -208,7 +208,7 @@ test('an open server with tokens takes both kinds of clients', async (t) => {
   assert.match(await request(port, new Credentials(configOf(fallsBack), {})), /^claimed undefined SIMPLE/);
 });
 
-test('a call that is changed, repeated or added on the way ends the connection', async (t) => {
+test('a call that is tampered with, replayed or injected in transit closes the connection', async (t) => {
   const { port, failed } = await serve(t, secure('integrity'));
   const attacks: [(piece: Buffer) => Buffer[], RegExp][] = [
     [(piece) => [Buffer.from(piece.toString('latin1').replace('secret', 'public'), 'latin1')], /DIGEST-MD5/],
@@ -225,7 +225,7 @@ test('a call that is changed, repeated or added on the way ends the connection',
   }
 });
 
-test('a recorded login is of no use, and no message skips it', async (t) => {
+test('a replayed SASL handshake is refused, and no message bypasses authentication', async (t) => {
   const { port, failed } = await serve(t, secure('authentication'));
   const recorded: Buffer[] = [];
   const proxy = await intercept(t, port, (piece) => [recorded[recorded.push(piece) - 1] as Buffer]);

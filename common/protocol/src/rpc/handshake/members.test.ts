@@ -75,7 +75,7 @@ test('a client with another secret notices that by itself, and sends nothing mor
   assert.deepEqual(called, []);
 });
 
-test('a member sends nothing to a server that proves nothing', async (t) => {
+test('a member sends nothing to a server that does not prove that it knows the cluster secret', async (t) => {
   const server = await new Promise<RpcServer | Error>((done) =>
     RpcServer.listen({ host: '127.0.0.1', port: 0, table: new ProtocolTable(), clock: new VirtualClock() }, done),
   );
@@ -85,7 +85,7 @@ test('a member sends nothing to a server that proves nothing', async (t) => {
   assert.ok(isFailure(client) && client.code === 'AuthorizationException');
 });
 
-test('clients that prove nothing are refused before their first call', async (t) => {
+test('clients that do not authenticate are refused before their first call', async (t) => {
   const { server, called } = await port(t);
   const call = getFileInfo(1, '/a');
   const negotiate = sasl({ state: SaslState.NEGOTIATE, auths: [] });
@@ -103,7 +103,7 @@ test('clients that prove nothing are refused before their first call', async (t)
   assert.deepEqual(called, []);
 });
 
-test("old proofs are refused, and so is the server's own proof", async (t) => {
+test("replayed authentication proofs are refused, and so is the server's own proof when it is reflected", async (t) => {
   const { server, called } = await port(t);
   const clientNonce = new Uint8Array(32).fill(7);
   const open = async (): Promise<{ client: Raw; challenge: Uint8Array }> => {
@@ -141,7 +141,7 @@ test('a client that has not identified itself gets little memory and little time
   await slow.end();
 });
 
-test('silent unknown clients do not keep members out', async (t) => {
+test('idle unauthenticated connections do not lock out cluster members', async (t) => {
   const { server } = await port(t, new VirtualClock(), { maxConnections: 5 });
   const silent = Array.from({ length: 6 }, () => new Raw(server));
   const client = await member(server, SECRET);

@@ -353,7 +353,7 @@ test('a connection is closed when the responses to calls that were already read 
   await expectAlive(server);
 });
 
-test('a user who has all connections loses one to another user', async () => {
+test('a user who holds all connection slots loses a connection to another user', async () => {
   const server = await serve(echo, { maxConnections: 2 });
   const connect = async (user: string) => {
     const client = new Raw(server).send(hello(), context(user), getFileInfo(1, '/a'));

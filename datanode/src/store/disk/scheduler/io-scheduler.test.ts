@@ -75,7 +75,7 @@ class Disk {
   }
 }
 
-test('the slots of all classes fit into the threads of a disk, and each class has one', () => {
+test('every I/O class has at least one slot, and all slots together fit into the threads of a disk', () => {
   for (const threads of [1, 8, 30, 72, 480]) {
     const slots = IO_CLASSES.map((ioClass) => slotsOf(ioClass, threads));
     assert.ok(slots.every((count) => count >= 1));
@@ -83,7 +83,7 @@ test('the slots of all classes fit into the threads of a disk, and each class ha
   }
 });
 
-test('no class waits for the slots of another', () => {
+test('no I/O class waits for the slots of another', () => {
   for (const late of IO_CLASSES) {
     const disk = new Disk();
     for (const other of IO_CLASSES) for (let i = 0; other !== late && i < 100; i++) disk.submit(other, other);
@@ -92,7 +92,7 @@ test('no class waits for the slots of another', () => {
   }
 });
 
-test('clients share a class fairly, however many requests each has', () => {
+test('clients share an I/O class fairly, however many requests each has', () => {
   const disk = new Disk(1);
   for (let i = 0; i < 100; i++) disk.submit('read', `greedy ${i}`, { client: 'greedy' });
   disk.submit('read', 'modest', { client: 'modest' });

@@ -41,7 +41,7 @@ for (const [daemon, table, rules] of [
   });
 }
 
-test('an open namenode cannot name a protection in its block tokens', () => {
+test('an insecure namenode cannot be configured to put a SASL protection level into its block tokens', () => {
   const sources = { properties: { 'dfs.namenode.send.qop.enabled': 'true' }, system: { 'user.name': 'u' } };
   assert.throws(() => loadConfig(namenodeOptions, sources, namenodeRules), /set hadoop.security.authentication/);
 });
