@@ -45,7 +45,7 @@ test('reads at the same time get the bytes of their positions', async () => {
   );
 });
 
-test('a fault behind the requested bytes does not fail the read', async () => {
+test('a read-ahead error beyond the requested bytes does not fail the read', async () => {
   const { reader } = readerOf(100);
   assert.equal(await reader.read(0, Buffer.alloc(100)), 100);
   await assert.rejects(reader.read(100, Buffer.alloc(1)), /a missing block/);

@@ -28,12 +28,12 @@ after(async () => {
 });
 
 describe('the published client', { concurrency: true }, () => {
-  describe('answers as node:fs does', () => nodeFsTests(target));
-  describe('differs from node:fs only as the guide says', () => differentialTests(target));
-  describe('cancels', () => cancellationTests(target));
-  describe('reads and writes', () => contentTests(target));
-  describe('has what only HDFS has', () => hdfsTests(target));
-  describe('begins and ends', () => lifetimeTests(target));
+  describe('the client returns the same results as node:fs', () => nodeFsTests(target));
+  describe('the client differs from node:fs only as the guide says', () => differentialTests(target));
+  describe('cancellation of client calls', () => cancellationTests(target));
+  describe('reading and writing file contents', () => contentTests(target));
+  describe('HDFS-specific client methods', () => hdfsTests(target));
+  describe('connecting and closing the client', () => lifetimeTests(target));
 });
 
 describe('the published client releases leases', () => leaseReleaseTests(target));

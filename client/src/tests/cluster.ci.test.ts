@@ -16,11 +16,11 @@ function scratch(t: TestContext): string {
 }
 
 describe('the test cluster', { concurrency: true }, () => {
-  test('says what to install when rfs-hdfs is missing', async () => {
+  test('the test cluster says what to install when rfs-hdfs is missing', async () => {
     await assert.rejects(startCluster(), /npm install --save-dev rfs-hdfs$/);
   });
 
-  test('is found in the package rfs-hdfs, runs its example, and ignores the variables of a real cluster', async (t) => {
+  test('the test cluster is found in rfs-hdfs, runs its example, and ignores the environment variables of a real cluster', async (t) => {
     const [modules, temporary] = [scratch(t), scratch(t)];
     symlinkSync(join(PACKAGE, '..'), join(modules, 'rfs-hdfs'));
     const env = { NODE_PATH: modules, TMPDIR: temporary, RFS_STORE: 'postgres://production', HADOOP_USER_NAME: 'eve' };
@@ -28,7 +28,7 @@ describe('the test cluster', { concurrency: true }, () => {
     assert.deepEqual(readdirSync(temporary), []);
   });
 
-  test('leaves nothing behind when the process of the test is killed', async (t) => {
+  test('the test cluster leaves nothing behind when the process of the test is killed', async (t) => {
     const temporary = scratch(t);
     const program = `
       import { startCluster } from 'rfs-hdfs-client/testing';
@@ -47,7 +47,7 @@ describe('the test cluster', { concurrency: true }, () => {
     await until('the cluster is gone', () => readdirSync(temporary).length === 0 && !isAlive(namenodes[0]!.pid));
   });
 
-  test('can be secure and have several datanodes, on which the client writes erasure-coded files', async () => {
+  test('the test cluster can be secure and have several datanodes, on which the client writes erasure-coded files', async () => {
     const config = { 'dfs.namenode.ec.system.default.policy': 'XOR-2-1-1024k' };
     await using cluster = await startCluster({ program: PROGRAM, secure: true, datanodes: 3, config });
     keepLogs(cluster.env.HADOOP_CONF_DIR!);

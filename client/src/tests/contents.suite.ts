@@ -178,7 +178,7 @@ export function contentTests({ fs, env, bob }: Target): void {
     assert.equal(await fs.readFile(path, 'utf8'), 'kept!');
   });
 
-  test('a file is not replaced by a copy of itself under another path, but by that in a snapshot', async () => {
+  test('copying a file onto itself under another path is refused, but copying its snapshot version onto it works', async () => {
     const path = '/contents/itself/file';
     await fs.writeFile(path, 'old');
     const { ino } = await fs.stat(path);
@@ -223,14 +223,14 @@ export function contentTests({ fs, env, bob }: Target): void {
     await assert.rejects(handle.close(), { name: 'AbortError' });
   });
 
-  test('many calls can share a signal without a warning', async (t) => {
+  test('many calls can share an AbortSignal without a warning', async (t) => {
     const warned = t.mock.method(process, 'emitWarning');
     const { signal } = new AbortController();
     await Promise.all(Array.from({ length: 20 }, () => fs.stat('/', { signal })));
     assert.equal(warned.mock.callCount(), 0);
   });
 
-  test('a signal ends a write whose source stalls, and a read in its middle', async () => {
+  test('an AbortSignal cancels a write whose source stalls, and a read in progress', async () => {
     await using other = await connect(undefined, { env });
     const writing = new AbortController();
     async function* stalling() {

@@ -115,7 +115,7 @@ async function compare(fs: FileSystem, [remoteRoot, localRoot]: readonly [string
 
 /** Random programs on the cluster and on a local directory, and the differences that they may show. */
 export function differentialTests({ fs }: Target): void {
-  test('random programs have the same results and leave the same trees', async () => {
+  test('random operation sequences give the same results and trees with the client as with node:fs', async () => {
     const property = fc.asyncProperty(fc.array(step, { minLength: STEPS, maxLength: STEPS }), async (program) => {
       const roots = [await newRoot(fs), await newRoot(local)] as const;
       try {
@@ -139,7 +139,7 @@ export function differentialTests({ fs }: Target): void {
   });
 
   for (const [subject, { example }] of Object.entries(DIFFERENCES)) {
-    test(`the difference exists: ${subject}`, async () => {
+    test(`the documented difference from node:fs exists: ${subject}`, async () => {
       assert.notDeepEqual(await outcomeOf(example, fs), await outcomeOf(example, local));
     });
   }

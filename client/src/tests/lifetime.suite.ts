@@ -20,7 +20,7 @@ const EXAMPLES = {
 
 /** Connecting, closing, the end of a process, and the examples. */
 export function lifetimeTests({ fs, env }: Target): void {
-  test('connect says what is wrong, and a signal ends the wait for a silent server', async () => {
+  test('connect reports the cause of a failure, and an AbortSignal cancels the wait for an unresponsive server', async () => {
     await assert.rejects(connect('http://namenode:9870', { env }), { code: 'EINVAL', syscall: 'connect' });
     await assert.rejects(connect(fs.url, { env, config: { 'dfs.blocksize': 'big' } }), /EINVAL: dfs.blocksize = "big"/);
     const stop = new AbortController();
@@ -61,7 +61,7 @@ export function lifetimeTests({ fs, env }: Target): void {
     await assert.rejects(other.close(), { code: 'EBADF', path: '/lifetime/piped' });
   });
 
-  test('a program that closes nothing and awaits no write ends, and its files are complete', async () => {
+  test('a program exits with complete files even if it closes nothing and awaits no write', async () => {
     const program = `
       import { connect } from 'rfs-hdfs-client';
       const fs = await connect(undefined, { config: { 'dfs.client.socketcache.expiryMsec': 3_600_000 } });

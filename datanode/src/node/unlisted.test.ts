@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { unlistedNamenodes } from './unlisted.js';
 
-test('finds namenodes that the settings do not list, but not those that they list under another name', async () => {
+test('a datanode discovers namenodes that the settings do not list, but not those that they list under another name', async () => {
   const numbers = new Map([
     ['node1', '10.0.0.1'],
     ['alias1', '10.0.0.1'],

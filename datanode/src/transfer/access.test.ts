@@ -216,7 +216,7 @@ function openAs(node: TestNode, user: string, blockId: number, maxBytes: number)
   return BlockWriter.open(client, [node.info], own, { token });
 }
 
-test('idle writers of one user reserve at most half of a volume', async () => {
+test('idle writers of one user can reserve at most half of the space of a volume', async () => {
   const node = await start({ keys: TEST_KEYS });
   const volume = node.store.volumes[0]!;
   volume.claimedBytes = volume.availableBytes - 2 ** 30;
@@ -247,7 +247,7 @@ test('a first pipeline that is set up again does not remove acknowledged bytes',
   assert.equal(node.store.view(own.blockId)?.lengthBytes, DATA.length);
 });
 
-test('a refusal names a datanode as the pipeline does, although it was reached at another address', async () => {
+test('a pipeline error names a datanode by its address in the pipeline, although it was reached at another address', async () => {
   const [open, strict] = [await start({}), await start({ keys: TEST_KEYS })];
   const moved = { ...strict.info, id: { ...strict.info.id, ipAddr: 'localhost' } };
   const refusalOf = async (pipeline: (typeof moved)[], id: number) => {

@@ -70,7 +70,7 @@ test('by default the controller only advises, leaves out what cannot move, and s
   );
 });
 
-test('when it acts it makes one move, and the next leader stays quiet', () => {
+test('an enabled controller makes one subtree move, and the next leader does not start another', () => {
   const federation = start({ acts: 'always' }, '/a', '/b');
   read(federation, 8, '/a/f', '/b/f');
   federation.root.elect(federation.root.node(2));
@@ -80,7 +80,7 @@ test('when it acts it makes one move, and the next leader stays quiet', () => {
   assert.deepEqual(statusOf(federation).advice, []);
 });
 
-test('a large flat directory is found without any call', () => {
+test('the controller detects a large flat directory without any client traffic', () => {
   const federation = start({ maxEntries: 50 }, ...Array.from({ length: 60 }, (_, at) => `/x/flat/${at}`));
   federation.clock.advance(16_000);
   assert.deepEqual(
@@ -89,7 +89,7 @@ test('a large flat directory is found without any call', () => {
   );
 });
 
-test('every namenode learns that another nameservice is silent, or the controller', () => {
+test('every namenode learns when another nameservice or the controller is unresponsive', () => {
   const federation = start({});
   const [root, other] = federation.groups as [TestGroup, TestGroup];
   federation.clock.advance(3000);

@@ -28,7 +28,7 @@ test('a member that has been dead for long enough gets one substitute', () => {
   assert.deepEqual(proposed([{}, {}, DEAD, { ...substitute, ...DEAD }]), ['Remove the spare nn4 from ns1.']);
 });
 
-test('without a spare, a busy reader makes room for a vote', () => {
+test('without a spare namenode, a busy read-only member is released so that a voter can be replaced', () => {
   const busy = { cpu: 1 };
   assert.deepEqual(proposed([busy, busy, DEAD, { ...READER, ...busy }], { spares: 0 }), [
     'Start nn3 of ns1 again, or start a spare.',
@@ -36,7 +36,7 @@ test('without a spare, a busy reader makes room for a vote', () => {
   ]);
 });
 
-test('no load both adds a reader and takes it away, and changes add none', () => {
+test('no load makes the controller both add and remove a read-only member, and write load adds none', () => {
   for (let total = 0; total <= 300; total++) {
     const voters = (count: number) => Array.from({ length: 3 }, () => ({ cpu: total / 100 / count }));
     const adds = proposed(voters(3)).length > 0;

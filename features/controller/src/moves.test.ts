@@ -78,7 +78,7 @@ test('the loop finds a planted bug: a controller that forgets the earlier moves 
   assert.throws(() => loop.assertCalm(), /\/b oscillates/);
 });
 
-test('one hot file is not passed around', () => {
+test('a single hot file is not moved back and forth between nameservices', () => {
   const loop = new Loop(3);
   assert.deepEqual(
     loop.run(HOUR_MS, () => ({ '/a/b/hot': 3000, '/c/f': 20 })),
@@ -101,13 +101,13 @@ test('a hot flat directory is spread, and when that is not enough a nameservice 
   assert.deepEqual([...new Set(loop.advisedKinds)], ['ADD_NAMESERVICE']);
 });
 
-test('a large directory goes to a group with room', () => {
+test('a large directory is moved to a nameservice with free capacity', () => {
   const loop = new Loop(2);
   loop.fileEntries = 400_000;
   assert.equal(loop.run(2 * HOUR_MS, () => ({ '/a/f': 0, '/b/f': 0, '/c/f': 0 })).length, 1);
 });
 
-test('a mount point is merged after a cold day, but not after a cold night, and never that of an operator', () => {
+test('a mount point is merged after an idle day but not after an idle night, and never if an operator created it', () => {
   const loop = new Loop(2);
   loop.move({ kind: MoveKind.MOVE, path: '/own', nameservice: 'ns2', user: 'alice' });
   const at =

@@ -5,7 +5,7 @@ import { chooseTarget, misplaced } from './mover.js';
 
 const { DISK, ARCHIVE, SSD } = StorageTypeProto;
 
-test('only as many replicas move as types are missing', () => {
+test('the mover moves only as many replicas as the storage policy lacks of each storage type', () => {
   const moves = (types: StorageTypeProto[], policy: StorageTypeProto[]) =>
     misplaced([types.map((type) => ({ type }))], policy, 3).map(([{ type }, to]) => [type, to]);
   assert.deepEqual(moves([DISK, ARCHIVE, ARCHIVE], [DISK, ARCHIVE]), []);
@@ -24,13 +24,13 @@ function targetOf(candidates: string, holders: string, isGroup = false): string 
   return chooseTarget(all, held[0]!, held, isGroup)?.info.id.datanodeUuid;
 }
 
-test('a replica stays on its datanode or in its rack if it can, and never joins another', () => {
+test('a moved replica stays on its datanode or rack if possible, and never goes to a datanode with another replica', () => {
   assert.equal(targetOf('c1 a2 a1', 'a1 b1 b2'), 'a1');
   assert.equal(targetOf('c1 a2', 'a1 b1 b2'), 'a2');
   assert.equal(targetOf('b1 b2', 'a1 b1 b2'), undefined);
 });
 
-test('a move does not make a block easier to lose with a rack', () => {
+test('a replica move does not reduce the rack fault tolerance of its block', () => {
   assert.equal(targetOf('b3', 'a1 b1 b2'), undefined);
   assert.equal(targetOf('b3', 'a1 a2 b1'), 'b3');
   assert.equal(targetOf('b2', 'a1 b1 c1', true), undefined);

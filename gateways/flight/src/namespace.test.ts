@@ -26,7 +26,7 @@ async function read(request: TableRequest): Promise<Table> {
   return tableFromIPC(Buffer.concat(pieces));
 }
 
-test('a table of the namespace is planned without its rows, and the ticket gives them', async () => {
+test('planning a Flight for a namespace table reads no rows, and its ticket returns the rows', async () => {
   const path = '/.reserved/tables/files/a';
   const filter = [{ column: 'length', operator: '>', values: ['1'] }] as const;
   const info = await planNamespace(
@@ -39,7 +39,7 @@ test('a table of the namespace is planned without its rows, and the ticket gives
   assert.deepEqual(JSON.parse(JSON.stringify(rows.toArray())), [{ path: '/a/y' }]);
 });
 
-test('there are only four tables', async () => {
+test('Flight serves only the four known namespace tables', async () => {
   const request = { path: '/.reserved/tables/users', columns: undefined, filter: [] };
   await assert.rejects(read(request), /The tables in \/\.reserved\/tables are files, directories, blocks, replicas/);
 });

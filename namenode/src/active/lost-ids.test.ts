@@ -33,7 +33,7 @@ function reporting(number: number) {
   return { group, node, blocks, full, received, deletions, setSafeMode, skipped };
 }
 
-test('a leader with an old namespace changes and deletes nothing until forceExit, and then skips the lost ids', () => {
+test('a leader with an outdated namespace changes and deletes nothing until forceExit, and then skips ids already issued', () => {
   const { node, blocks, full, received, deletions, setSafeMode, skipped } = reporting(1);
   received(10);
   full(10, 20);
@@ -110,7 +110,7 @@ test('a follower, whose log may lag, ignores future generation stamps until it b
   assert.equal(blocks.safeMode.needsForceExit, true);
 });
 
-test('a future stamp that a client writes later, or a damaged file name, does not stop the cluster', () => {
+test('a future generation stamp that a client writes later, or a corrupt replica file name, does not stop the cluster', () => {
   const { blocks, full, received, skipped } = reporting(1);
   full(2 ** 52);
   assert.equal(skipped(), 0);

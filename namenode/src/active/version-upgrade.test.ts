@@ -30,7 +30,7 @@ test('the log version is raised only when every Raft member supports the new ver
   assert.deepEqual(versions(group), [NEXT, NEXT, NEXT]);
 });
 
-test('a member that no longer leads does not raise the version', () => {
+test('a member that no longer leads does not raise the log version', () => {
   const group = new TestGroup(0, NEXT_RELEASE);
   const [first, second] = group.nodes;
   group.elect(first!);

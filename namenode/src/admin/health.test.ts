@@ -58,7 +58,7 @@ test('blocks with too few replicas, or without a good one, are reported with the
   assert.deepEqual([stranger.counts.missing, stranger.problems, stranger.complete], [1, [], true]);
 });
 
-test('problems are counted by cause, and a directory gets those of its entries and of what is below them', () => {
+test("problems are counted by cause, and a directory's counts include its whole subtree", () => {
   assert.deepEqual(healthOf(new Bench([0], 5)).causes, [
     { cause: 'few-datanodes', blocks: 1, files: 1, unreadableFiles: 0 },
   ]);

@@ -158,7 +158,7 @@ test('a corrupt replica is hidden, replaced by a copy elsewhere, and only then d
   assert.equal(cluster.blocks.stats(cluster.nowMs).corruptReplicaBlocks, 0);
 });
 
-test('a corrupt replica is kept until the good ones are certain', () => {
+test('a corrupt replica is kept until the good replicas are confirmed', () => {
   const cluster = new TestCluster().start(3).lead();
   cluster.write(B, 2, 0, 1);
   cluster.blocks.setLeader(false, cluster.nowMs);
@@ -352,7 +352,7 @@ test('a block whose pending replicas are never reported is missing after a few h
   assert.equal(cluster.blocks.evidence.doubtAbout(B), undefined);
 });
 
-test('the reports of a storage prove no loss while it has skipped replicas', () => {
+test('a replica that is absent from a block report does not count as lost while the storage has skipped replicas', () => {
   const cluster = new TestCluster().start(1).lead();
   const states = [true, false].map((hasSkippedReplicas) => {
     cluster.hasSkippedReplicas = hasSkippedReplicas;
@@ -421,7 +421,7 @@ test('a block that was being written at a restart keeps the datanodes of its pip
   assert.deepEqual(storages.map(({ datanode }) => indexOf(datanode)).sort(), [0, 2]);
 });
 
-test('one replica is the minimum, and the target of a copy counts it as scheduled', () => {
+test('the minimum replication is one, and a pending re-replication counts as a scheduled block on its target', () => {
   const cluster = new TestCluster().start(2).lead();
   cluster.write(B, 2, 0);
   assert.equal(cluster.blocks.isMinimallyReplicated(B, GS, 100), true);

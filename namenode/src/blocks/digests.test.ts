@@ -85,7 +85,7 @@ test('a datanode that does not respond is queried again, and a new leader asks a
   assert.deepEqual([cluster.verifies(0), cluster.verifies(1)], [[1], []]);
 });
 
-test('digests that datanodes already had are compared too', () => {
+test('replica digests that datanodes computed earlier are compared too', () => {
   const cluster = new TestCluster({ redundancyIntervalMs: 0 }).start(3).lead();
   cluster.write(1, 3, 0, 1, 2);
   for (const i of [0, 1]) assert.equal(cluster.digests(i, [{ ...REF, digest: 5 }]), undefined);

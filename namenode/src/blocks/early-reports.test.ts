@@ -109,7 +109,7 @@ test('duplicate block reports that are ahead of the log are queued only once', (
   assert.equal(cluster.blocks.stats(cluster.nowMs).queuedMessages, 1);
 });
 
-test('a replica stays known when its storage has the number of a lost one that was written to before', () => {
+test('a replica stays known when its storage reuses the index of a lost storage that was written to before', () => {
   const cluster = new TestCluster().start(2);
   cluster.blocks.endRebuild(1000 as GenerationStamp);
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));

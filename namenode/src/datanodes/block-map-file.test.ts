@@ -35,7 +35,7 @@ function restarted(bytes = saved()): TestCluster {
   return cluster;
 }
 
-test('a saved location counts only when its storage has confirmed it', () => {
+test('a location from the saved block map counts only when its storage has confirmed it', () => {
   const cluster = restarted();
   assert.deepEqual([cluster.blocks.blockCount, cluster.where(2)], [4, []]);
   assert.deepEqual(reportHashes(cluster, 0, written(2, 3, 5)), [5]);
@@ -89,7 +89,7 @@ test('the block map file includes block groups, and omits the blocks of open fil
   assert.deepEqual([cluster.blocks.blockCount, cluster.blocks.savedMap.takeOpenFiles()], [5, [77]]);
 });
 
-test('saved locations expire', () => {
+test('locations from the saved block map expire', () => {
   const cluster = restarted();
   const report = new HashedReport(cluster, 0, written(2, 3));
   cluster.advance(3_600_000);

@@ -96,7 +96,7 @@ test('a block that was deleted after the source had read it does not come back',
   assert.notEqual(blocks.ownerOf(kept), undefined);
 });
 
-test('a full map counts as complete only when the namenode has caught up', () => {
+test('a fully loaded block map counts as complete only when the namenode has caught up', () => {
   const harness = Harness.made();
   const { blocks } = new TestCluster();
   write(harness, '/f');
@@ -113,7 +113,7 @@ test('a full map counts as complete only when the namenode has caught up', () =>
   assert.deepEqual([blocks.awaitsReplicas, done], [false, 1]);
 });
 
-test('the map of a store that has lost a row never counts as complete', () => {
+test('the block map of a store that has lost a row never counts as complete', () => {
   for (const table of [Table.ENTRIES, Table.BLOCKS]) {
     const harness = Harness.made();
     for (const path of ['/a', '/b']) write(harness, path);

@@ -22,7 +22,7 @@ function filled(): Harness {
   return harness;
 }
 
-test('a state machine continues with the rows of another one, as if it had been opened with them', () => {
+test("a state machine that reloads another one's store behaves as if it had been opened on that store", () => {
   const source = filled();
   const disk = new SimulatedDisk();
   disk.makeDirectory('/copy');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { run, type Task, wait } from './tasks.js';
 
-test('a second response to a step does not become the response to the next one', () => {
+test('a duplicate response to one step of a task is not taken as the response to the next step', () => {
   const steps: ((value: string) => void)[] = [];
   function* twoSteps(): Task<string> {
     const first = yield* wait<string>((done) => steps.push(done));

@@ -16,7 +16,7 @@ export function storeSuite(name: string, engine: Engine): void {
   describe(`store contract: ${name}`, () => {
     after(() => engine.cleanUp());
 
-    test('keeps the writes of a transaction and shows them at once', async () => {
+    test('a store keeps the writes of a transaction and shows them at once', async () => {
       const { store } = engine.fresh();
       store.write((writer) => {
         writer.put(bytes('b'), bytes('2'));
@@ -29,7 +29,7 @@ export function storeSuite(name: string, engine: Engine): void {
       await close(store);
     });
 
-    test('keeps nothing of a transaction that throws', async () => {
+    test('a store keeps nothing of a transaction that throws', async () => {
       const { store } = engine.fresh();
       store.write((writer) => writer.put(bytes('a'), bytes('1')));
       assert.throws(
@@ -120,7 +120,7 @@ export function storeSuite(name: string, engine: Engine): void {
       await close(store);
     });
 
-    test('compares keys as unsigned bytes, also long ones and zeros; values may be empty or large', async () => {
+    test('a store compares keys as unsigned bytes, also long ones and zeros; values may be empty or large', async () => {
       const { store } = engine.fresh();
       const keys = [
         Buffer.of(0, 0),
@@ -150,7 +150,7 @@ export function storeSuite(name: string, engine: Engine): void {
       await close(store);
     });
 
-    test('a snapshot does not change', async () => {
+    test('a store snapshot is unaffected by later writes', async () => {
       const { store } = engine.fresh();
       store.write((writer) => {
         for (let i = 0; i < 1000; i++) writer.put(bytes(`k${i}`), bytes('old'));
@@ -172,7 +172,7 @@ export function storeSuite(name: string, engine: Engine): void {
       await close(store);
     });
 
-    test('has the same content when opened again', async () => {
+    test('a store has the same content when opened again', async () => {
       const { store, reopen } = engine.fresh();
       store.write((writer) => writer.put(bytes('a'), bytes('1')));
       await durable(store);
@@ -208,7 +208,7 @@ export function storeSuite(name: string, engine: Engine): void {
       await close(again);
     });
 
-    test('behaves like a sorted array', async () => {
+    test('a store behaves like a sorted array', async () => {
       const short = fc.uint8Array({ minLength: 1, maxLength: 3, max: 3 }).map((raw) => Buffer.from(raw));
       // Keys like those of the namespace: a table, a number of eight bytes, and a name.
       const long = fc

@@ -43,7 +43,7 @@ function must<Answer>(answer: Answer) {
   return answer as Exclude<Answer, { code: string }>;
 }
 
-test('a reader and a writer outlive their tokens and keys', async () => {
+test('a reader and a writer continue after their block tokens and block keys have expired', async () => {
   const writer = await client.create('/long');
   await writer.write(DATA.subarray(0, BLOCK_BYTES + 1000));
   await writer.hflush();

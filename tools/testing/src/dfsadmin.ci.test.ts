@@ -187,7 +187,7 @@ describe('rfs dfsadmin on a cluster', () => {
     );
   });
 
-  test('what rfs does in another way is refused, with the reason', async () => {
+  test('dfsadmin commands that do not apply to rfs are refused with the reason', async () => {
     for (const [words, reason] of [
       [
         ['-refresh', cluster.rpc, 'x'],

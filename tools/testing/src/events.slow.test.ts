@@ -106,7 +106,7 @@ function listing(node: TreeNode, path = ''): string[] {
   });
 }
 
-test('who follows the events has the whole namespace, however often they and the namenodes are killed', async () => {
+test('a change stream subscriber reconstructs the whole namespace, however often it and the namenodes are killed', async () => {
   const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1');
   const { conf } = cluster.description;
   const client = clientOf(cluster, 'rfs');

@@ -40,7 +40,7 @@ describe('three namenodes that several users share', () => {
     return calls;
   };
 
-  test('rfs top and TopUserOpCounts count the calls at all of them', async () => {
+  test('rfs top and TopUserOpCounts count the calls at all namenodes', async () => {
     for (const [task, { rpc }] of cluster.description.namenodes.entries()) {
       const client = rpcOf(cluster, rpc, 'etl');
       const options = { callerContext: `mr_attempt_17_0004_m_00000${task}_0` };
@@ -81,7 +81,7 @@ describe('three namenodes that several users share', () => {
     assert.ok((await metric('rfs_call_queue_wait_seconds_total')) > 0);
   });
 
-  test('fsck and the API of the console wait for the turn of a throttled user', async () => {
+  test("a user's throttle also applies to fsck and to the console API", async () => {
     const calls = await flood();
     const get = (path: string, user: string) => fetch(`http://${first().http}/${path}&user.name=${user}`);
     const paths = ['fsck?path=/', 'api/v1/space?path=/'];

@@ -83,7 +83,7 @@ describe('what monitoring reads from /jmx', () => {
     return found!;
   };
 
-  test('the leader and the datanodes have all the attributes', async () => {
+  test('the leader and the datanodes have all the JMX attributes that monitoring tools read', async () => {
     assert.deepEqual(absent(await leader(), READ_FROM_NAMENODES), []);
     assert.deepEqual(absent(await jmx(cluster.description.datanodes[0]!), READ_FROM_DATANODES), []);
   });

@@ -24,6 +24,6 @@ test('a build without a feature refuses its settings and routes by name', async 
   }
 });
 
-test('a spare does not start without the controller', () => {
+test('a spare namenode does not start in a build without the controller', () => {
   assert.throws(() => checkFeatureSettings(configWith(namenodeOptions.isSpare.key), []), /"controller"/);
 });

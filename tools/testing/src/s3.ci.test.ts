@@ -33,7 +33,7 @@ describe('rfs up --s3, and the commands for keys and tenants', () => {
     return /<Code>(\w+)/.exec(await (await fetch(gateway().endpoint, { headers })).text())?.[1];
   }
 
-  test('a tenant gets a directory, quotas and a key, which the gateway knows until it is revoked', async () => {
+  test('a tenant gets a directory, quotas and a key, which the gateway accepts until it is revoked', async () => {
     const { accessKey } = JSON.parse((await rfs('s3 tenant sales --user alice --space-quota 1g --json')).out);
     assert.match((await rfs('fs -ls -d /sales')).out, /^drwxrwx---\+ +- alice sales /);
     assert.match((await rfs('fs -count -q /sales')).out, /^ +none +inf +1073741824 /);
@@ -43,14 +43,14 @@ describe('rfs up --s3, and the commands for keys and tenants', () => {
     await until('the key is refused', async () => (await refusalOf(accessKey)) === 'InvalidAccessKeyId');
   });
 
-  test('a key with a lifetime is listed with its end, and the gateway refuses it afterwards', async () => {
+  test('a key with a lifetime is listed with its expiry time, and the gateway refuses it afterwards', async () => {
     const { accessKey } = JSON.parse((await as('bob', 's3 key create --lifetime 1s --json')).out);
     const [{ created, expires }] = JSON.parse((await as('bob', 's3 key list --json')).out);
     assert.equal(Date.parse(expires) - Date.parse(created), 1000);
     await until('the key is refused', async () => (await refusalOf(accessKey)) === 'InvalidAccessKeyId');
   });
 
-  test('a tenant that is refused leaves nothing, and takes over nothing', async () => {
+  test('a refused tenant creation leaves nothing behind, and takes over nothing that exists', async () => {
     assert.match((await rfs('s3 tenant sales')).err, /\/sales exists/);
     assert.match((await rfs(`s3 tenant other --user ${'x'.repeat(200)}`)).err, /160 characters/);
     assert.match((await rfs('fs -stat %n:%u /*')).out, /^sales:alice\n$/);

@@ -120,7 +120,7 @@ test('a put and a get are one trace each, over namenodes, journals and datanodes
   assert.deepEqual(others, [], 'spans of other traces');
 });
 
-test('without the collector, everything works as before', async () => {
+test('the cluster works normally when the trace collector is unavailable', async () => {
   collector.close();
   collector.closeAllConnections();
   await shell(['-put', file, '/other'], { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint });

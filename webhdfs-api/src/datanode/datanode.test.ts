@@ -97,7 +97,7 @@ function target() {
   return { state, ended, files: { create: async () => file, append: async () => file } };
 }
 
-test('the request is made for the user in the redirect, to its namenode if that is one of our own', async () => {
+test("a datanode acts as the user in the redirect, and uses the redirect's namenode if that belongs to its cluster", async () => {
   const { port, acquired, held } = await startEndpoint(fileOf('x'));
   await ask(port, 'GET', '/webhdfs/v1/f?op=OPEN&user.name=ann&namenoderpcaddress=ns1&stateid=9');
   await ask(port, 'GET', '/webhdfs/v1/f?op=OPEN&user.name=oozie&doas=bob&namenoderpcaddress=elsewhere:8020');
@@ -111,7 +111,7 @@ test('the request is made for the user in the redirect, to its namenode if that 
   assert.equal(held(), 0);
 });
 
-test('a range comes from the parameters or, without them, from the header', async () => {
+test('the byte range of a read comes from the query parameters or, without them, from the Range header', async () => {
   const { port } = await startEndpoint(fileOf('0123456789'));
   const get = async (query: string, range?: string) => {
     const headers: Record<string, string> = range === undefined ? {} : { Range: range };

@@ -14,7 +14,7 @@ function files(isClosed = true): { files: OpenFiles; clock: VirtualClock; asked:
   return { files: new OpenFiles(open, clock), clock, asked };
 }
 
-test('requests with the same redirect ask for the blocks only once, even at the same time', async () => {
+test('requests with the same redirect fetch the block locations only once, even at the same time', async () => {
   const { files: shared, asked } = files();
   const [first, second] = await Promise.all([shared.open('/a', 7), shared.open('/a', 7)]);
   assert.equal(first, second);
@@ -22,7 +22,7 @@ test('requests with the same redirect ask for the blocks only once, even at the 
   assert.deepEqual(asked, ['/a']);
 });
 
-test('the blocks are requested again for another state or path, without a redirect, and later', async () => {
+test('block locations are fetched again for another state id or path, without a redirect, and after they expire', async () => {
   const { files: shared, clock, asked } = files();
   await shared.open('/a', 7);
   await shared.open('/a', 8);

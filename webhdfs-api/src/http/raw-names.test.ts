@@ -89,7 +89,7 @@ test('names without percent-encoding are read as UTF-8, in every request of a co
   connection.end();
 });
 
-test('bodies are not changed', async () => {
+test('the handling of unencoded names does not alter request bodies', async () => {
   const connection = new Connection(await serve());
   const body = Buffer.alloc(300_000, get('ü'));
   connection.send(`PUT /ü HTTP/1.1\r\nHost: here\r\nContent-Length: ${body.length}\r\n\r\n`);

@@ -79,7 +79,7 @@ function directoryOf(nodes: readonly WebDatanode[]): NamenodeWebOptions['datanod
   return { choose: (_address, _holders, accepts) => nodes.find(accepts) };
 }
 
-test('JSON answers have a type, except for Java clients, which may lack the library to read it', async () => {
+test('JSON responses have a Content-Type, except for Java clients, which may lack the library to parse it', async () => {
   const { get } = await startEndpoint(() => ({ fs: file(1) }));
   assert.equal((await get('/f?op=GETFILESTATUS')).type, 'application/json');
   const java = await get('/f?op=GETFILESTATUS', { 'User-Agent': 'Java/17.0.9' });
@@ -100,7 +100,7 @@ test('all answers have the headers for browsers and caches, also refusals and re
   }
 });
 
-test('every answer has the id of its state, and a client may request a state', async () => {
+test('every response carries its state id, and a client may request a state id', async () => {
   const { get, heard } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
   for (const path of ['/?op=GETHOMEDIRECTORY', '/f?op=NOPE', '/f?op=OPEN']) {
     assert.equal((await get(path)).headers['x-rfs-state-id'], '7');
@@ -273,7 +273,7 @@ test('names of users and ACL entries follow the configured patterns', async () =
   );
 });
 
-test('the type of a body does not matter', async () => {
+test('the Content-Type of a request body is ignored', async () => {
   const { port } = await startEndpoint(() => ({ result: true }));
   for (const type of ['application/json', 'application/x-www-form-urlencoded', 'text/plain', '/']) {
     const headers = { 'Content-Type': type };

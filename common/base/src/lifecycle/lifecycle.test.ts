@@ -127,7 +127,7 @@ test('an uncaught error ends the process without closing the components', () => 
   assert.deepEqual(events, ['fatal error, exiting: ', 'flushed']);
 });
 
-test('progress restarts the timeout, until it has expired once', async () => {
+test('progress restarts the shutdown timeout, until the timeout has expired once', async () => {
   const { clock, events, lifecycle } = setUp();
   lifecycle.add('map', () => new Promise(() => undefined));
   const closed = lifecycle.close();

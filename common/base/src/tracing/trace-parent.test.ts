@@ -39,7 +39,7 @@ test("the trace field of Hadoop's RPC header carries the W3C traceparent text", 
   }
 });
 
-test('the ids do not keep a long header in memory', () => {
+test('parsed trace ids do not retain a long traceparent header in memory', () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const used = (): number => {

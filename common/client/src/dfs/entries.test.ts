@@ -6,7 +6,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { DfsEntries } from './entries.js';
 
-test("with Apache's namenode, only existing paths are unsupported, and an unknown method is called once a minute", async () => {
+test("with Apache's namenode, an rfs-only call fails only for existing paths, and is attempted only once a minute", async () => {
   let refusals = 0;
   const call = async (method: string, { src }: { src: string }) => {
     if (!method.startsWith('rfs')) return src === '/exists' ? { fs: {}, dirList: {} } : {};

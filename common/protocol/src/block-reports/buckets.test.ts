@@ -8,7 +8,7 @@ function hashesOf(...replicas: readonly [id: number, stamp: number, lengthBytes:
   return hashes;
 }
 
-test('buckets and hashes are part of the wire format', () => {
+test('block report buckets and hashes have fixed values, because they are part of the wire format', () => {
   const encoded = hashesOf([2 ** 30, 1001, 2 ** 33], [-17, 2 ** 40, 5]).encode();
   assert.equal(Buffer.from(encoded).toString('hex', 0, 8), 'a6d284ed99034efc');
   assert.deepEqual(

@@ -34,7 +34,7 @@ test('the groups are those of the operating system, with the primary group first
   assert.deepEqual(noted, []);
 });
 
-test('an unknown user has no groups, and a name is never used as an option', async () => {
+test('an unknown user has no groups, and a user name is never passed as a command-line option', async () => {
   const { noted, logger } = setUp();
   const lookup = osGroups({ logger });
   assert.deepEqual(await request(lookup, 'no-such-user-here'), []);

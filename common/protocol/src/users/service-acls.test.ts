@@ -51,7 +51,7 @@ async function allowed(protocol: string, settings: Record<string, string> = {}):
   return names;
 }
 
-test('who may use which protocol', async () => {
+test('service ACLs define which users may use each RPC protocol', async () => {
   for (const [short, { name }] of Object.entries(protocols)) {
     const [callers, service] = TABLE[short as keyof typeof protocols];
     assert.deepEqual(await allowed(name), callers, name);

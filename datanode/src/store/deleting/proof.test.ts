@@ -9,7 +9,7 @@ import { createRbw } from '../writing/creating.js';
 
 const DATA = bytes(700);
 
-test('a replica that two volumes reach through a link is not its own duplicate', async () => {
+test('a replica that two volumes reach through a link is not deleted as a duplicate of itself', async () => {
   const fixture = await new Fixture(2).start();
   await stored(fixture.store, block(1), DATA);
   const [first, second] = fixture.store.volumes;

@@ -86,7 +86,7 @@ test('a request for the Merkle tree of a replica needs a block token', async (t)
   connection.destroy();
 });
 
-test('a replica that missed an append gets the tail, and one that missed a truncate its last chunk', async (t) => {
+test('a repair transfers only the tail to a replica that missed an append, and the last chunk after a missed truncate', async (t) => {
   for (const [old, fetchedBytes] of [
     [DATA.subarray(0, 512 * 5000 + 7), DATA.length - 512 * 5000],
     [Buffer.concat([DATA, bytes(5000)]), 0],

@@ -41,4 +41,4 @@ test('a source that is slow or fails is abandoned', async () => {
   assert.deepEqual(await run([-1, 10, 10]), { requested: [2, 30, 30], left: 1, tookMs: 100 });
 });
 
-test('a request fails when all sources do', () => assert.rejects(run([-1, -1]), /refused/));
+test('a pull request for a range fails when all source datanodes fail', () => assert.rejects(run([-1, -1]), /refused/));

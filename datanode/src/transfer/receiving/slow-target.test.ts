@@ -129,7 +129,7 @@ test('when a datanode holds much data in memory, each connection may hold only l
 });
 
 for (const ending of ['goes on', 'goes away'] as const) {
-  test(`a datanode reads no more of a copy than the next one accepts, until that one ${ending}`, async () => {
+  test(`a datanode applies backpressure to a copy while the downstream datanode is slow, until that one ${ending}`, async () => {
     let reached = (_: HandSocket): void => undefined;
     const connected = new Promise<HandSocket>((resolve) => {
       reached = resolve;

@@ -75,7 +75,7 @@ test('a namenode that may take no backup still knows the newest one in its direc
   assert.equal(schedule.status?.lastMs, HOUR_MS);
 });
 
-test('what a crash has left is removed, and files of others or from the future neither count nor go', async (t) => {
+test('partial backups from a crash are removed, and foreign or future-dated files are neither counted nor deleted', async (t) => {
   const { directory, at } = open(t);
   const others = [nameAt(0, 'CID-b'), `${nameAt(0)}.gz`, nameAt(9), 'notes'];
   for (const name of [...others, `${nameAt(0)}.77.part`]) writeFileSync(join(directory, name), '');

@@ -18,10 +18,10 @@ before(() => {
 
 after(() => void execFileSync(POSTGRES, ['down', database]));
 
-test('the drill from PostgreSQL into LMDB, with more members than before', (t) =>
+test('a backup of a PostgreSQL store is restored into LMDB, with more members than before', (t) =>
   drill(t, ['--store', url], ['--namenodes', '3']));
 
-test('the drill in a secure cluster with three members in each nameservice', (t) =>
+test('backup and restore work in a secure cluster with three members in each nameservice', (t) =>
   drill(t, ['--secure', '--namenodes', '3'], ['--secure']));
 
 test('a remote store is overwritten only on demand, and not while a group uses it', async (t) => {

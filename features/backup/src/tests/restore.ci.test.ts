@@ -38,7 +38,7 @@ after(async () => {
   rmSync(root, { recursive: true });
 });
 
-test('standard output that is a file is closed to others', () => {
+test('a backup that is redirected from standard output to a file is made unreadable for other users', () => {
   assert.equal(statSync(backup).mode & 0o777, 0o600);
 });
 
@@ -78,7 +78,7 @@ test('the file system of another cluster is never overwritten', async (t) => {
   );
 });
 
-test('its own is overwritten only on demand, and a namenode does not start from half a restore', async (t) => {
+test("a restore overwrites its own cluster's file system only on request, and no namenode starts from a partial restore", async (t) => {
   assert.match((await restore(backup, 'one,two')).out, /is a new cluster secret/);
   assert.match((await restore(backup, 'one,two')).err, /contains a file system.*--overwrite/);
   assert.equal((await restore(backup, 'one,two', '--overwrite')).code, 0);

@@ -12,7 +12,7 @@ async function* pieces(): AsyncGenerator<Uint8Array, void> {
   yield Buffer.from('two');
 }
 
-test('a file gets its name when it is complete, but a pipe or device stays what it is', async (t) => {
+test('an output file is renamed into place when it is complete, but a pipe or device is not replaced', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-files-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const [file, pipe] = [join(directory, 'file'), join(directory, 'pipe')];

@@ -29,7 +29,7 @@ test('a table is aligned, bytes have units, and one column is drawn as bars', ()
   );
 });
 
-test('programs get plain numbers, and names that they can read back', () => {
+test('machine-readable output has plain numbers, and names that can be parsed back', () => {
   assert.deepEqual(JSON.parse(jsonText(ANSWER))[1], { directory: '/two\nlines', 'sum(length)': -1536, files: 2 });
   assert.equal(
     csvText(ANSWER),

@@ -74,7 +74,7 @@ const groups = fc.array(
   { maxLength: 4 },
 );
 
-test('a Parquet file has the same rows when it is read, with types, bounds and facts', async () => {
+test('a Parquet file has the same rows when it is read, with types, statistics and metadata', async () => {
   await fc.assert(
     fc.asyncProperty(groups, async (given) => {
       const bytes = write(ParquetWriter, given);

@@ -33,7 +33,7 @@ const open = (t: TestContext) =>
       }),
   });
 
-test('a page of another site cannot start a query, because that needs the header', async (t) => {
+test('a page of another site cannot start a query, because that needs the CSRF header', async (t) => {
   const { request } = await open(t);
   assert.equal((await request('/api/v1/query?sql=select+1')).status, 405);
   assert.match((await request('/api/v1/query', { method: 'POST' })).text, /Missing Required Header for CSRF/);
@@ -61,7 +61,7 @@ test('an export is sent piece by piece with the state that it shows, and refused
   );
 });
 
-test('one user cannot take the places of all exports', async (t) => {
+test('one user cannot occupy all slots for concurrent exports', async (t) => {
   const { request } = await open(t);
   const clients = new AbortController();
   const slow = [1, 2].map(() => request('/api/v1/export?path=/slow&user.name=ann', { signal: clients.signal }));

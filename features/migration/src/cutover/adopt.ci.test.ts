@@ -30,7 +30,7 @@ test('a preparation catches up with the edits, and after the cutover nothing is 
   await assert.rejects(machine.serve(), /contains a file system of Apache/);
 });
 
-test('a prepared store is not used when Apache was set back', async (t) => {
+test('a prepared store is not used when Apache was rolled back to an earlier state', async (t) => {
   const machine = new Machine(t);
   await machine.prepare();
   machine.copyFromApache((name) => !name.startsWith(LAST_IMAGE) && name !== LAST_EDITS);
@@ -80,7 +80,7 @@ test('only the first namenode imports, and not if the shared edits show that ano
   assert.deepEqual([existsSync(first.path('a', 'journal')), existsSync(second.path('a', 'journal'))], [true, false]);
 });
 
-test('an export that is killed never lets both programs start, and the cluster can move in again', async (t) => {
+test('an export that is killed never lets both rfs and Apache HDFS start, and the cluster can be migrated again', async (t) => {
   const [machine, entries] = await movedIn(t);
   const crashes = await machine.crashesOf(machine.export);
   await assert.rejects(machine.prepare(), /To migrate again/);
@@ -94,7 +94,7 @@ test('an export that is killed never lets both programs start, and the cluster c
   }
 });
 
-test('rfs does not start once Apache has gone on in its directory, although its own log is longer', async (t) => {
+test('rfs does not start once Apache has resumed writing in its directory, although its own log is longer', async (t) => {
   const [machine, entries] = await movedIn(t);
   machine.copyFromApache(() => true);
   writeFileSync(machine.path('b', 'current', 'seen_txid'), `${LAST_TXID + 1}\n`);

@@ -147,7 +147,7 @@ test('of nested snapshottable directories in an image, the one with snapshots st
   await assert.rejects(importAll(both), /\/a\/b: rfs cannot import directories with snapshots/);
 });
 
-test('the same holds if a rename in the edits nests them', async (t) => {
+test('snapshottable directories that a rename in the edits nests are resolved or refused like those in an image', async (t) => {
   const path = imageWith(t, { directories: ['/a', '/b'], snapshottable: ['/a', '/b'] });
   const move = { kind: 'RENAME_OLD', path: '/b', destination: '/a' } as const;
   assert.deepEqual(await dryRun(path, [move]), [found(Finding.NESTED_SNAPSHOTTABLE, '/a/b')]);

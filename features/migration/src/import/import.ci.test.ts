@@ -44,14 +44,14 @@ function scratchFile(t: TestContext): string {
 /** In Apache, the time of a directory in a snapshot may go on changing. Here it stays what it was. */
 const isComparable = (line: string): boolean => !/^times .*\/\.snapshot\/.*, 0\]$/.test(line);
 
-test('an image with snapshots, renames and truncates gives what Apache shows', async () => {
+test('an image with snapshots, renames and truncates imports to the namespace that Apache shows', async () => {
   const { machine } = (await imported(NEWEST)).loader;
   assert.deepEqual(dumpOf(machine), apacheDump());
   assert.equal(machine.appliedIndex, 831);
 });
 
 for (const txid of IMAGES) {
-  test(`the image of transaction ${txid} and the edits behind it give the same, and no block is left over`, async () => {
+  test(`the image of transaction ${txid} plus the later edits import to the same namespace, with no orphan block`, async () => {
     const slices = await imported(imagePath(txid));
     await replayEdits(opsAfter(txid), slices, SETTINGS);
     const { machine } = slices.loader;
@@ -67,7 +67,7 @@ for (const txid of IMAGES) {
   });
 }
 
-test('the edits can be interrupted after any op, and go on in another process', async () => {
+test('the replay of edits can be interrupted after any op, and resumed in another process', async () => {
   const store = new MemoryStore();
   await imported(imagePath(0), store);
   const ops: EditOp[] = [];
@@ -151,7 +151,7 @@ function zstdFrame(bytes: Buffer): Buffer {
   return Buffer.concat([head, bytes]);
 }
 
-test('a compressed image gives the same, and an unknown codec is refused with the way out', async (t) => {
+test('a compressed image imports to the same namespace, and an unknown codec is refused with a remedy', async (t) => {
   const [path, image] = [scratchFile(t), readFileSync(NEWEST)];
   for (const [codec, compress] of Object.entries({
     DefaultCodec: deflateSync,

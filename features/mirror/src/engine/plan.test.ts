@@ -93,7 +93,7 @@ test('a move into the trash is a delete, and one out of it is a new entry', () =
   );
 });
 
-test('only the changes that a plan explains are its own', () => {
+test('only target changes that its plan explains are attributed to the mirror', () => {
   const plan = planRound({
     vacated: [
       { path: 'a', id: 1 },

@@ -178,7 +178,7 @@ async function site(t: TestContext, ...words: string[]) {
   };
 }
 
-test('a restore', async (t) => {
+test('the loss report of a restore', async (t) => {
   const { rfs, report, backup, tree, restore } = await site(t);
   const history = await play(tree(), seededRandom(SEED), () => rfs(`backup ${backup}`));
   const overwritten = await restore(0);
@@ -189,7 +189,7 @@ test('a restore', async (t) => {
 });
 
 for (const index of [0, 1]) {
-  test(`federation recover after a restore of only ns${index + 1}`, async (t) => {
+  test(`the loss report of federation recover after a restore of only ns${index + 1}`, async (t) => {
     const { rfs, report, backup, tree, restore } = await site(t, '--nameservices', '2');
     const history = await play(tree(), seededRandom(SEED + index), () => rfs(`backup ${backup}`));
     await restore(index);
@@ -202,7 +202,7 @@ for (const index of [0, 1]) {
   });
 }
 
-test("the mirror's failover and failback", async (t) => {
+test("the loss reports of the mirror's failover and failback", async (t) => {
   const [main, spare] = await Promise.all([site(t), site(t)]);
   const [source, target] = [main.tree(), spare.tree()];
   await target.client.delete(target.root, true);
@@ -218,7 +218,7 @@ test("the mirror's failover and failback", async (t) => {
   await checkReports(history, source, [failedBack], true);
 });
 
-test('an export to Apache HDFS', async (t) => {
+test('the loss report of an export to Apache HDFS', async (t) => {
   const { rfs, tree, exportAndImport } = await site(t);
   const { atDisaster } = await play(tree(), seededRandom(SEED), async () => undefined);
   // An export recovers the last state, whose time is that of this command.

@@ -86,7 +86,7 @@ test('odd names, storage settings and a link in the place of a directory are cop
   assert.equal(await textOf(outside, 'f'), 'untouched');
 });
 
-test('what any user can make impossible to copy is skipped and named, and the rest is copied', async () => {
+test('entries that any user can make impossible to copy are skipped and reported, and the rest is mirrored', async () => {
   const [source, target] = await sites('/hostile', { 'd/secret': 'secret', 'd/good': 'good', moved: '' });
   const unreadable = { namespace: Namespace.SECURITY, name: 'hdfs.unreadable.by.superuser', value: undefined };
   await source.client.attributes.setXAttr('/hostile/d/secret', unreadable);

@@ -15,7 +15,7 @@ import { at, copied, fill, textOf, useClusters } from './sites.fixture.js';
 
 const sites = useClusters([], ['dfs.namenode.fs-limits.max-xattr-size=200']);
 
-test('killed under random changes, the mirror leaves only equal snapshots; then a promotion and the way back', async () => {
+test('a mirror killed during random changes leaves only snapshots equal to the source, and promotion and failback work', async () => {
   const [source, target] = await sites('/drill');
   const kills = await killAtEveryStep(source, target, 1, 5);
   assert.ok(kills.has('rename2') && kills.size >= 4, [...kills.keys()].join());
@@ -49,7 +49,7 @@ test('verify names each difference, and a full round repairs them', async () => 
   await assertEqualTrees(source, target);
 });
 
-test("the S3 gateway's description of an object names the version of the copy", async () => {
+test('the S3 metadata of a mirrored object refers to the content version of the copy', async () => {
   const [source, target] = await sites('/bucket', { object: 'bytes' });
   const described = async ({ client }: Tree) =>
     Buffer.from(JSON.stringify({ version: (await client.entries.get('/bucket/object'))?.version, etag: 'e' }));
@@ -124,7 +124,7 @@ test('a second mirror is kept out, and one that has lost its lock stops', async 
   });
 });
 
-test('the commands of docs/guides/emergencies/disaster-recovery.md', async () => {
+test('the mirror commands of docs/guides/emergencies/disaster-recovery.md work', async () => {
   const [source, target] = await sites('/guide', { f: 'one' });
   const guide = new GuideSection('A second site', { 'hdfs://main/data': source.uri, 'hdfs://spare/data': target.uri });
   assert.match(await guide.run('rfs mirror --once', {}), /is complete; files copied: 1, bytes: 3/);
@@ -185,7 +185,7 @@ test('a file with a corrupt block is named, and can be skipped', async (t) => {
   assert.deepEqual([failed.code, skipped.code, [...(await target.list('')).keys()]], [1, 1, ['good']]);
 });
 
-test('two secure clusters with their own authorities, by certificates and by tokens; doctor names the target', async (t) => {
+test('mirroring works between secure clusters with separate CAs, by certificates and tokens; doctor names the target', async (t) => {
   const clusters = await Promise.all([1, 2].map(() => ProcessCluster.start('--secure', '--datanodes', '1')));
   t.after(() => Promise.all(clusters.map((cluster) => cluster.stop())));
   const scratch = await mkdtemp(join(tmpdir(), 'rfs-mirror-'));

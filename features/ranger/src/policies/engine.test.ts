@@ -60,7 +60,7 @@ test('paths match with wildcards across slashes, and with macros as literal text
   }
 });
 
-test('the highest priority wins, and there a denial; an exception grants nothing', async () => {
+test('the policy with the highest priority wins, deny wins at equal priority, and an exception grants nothing', async () => {
   const [allow, deny] = [on('/a/x', { policyItems: [READ] }), on('/a', { denyPolicyItems: [READ] })];
   assert.equal(await allows([allow, deny]), false);
   assert.equal(await allows([{ ...allow, policyPriority: 1 }, deny]), true);
@@ -70,7 +70,7 @@ test('the highest priority wins, and there a denial; an exception grants nothing
   assert.deepEqual([await allows([allow], { access: 5 }), await allows([allow], { access: 7 })], [true, undefined]);
 });
 
-test('what needs a script only denies, and is named', async () => {
+test('a policy with a script condition can deny but never allow, and is reported', async () => {
   assert.equal(await allows([on('/a', { policyItems: [SCRIPTED] })]), undefined);
   assert.equal(await allows([on('/a', { policyItems: [READ], allowExceptions: [SCRIPTED] })]), undefined);
   assert.equal(await allows([on('/a', { denyPolicyItems: [SCRIPTED], denyExceptions: [SCRIPTED] })]), false);
@@ -82,7 +82,7 @@ test('what needs a script only denies, and is named', async () => {
   assert.deepEqual(undecidablePolicies(set), ['7 "js" (the condition _expression)']);
 });
 
-test('a schedule counts in its time zone, and an unknown time only denies', async () => {
+test('a validity schedule applies in its own time zone, and with an unknown time a policy can only deny', async () => {
   const validitySchedules = [{ endTime: '2025/07/01 12:00:00', timeZone: 'Europe/Berlin' }];
   const endMs = Date.UTC(2025, 6, 1, 10);
   const at = (timeMs: number, items: string) => allows([on('/a', { validitySchedules, [items]: [READ] })], { timeMs });
@@ -147,7 +147,7 @@ test('many policies are read in slices', async () => {
   assert.deepEqual([policies.length, pauses], [640, 13]);
 });
 
-test('a document that could have lost a denial is refused', async () => {
+test('a malformed policy document that might be missing a deny rule is refused', async () => {
   const users = { userStoreVersion: 1 };
   const documents = [
     {},

@@ -23,7 +23,7 @@ function shown({ head, values, ranges }: ReadResult) {
 
 /** The tests that every {@link RemoteEngine} must pass. */
 export function engineSuite(name: string, newStore: NewStore): void {
-  test(`${name}: a commit takes effect only with the expected head`, async (t) => {
+  test(`${name}: a commit takes effect only with the expected value of the head row`, async (t) => {
     const engine = await (await newStore(t))();
     const state = async () => shown(await engine.read({ keys: [bytes('a')], ranges: [ALL] }));
     assert.equal(await engine.commit(bytes('0'), bytes('1'), [put('a', 'x')]), false);
@@ -108,7 +108,7 @@ export function engineSuite(name: string, newStore: NewStore): void {
     await Promise.all([goOn(), begin()]);
   });
 
-  test(`${name}: of writers that race, one wins each head, and readers see only whole commits`, async (t) => {
+  test(`${name}: exactly one racing writer wins each compare-and-swap of the head, and readers see only whole commits`, async (t) => {
     const open = await newStore(t);
     const keys = ['\x01', 'a', 'm', 'z', '\xff'];
     const won: number[] = [];

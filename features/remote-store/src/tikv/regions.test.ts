@@ -63,7 +63,7 @@ test('scans cross regions in both directions, also when these have just changed'
   }
 });
 
-test('a store that names the new leader saves the question to PD', async () => {
+test('a leader hint from a TiKV store avoids a query to PD', async () => {
   const cluster = await knownCluster();
   cluster.leaderStore = 2;
   assert.equal(await get(cluster, 'a'), 'A');
@@ -114,7 +114,7 @@ test('at its deadline a read also names a first failure that had another cause',
   await assert.rejects(get(cluster, 'a'), /: store1 is down \(first failure: region 0: busy\)$/);
 });
 
-test('an answer that comes after the deadline is not believed', async () => {
+test('a response that arrives after the deadline is discarded', async () => {
   const cluster = await knownCluster();
   cluster.script('KvBatchGet', () => {
     cluster.time.advance(3_600_000);

@@ -59,14 +59,14 @@ test('a reader passes the lock of a running writer only if that must commit late
   assert.doesNotMatch(stepsOf(cluster), /ResolveLock/);
 });
 
-test('a scan that meets a lock returns nothing of that answer', async () => {
+test('a scan discards the whole response in which it encounters a lock', async () => {
   const cluster = new ScriptedCluster();
   cluster.script('KvScan', { pairs: [...LOCKED.pairs, { key: bytes('b'), value: bytes('B') }] });
   const pairs = await (await cluster.client.snapshot()).scan({ start: bytes('a'), end: bytes('c') }, 10);
   assert.equal(pairs.map(({ value }) => text(value)).join(''), 'AB');
 });
 
-test('a transaction without a primary lock is rolled back only after its time', async () => {
+test('a transaction without a primary lock is rolled back only after its TTL', async () => {
   const cluster = new ScriptedCluster();
   const rollsBack = () => cluster.requests<CheckTxnStatusRequest>('KvCheckTxnStatus').at(-1)?.rollback_if_not_exist;
   cluster.script('KvBatchGet', ...Array(50).fill(() => (rollsBack() ? {} : LOCKED)));
@@ -76,7 +76,7 @@ test('a transaction without a primary lock is rolled back only after its time', 
   assert.equal(cluster.requests('KvResolveLock').length, 1);
 });
 
-test('an error of a key that the client does not know is no absent key', async () => {
+test('an unknown key error is not treated as an absent key', async () => {
   const cluster = new ScriptedCluster();
   cluster.script('KvBatchGet', { pairs: [{ error: {} }] });
   await assert.rejects(get(cluster), /unknown error/);

@@ -31,7 +31,7 @@ function blockOn(names: string, stored: Partial<StoredReplica['stored']> = {}, p
   return { position, holders, replicas } as unknown as StoredBlock;
 }
 
-test('blocks share only with those of the same owner, storage policy and codec', () => {
+test('blocks are deduplicated only with those of the same owner, storage policy and codec', () => {
   const keyOf = (status: Partial<HdfsFileStatusProto>, codec?: 'lz4' | 'none', block = blockOn('a1')) =>
     sharingKey({ owner: 'ann', storagePolicy: 7, ...status } as HdfsFileStatusProto, codec, block);
   assert.equal(keyOf({ group: 'other' }), keyOf({}, 'none', blockOn('b1 b2')));
@@ -41,7 +41,7 @@ test('blocks share only with those of the same owner, storage policy and codec',
   assert.equal(keyOf({}, undefined, blockOn('a1', { digest: undefined })), undefined);
 });
 
-test('the original is the block with the most replicas, then the one that is shared most, then the oldest', () => {
+test('the deduplication source is the block with the most replicas, then the one shared most, then the oldest', () => {
   const originals = new Originals(seededRandom(1));
   const offer = (key: string, fileId: number, block: StoredBlock) =>
     originals.offer(key, { fileId, block_replication: 2 } as HdfsFileStatusProto, block);
@@ -54,7 +54,7 @@ test('the original is the block with the most replicas, then the one that is sha
   assert.equal(originals.of('unknown'), undefined);
 });
 
-test('a replica follows its original only if the block stays on distinct datanodes and on two racks', () => {
+test('a replica moves for deduplication only if the block stays on distinct datanodes and on two racks', () => {
   const partnerOfFirst = ({ replicas, holders }: StoredBlock, original: StoredBlock) =>
     partnerFor(replicas[0] as StoredReplica, original.replicas, holders)?.node.id.datanodeUuid;
   assert.equal(partnerOfFirst(blockOn('a1 b1'), blockOn('c1 a1')), 'a1');

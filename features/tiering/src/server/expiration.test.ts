@@ -100,7 +100,7 @@ test('old files with the prefix go to the trash; open ones, new ones and others 
   for (const name of ['logs.c', 'other', 'logs/new', 'logs/open', '.Trash/x']) assert.ok(exists(`/d/${name}`), name);
 });
 
-test('a directory goes with its last file, and one with settings of its own stays as no S3 object', async () => {
+test('a directory expires with its last file, and one with its own settings stays without becoming an S3 object', async () => {
   const { node, mkdirs, write, exists, pass, age } = setUp();
   mkdirs('/d/private/below');
   for (const name of ['2020/01/f', '2020/02/f', 'private/below/f', 'put/f', 'used/old']) write(`/d/${name}`);
@@ -145,7 +145,7 @@ for (const retentionMs of [0, HOUR_MS]) {
   });
 }
 
-test('a rule removes only what the owner may, and nothing after a change of the owner', async () => {
+test('an expiration rule deletes only what the owner may delete, and nothing after the owner has changed', async () => {
   const { node, write, exists, pass, age } = setUp();
   write('/d/bobs/f', { user: 'bob' });
   node.call('setPermission', { src: '/d/bobs', permission: { perm: 0o755 } }, ROOT);
@@ -168,7 +168,7 @@ test('a snapshot keeps an expired file, which goes to the trash beside it', asyn
   assert.ok(exists('/d/.snapshot/s/f') && exists('/d/.Trash/alice/Current/d/f'));
 });
 
-test('a rule does not enter a protected directory', async () => {
+test('an expiration rule does not enter a protected directory', async () => {
   const { node, write, pass, age } = setUp();
   write('/d/kept/f');
   node.services.active.services.setLimits({ ...node.machine.limits, protectedDirectories: '/d/kept' }, () => undefined);
@@ -176,7 +176,7 @@ test('a rule does not enter a protected directory', async () => {
   assert.deepEqual(await pass([HOURLY]), []);
 });
 
-test('a new leader whose clock is ahead does not make files old', async () => {
+test('a new leader whose clock is ahead does not expire files early', async () => {
   const { node, write, pass, age } = setUp();
   write('/d/f');
   Object.assign(node.machine.state, { appliedTerm: 2 });
@@ -242,7 +242,7 @@ test('only the owner and superusers set rules, only for the owner, and copying a
   assert.deepEqual(node.call('getXAttrs', { src: '/d', xAttrs: [] }, ROOT).response?.xAttrs, []);
 });
 
-test('a rule changes nothing in the target of a mirror, and moves nothing into a trash there', async () => {
+test('an expiration rule changes nothing in the target of a mirror, and moves nothing into a trash there', async () => {
   const { node, mkdirs, write, exists, pass, age } = setUp();
   const mark = (src: string) => {
     const xAttr = { ...MIRROR_TARGET_XATTR, value: Buffer.from('hdfs://main/d') };

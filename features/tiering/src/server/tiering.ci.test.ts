@@ -66,7 +66,7 @@ const replicasOnDisk = (): number =>
     .flatMap(({ dir }) => readdirSync(dir, { recursive: true, encoding: 'utf8' }))
     .filter((name) => /finalized.*\/blk_-?\d+$/.test(name)).length;
 
-test('a conversion in either direction keeps the file, and leaves no replica behind', async () => {
+test('a conversion to or from erasure coding keeps the file, and leaves no replica behind', async () => {
   await write('/convert/f');
   const status = await client.getFileInfo('/convert/f');
   assert.match(await rfs('ec', '-convert', '-path', '/convert', '-policy', POLICY), /^Converted 1 file/);
@@ -129,7 +129,7 @@ test('the mover and the satisfier bring replicas and internal blocks to the type
   await assertContent('/move/striped');
 });
 
-test('a rule converts and moves the old files below its directory, unless a nearer rule says otherwise', async () => {
+test('a tiering rule converts and moves the old files below its directory, unless a nearer rule says otherwise', async () => {
   const [nearer, old, young] = ['/rule/a/old', '/rule/z/old', '/rule/young'];
   for (const path of [nearer, old, young]) await write(path);
   for (const path of [nearer, old]) await client.setTimes(path, Date.now() - 31 * 86_400_000, -1);

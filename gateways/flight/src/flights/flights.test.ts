@@ -166,7 +166,7 @@ test('a ticket cannot make a small table huge', () => {
   assert.throws(() => readTicket(ticket), /The partitions in the ticket are too long/);
 });
 
-test('the root is a directory like others', async () => {
+test('Flight treats the root like any other directory', async () => {
   const [file] = await filesOf(new MemoryFiles({ '/year=2024/a.parquet': Uint8Array.of(1) }), '/');
   assert.deepEqual(file?.partitions, [{ name: 'year', type: 'int32', value: '2024' }]);
 });
@@ -279,7 +279,7 @@ test('an error of the file system ends the reading of a Parquet file, and is pas
   await assert.rejects(query(context, '{"path": "/t.parquet"}'), { message: 'no replica' });
 });
 
-test('the row groups count, not the number of rows in the footer', async () => {
+test('the row count of a Parquet file comes from its row groups, not from the total in the footer', async () => {
   const bytes = Buffer.from(parquetOf({ n: [1, 2, 3] }));
   // In Thrift: the next field is a 64-bit 3, and the next one a list of one struct.
   bytes[bytes.lastIndexOf(Buffer.of(0x16, 0x06, 0x19, 0x1c, 0x19)) + 1] = 0;

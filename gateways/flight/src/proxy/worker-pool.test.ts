@@ -44,7 +44,7 @@ test('the waiting requests of one user keep nobody else out', () => {
   assert.notEqual(new Request(pool, 'alice').worker, undefined);
 });
 
-test('an intact worker serves the next request that is still wanted', () => {
+test('a healthy worker is reused for the next request that has not been cancelled', () => {
   const pool = poolOf(1);
   const [first, gone, next] = ['a', 'b', 'c'].map((user) => new Request(pool, user)) as [Request, Request, Request];
   pool.withdraw(gone);
@@ -52,7 +52,7 @@ test('an intact worker serves the next request that is still wanted', () => {
   assert.deepEqual([gone.worker, next.worker], [undefined, first.worker]);
 });
 
-test('another worker is stopped, and counts until it has ended', async () => {
+test('a worker that cannot be reused is stopped, and counts against the pool limit until it has exited', async () => {
   const pool = poolOf(1);
   const [first, next] = [new Request(pool, 'a'), new Request(pool, 'b')];
   pool.release(first.worker!, false);

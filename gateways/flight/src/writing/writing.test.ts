@@ -66,7 +66,7 @@ test('only a Parquet file can have a new dictionary for a later record batch', a
   );
 });
 
-test('what is not a table is refused', async () => {
+test('an upload that is not a valid table is refused', async () => {
   const files = new MemoryFiles({ '/directory.arrow/x': new Uint8Array(1) });
   const refusals: readonly [AsyncIterable<FlightData>, RegExp][] = [
     [sent('/t.txt', TABLE), /must end in/],

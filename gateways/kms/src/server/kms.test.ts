@@ -126,7 +126,7 @@ test('by default only its owner manages keys, nobody reads them, and superusers 
   assert.equal((await ask('keys/names')).status, 401);
 });
 
-test('the ACLs of keys follow their file, and stay when it is broken or gone', async (t) => {
+test('key ACLs are reloaded when their file changes, and are kept when the file is invalid or missing', async (t) => {
   const { directory, clock, as, ask, decrypt, setAcls } = await setUp(t);
   await as('keeper').createKey({ name: 'open', ...AES });
   const [edek] = (await as('hdfs').generate('k', 1)) as [Edek];

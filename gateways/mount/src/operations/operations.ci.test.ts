@@ -7,7 +7,7 @@ import { failsWith, O_APPEND, O_DSYNC, O_RDONLY, O_TRUNC, O_WRONLY, ROOT, startC
 const { client, mount, stop } = await startCluster();
 after(stop);
 
-test('appends stream, also after a copy of the descriptor was closed', async () => {
+test('appends are streamed to the cluster, even after a duplicate of the file descriptor was closed', async () => {
   const { files, create } = await mount('/writes', { capacityBytes: 0 });
   const writer = await create('f');
   await writer.write(0, 'one');
@@ -28,7 +28,7 @@ test('a write with O_DSYNC is synced when it returns', async () => {
   await writer.close();
 });
 
-test('the first append reports that the cluster takes no bytes, because shells ignore close', async (t) => {
+test('the first append already fails if the cluster cannot store data, because shells ignore errors of close', async (t) => {
   const { create, open } = await mount('/echo');
   await (await create('f')).close();
   const append = client.append.bind(client);
@@ -57,13 +57,13 @@ test('the length of a growing file never falls', async (t) => {
   await reader.close();
 });
 
-test('with other users, the kernel may keep no name', async () => {
+test('the kernel may not cache directory entries of a mount that other users can access', async () => {
   await client.mkdirs('/others/d');
   assert.equal((await (await mount('/others')).lookup('d')).validMs, 1000);
   assert.equal((await (await mount('/others', { allowsOthers: true })).lookup('d')).validMs, 0);
 });
 
-test('two mounts take turns at one file, and a reader follows it', async () => {
+test('two mounts write alternately to one file, and a reader sees the new data', async () => {
   const [a, b] = [await mount('/turns'), await mount('/turns')];
   const first = await a.create('f');
   await first.write(0, '1');
@@ -169,7 +169,7 @@ test('an inode follows a rename by others, whose event invalidates its name', as
   await failsWith('ESTALE', lookup('inner', old));
 });
 
-test('refusals that HDFS tells apart only by their messages get their own numbers', async () => {
+test('errors that HDFS distinguishes only by their messages map to distinct errno values', async () => {
   const { files } = await mount('/errors');
   await Promise.all([client.mkdirs('/errors/a'), client.mkdirs('/errors/b/full')]);
   await failsWith('ENOTEMPTY', files.rename({ ...ROOT, name: 'a', newParentId: 1, newName: 'b', flags: 0 }));

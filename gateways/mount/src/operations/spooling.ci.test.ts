@@ -26,7 +26,7 @@ async function namesIn(path: string): Promise<string[]> {
   return names;
 }
 
-test('a change is published whole at fsync and at close, and the file keeps all but its content', async () => {
+test('a change is published atomically at fsync and at close, and the file keeps its attributes', async () => {
   const { files, open } = await mount('/changed');
   await put('/changed/f', 'abcdef');
   await client.setOwner('/changed/f', 'alice', 'sales');
@@ -118,7 +118,7 @@ test('a rewrite leaves the old content while a shell or a child process closes a
   assert.equal(await stored('/rewritten/f'), '');
 });
 
-test('a large sequential rewrite leaves the spool, and is still published whole or not at all', async () => {
+test('a large sequential rewrite moves from the local spool to the cluster, and is still published atomically', async () => {
   const { open } = await mount('/large', { capacityBytes: 4, maxFileBytes: 4 });
   await put('/large/f', 'the old content');
   const refused = await open('f', O_WRONLY | O_TRUNC);
@@ -188,7 +188,7 @@ test('a failed write fails fsync and close, and the other changes of its handle 
   assert.equal(await stored('/refused/f'), 'old');
 });
 
-test('a refused write costs another handle none of its appends', async () => {
+test('a refused write does not discard the appends of another handle', async () => {
   const { create, open } = await mount('/logger', { maxFileBytes: 4 });
   const logger = await create('f', O_WRONLY | O_APPEND);
   await logger.write(0, 'a line');
@@ -216,7 +216,7 @@ test('after a change by somebody else, publishing fails and keeps the bytes, whi
   await failsWith('ENOSPC', next.close());
 });
 
-test('a published copy gives way to later changes of others, and a file with a writer is busy', async () => {
+test('a published local copy is superseded by later changes of other clients, and a file with a writer is busy', async () => {
   const { files, open } = await mount('/later');
   await put('/later/f', 'old');
   const writer = await open('f', O_RDWR);
@@ -253,7 +253,7 @@ test('a reader follows appends, and gets ESTALE after another machine has replac
   await Promise.all([reader.close(), next.close()]);
 });
 
-test('a reader that locates more blocks gets none of another content, also without the change feed', async () => {
+test('a reader that fetches more block locations never gets blocks of replaced content, even without the change feed', async () => {
   const { open } = await mount('/blocks', { capacityBytes: 20_000_000, maxFileBytes: 20_000_000 });
   // The client locates ten blocks at a time.
   const lengthBytes = 11 * 1024 * 1024;
@@ -341,7 +341,7 @@ test('safe mode and quotas fail the open, and a quota fails the write that excee
   assert.equal((await stored('/known/f')).length, 40_000);
 });
 
-test('a file can be mapped only while the spool has reserved its length', async () => {
+test('a file can be memory-mapped only while the spool has reserved its length', async () => {
   const { create, open } = await mount('/mapped', { capacityBytes: 10 });
   await Promise.all([put('/mapped/f', 'sixsix'), put('/mapped/g', 'sixsix')]);
   const [first, second, grown] = [await open('f', O_RDWR), await open('g', O_RDWR), await create('h')];
@@ -352,7 +352,7 @@ test('a file can be mapped only while the spool has reserved its length', async 
   assert.equal(await stored('/mapped/f'), 'Sixsix');
 });
 
-test('changes of a mapping that cannot be stored after the last close are kept and counted', async () => {
+test('changes of a memory mapping that cannot be stored after the last close are kept and counted', async () => {
   const { files, open, spoolDirectory } = await mount('/late');
   await Promise.all([put('/late/f', 'old'), put('/late/g', 'old')]);
   const [uploaded, refused] = [await open('f', O_RDWR), await open('g', O_RDWR)];
@@ -368,7 +368,7 @@ test('changes of a mapping that cannot be stored after the last close are kept a
   assert.deepEqual([kept.sort(), String(count)], [['\0L', 'Old'], '2']);
 });
 
-test("changes of a mapping are kept when another handle's failed write drops the replacement", async () => {
+test("changes of a memory mapping are kept when another handle's failed write drops the replacement", async () => {
   const { open, spoolDirectory } = await mount('/dropped', { capacityBytes: 10 });
   await put('/dropped/f', 'old');
   const [mapped, other] = [await open('f', O_RDWR), await open('f', O_WRONLY)];

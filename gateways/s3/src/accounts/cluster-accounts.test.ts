@@ -34,7 +34,7 @@ function setUp() {
   return { clock, users, asked, closed, keys, accounts, other };
 }
 
-test('requests share a lookup and a client, and a revoked key ends after a second', async () => {
+test('requests share an access key lookup and a client, and a revoked key stops working after a second', async () => {
   const { clock, users, asked, closed, accounts } = setUp();
   const [first, second] = await Promise.all([accounts.find(ALICE), accounts.find(ALICE)]);
   assert.equal(first?.user, 'alice');
@@ -48,7 +48,7 @@ test('requests share a lookup and a client, and a revoked key ends after a secon
   assert.deepEqual([await accounts.find(ALICE), closed], [undefined, ['alice']]);
 });
 
-test('workers share a lookup, and a revoked key ends in all of them within the same second', async () => {
+test('workers share an access key lookup, and a revoked key stops working in all of them within the same second', async () => {
   const { clock, users, asked, closed, accounts, other } = setUp();
   await accounts.find(ALICE);
   users.delete(ALICE);

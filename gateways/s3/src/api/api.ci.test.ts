@@ -58,7 +58,7 @@ describe('objects', () => {
     assert.equal(await text('/objects/rewritten'), 'new');
   });
 
-  test('the directories of other protocols do not keep a bucket, but each object does', async () => {
+  test('directories created by other protocols do not prevent DeleteBucket, but any object does', async () => {
     await s3.hdfs().mkdirs('/ending/a/b');
     for (const key of ['/ending/z/file', '/ending/z/marker/']) {
       await s3.ok('PUT', key);
@@ -328,7 +328,7 @@ describe('hostile requests', () => {
   before(() => s3.ok('PUT', '/hostile'));
   const staged = async (): Promise<number> => (await s3.names('/hostile')).length;
 
-  test('are refused, and leave nothing', async () => {
+  test('hostile requests are refused, and leave nothing behind', async () => {
     const hourAgo = Date.now() - 3_600_000;
     const chunked = {
       'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
@@ -424,7 +424,7 @@ describe('lifecycle rules', () => {
   };
   before(() => s3.ok('PUT', '/expiring'));
 
-  test('each field is honoured or refused', async () => {
+  test('each field of a lifecycle rule is honoured or refused', async () => {
     const answers = {
       [`<Filter><Tag><Key>a</Key><Value>b</Value></Tag></Filter>${DAYS}`]: 'NotImplemented',
       [`<Filter><And><Prefix>a</Prefix><Tag/></And></Filter>${DAYS}`]: 'MalformedXML',
@@ -442,7 +442,7 @@ describe('lifecycle rules', () => {
     assert.equal(await s3.outcome('GET', '/expiring', { query }), 'NoSuchLifecycleConfiguration');
   });
 
-  test('the namenode carries them out, and the command line has the same rules', async () => {
+  test('the namenode executes S3 lifecycle rules, and the command line shows the same rules', async () => {
     const rfs = async (...words: string[]) =>
       (await runRfs(['lifecycle', '--conf', cluster.description.conf, ...words, '-path', '/expiring'])).out;
     for (const [key, body] of Object.entries({ 'a-old': 'xx', 'a-small': 'x', b: 'xx' })) {

@@ -31,7 +31,7 @@ const touch = async (path: string) => (await s3.hdfs().create(path)).close();
 const WITH_CHECKSUM = { 'x-amz-checksum-mode': 'ENABLED' };
 const WITH_SHA256 = { 'x-amz-checksum-algorithm': 'SHA256' };
 
-describe('a request that another one overtakes', () => {
+describe('races between concurrent S3 requests', () => {
   before(() => s3.ok('PUT', '/races'));
   const tagged = (value: string) => ({ headers: { 'x-amz-tagging': `k=${value}`, 'x-amz-meta-m': value } });
   const stateOf = async (path: string) => [
@@ -98,7 +98,7 @@ describe('a request that another one overtakes', () => {
 describe('files that other protocols change', () => {
   before(() => s3.ok('PUT', '/mixed'));
 
-  test('headers, checksum and parts end with their content, also if its length is the same, and tags stay', async () => {
+  test("changing the content, even at equal length, drops an object's headers, checksum and parts, but keeps its tags", async () => {
     const headers = { 'content-encoding': 'gzip', 'x-amz-meta-md5': 'm', 'x-amz-tagging': 'k=v', ...WITH_SHA256 };
     await s3.ok('POST', '/mixed/f', await s3.upload('/mixed/f', ['old'], { headers }));
     const shown = async (path: string) => {
@@ -154,7 +154,7 @@ describe('files that other protocols change', () => {
     await stream.close();
   });
 
-  test('a table is gone when its listed keys are deleted', async () => {
+  test("a table's directory disappears when all its listed keys are deleted", async () => {
     for (const path of ['a=1/b=1/0', 'a=1/b=1/1', 'a=2/b=1/0', 'marked/0', '_SUCCESS'])
       await touch(`/mixed/table/${path}`);
     await s3.hdfs().mkdirs('/mixed/table/_temporary/0');
@@ -163,7 +163,7 @@ describe('files that other protocols change', () => {
     assert.equal(await s3.hdfs().getFileInfo('/mixed/table'), undefined);
   });
 
-  test('a directory with settings of its own stays after its last object, but does not become one', async () => {
+  test('a directory with its own settings survives the deletion of its last object, but does not become an object', async () => {
     const hdfs = s3.hdfs();
     const settings: Record<string, (path: string) => Promise<void>> = {
       acl: (path) => hdfs.attributes.modifyAcl(path, [{ scope: 0, type: 0, name: 'bob', access: 5 }]),
@@ -233,7 +233,7 @@ describe('an encryption zone', () => {
     return text;
   }
 
-  test('no name, attribute or ETag has a digest of the plain text, and who may decrypt gets all', async () => {
+  test('in an encryption zone no name, attribute or ETag leaks a plaintext digest, and users who may decrypt see everything', async () => {
     const [md5, sha256] = [digest('md5', '4711'), digest('sha256', '4711')];
     const headers = { 'x-amz-meta-md5chksum': md5, ...WITH_SHA256 };
     const put = await asAnn('PUT', '/opened-vault/put', { body: '4711', headers });
@@ -265,7 +265,7 @@ describe('an encryption zone', () => {
     }
   });
 
-  test('no object is public, even with a forged mark', async () => {
+  test('no object in an encryption zone is public, even with a forged public marker', async () => {
     const path = '/opened-vault/secret';
     assert.equal(await s3.outcome('PUT', path, { user, headers: { 'x-amz-acl': 'public-read' } }), 'InvalidRequest');
     await asAnn('PUT', path, { body: 'secret' });
@@ -294,7 +294,7 @@ describe('canned ACLs', () => {
   };
 
   for (const [acl, readers] of Object.entries(READERS)) {
-    test(`${acl} holds for a Put, a copy, an upload and PutObjectAcl, whatever the directory hands down`, async () => {
+    test(`${acl} applies to a Put, a copy, an upload and PutObjectAcl, whatever the directory's default ACL is`, async () => {
       const paths = ['put', 'copy', 'upload', 'changed'].map((name) => `/opened/${acl}-${name}`) as [
         string,
         string,
@@ -317,7 +317,7 @@ describe('canned ACLs', () => {
     });
   }
 
-  test('GetObjectAcl shows them', async () => {
+  test('GetObjectAcl shows the canned ACLs', async () => {
     const grants = async (acl: string) => {
       const answer = await s3.ok('GET', `/opened/${acl}-put`, { query: { acl: '' } });
       return [...answer.all('ID').slice(1), ...answer.all('URI').map((uri) => uri.split('/').at(-1))].join(' ');
@@ -349,7 +349,7 @@ describe('canned ACLs', () => {
     assert.equal(await s3.outcome('PUT', '/payroll', { ...as('bob', 'private'), query: { acl: '' } }), 'AccessDenied');
   });
 
-  test('without a key, only the marked content in an opened bucket is read', async () => {
+  test('anonymous requests can read only content that is marked public, in a bucket that allows public access', async () => {
     const putPublic = (path: string) => s3.ok('PUT', path, { ...as('alice', 'public-read'), body: 'open' });
     for (const key of ['closed/f', 'rewritten', 'revoked', 'moved', 'removed']) await putPublic(`/opened/${key}`);
     await s3.hdfs().setPermission('/opened/closed', 0o700);

@@ -17,7 +17,7 @@ function ruleAbove(operation: OperationName, field: string) {
   return names.map((_, at) => ruleOf(operation, names.slice(0, at + 1).join('/'))).find(Boolean);
 }
 
-test("each operation of S3's model is routed to its own code, or is refused", () => {
+test("each operation of S3's model is routed to its own handler, or is refused", () => {
   assert.deepEqual(served.map(({ name }) => name).sort(), Object.keys(REQUEST_FIELDS).sort());
   for (const operation of S3_MODEL.filter(({ name }) => !ALIASES.includes(name))) {
     const route = () => routeOf(requestOf(operation))[0];
@@ -26,14 +26,14 @@ test("each operation of S3's model is routed to its own code, or is refused", ()
   }
 });
 
-test("the table has each header, parameter and element of S3's model", () => {
+test("the table of request fields has each header, parameter and element of S3's model", () => {
   const missing = served.flatMap(({ name, fields }) =>
     fields.filter((field) => field !== '?uploadId' && !ruleAbove(name, field)).map((field) => `${name} ${field}`),
   );
   assert.deepEqual(missing, []);
 });
 
-test("the table has no name that S3's model lacks", () => {
+test("the table of request fields has no name that S3's model lacks", () => {
   const defined = S3_MODEL.flatMap(({ fields }) => fields);
   const listed = new Set(Object.values(REQUEST_FIELDS).flatMap(Object.keys));
   const unknown = [...listed].filter((name) => !defined.some((field) => `${field}/`.startsWith(`${name}/`)));

@@ -12,7 +12,7 @@ const MAX_XATTR_BYTES = 16_384;
 const random = seededRandom(1);
 const newKey = () => ({ algorithm: 'aes-128-ctr', key: random.bytes(16), iv: random.bytes(16) });
 
-test('an encrypted description fits into an attribute, and keeps as much about its parts as has room', () => {
+test('encrypted object metadata fits into an extended attribute, and keeps as much multipart information as fits', () => {
   const fileKey = newKey();
   const headers = [['content-disposition', 'x'.repeat(8000)]] as const;
   const lastPart = (count: number, lengthOf: (at: number) => number) => {

@@ -62,7 +62,7 @@ async function minute({ clock }: TestGroup): Promise<void> {
   for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
 }
 
-test('deleted files become a checkpoint at the next full interval, which is deleted when it is old', async () => {
+test('the trash is checkpointed at the next interval boundary, and the checkpoint is deleted when it expires', async () => {
   const { group } = setUp();
   const node = group.node(1);
   for (const user of ['ann', 'bob']) make(node, `/user/${user}/.Trash/Current/f`);

@@ -36,7 +36,7 @@ test('a block group is listed with its internal blocks, and counted in a section
   assert.match(text, /is HEALTHY$/);
 });
 
-test('a group with too few internal blocks is missing, or corrupt if one of the others is', () => {
+test('fsck reports a block group with too few internal blocks as missing, or as corrupt if an internal block is corrupt', () => {
   const bench = new Bench([0, 1]);
   const group = bench.writeGroup('/d/coded');
   for (const blockIndex of [0, 3, 4]) group.lose(blockIndex, blockIndex);

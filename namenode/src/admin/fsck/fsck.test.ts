@@ -177,7 +177,7 @@ test('the list also has files that are only in snapshots, when asked to', () => 
   assert.deepEqual(lines(), []);
 });
 
-test('a check that cannot be done ends with FAILED and the reason', () => {
+test('an fsck that cannot run ends with FAILED and the reason', () => {
   const bench = new Bench([0, 1]);
   const denied =
     /ended at DATE in N milliseconds\nAccess denied for user carol\. Superuser privilege is required for operation (\w+)\n\n\nFsck on path '\/' FAILED$/;
@@ -295,7 +295,7 @@ test('a dry run reports the copies and deletions, and makes none', () => {
   assert.deepEqual([bench.removed, bench.rescued.map(({ copies }) => copies)], [[], [false]]);
 });
 
-test('explain: what happened to each block with a problem, when, and what to do next', () => {
+test('fsck explains what happened to each unhealthy block, when, and what to do next', () => {
   const spoiled = new Bench([0]);
   spoiled.spoil(0);
   const corrupt = spoiled.request('path=/d/a&explain=1');
@@ -337,7 +337,7 @@ test('explain: what happened to each block with a problem, when, and what to do 
   );
 });
 
-test('explain: replicas on too few racks', () => {
+test('fsck explains a block whose replicas are on too few racks', () => {
   const bench = new Bench([0, 2], 2, 2);
   assert.match(
     bench.request('path=/d/a&explain=1'),

@@ -132,7 +132,7 @@ test('a block is readable during its import from another nameservice, but is rep
   assert.deepEqual(member.blocks.pool.released(), [], 'the block needs the datanode');
 });
 
-test('a datanode that waits for the other nameservices is checked again when a second one begins to leave', () => {
+test('a decommissioning datanode that waits for other nameservices is rechecked when a second decommissioning starts', () => {
   const member = new Member().lead();
   const { blocks } = member;
   const [first, second] = [0, 1].map((i) => blocks.datanodes.get(uuid(i))) as [Datanode, Datanode];

@@ -170,7 +170,7 @@ test('an internal block leaves a rack that holds more than the group can lose, a
   assert.equal(rackDependent(cluster), 0);
 });
 
-test('a group that the racks cannot protect is counted, and moves when a rack gets another datanode', () => {
+test('a block group that cannot survive a rack loss is counted, and is rebalanced when a rack gains a datanode', () => {
   const cluster = new TestCluster();
   const racks = [0, 0, 0, 1, 2, 2];
   cluster.blocks.topology.setTable(new Map(racks.map((rack, i) => [ip(i), `/r${rack}`])));

@@ -50,7 +50,7 @@ test('a mismatch is shown until the group is repaired and checked again, also af
   assert.deepEqual([checkers(), shown()], [[], undefined]);
 });
 
-test('the scan pauses while its checks do not finish', () => {
+test('the parity scan pauses while its checks do not finish', () => {
   const cluster = new TestCluster({ parityScanBytesPerSecond: (1024 * 1024) / 15 }).start(5);
   for (let i = 0; i < 5; i++) cluster.register(i, { pulls: true });
   cluster.lead();

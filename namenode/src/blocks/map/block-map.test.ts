@@ -22,7 +22,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ kind: fc.constant('drop' as const), id, storage }),
 );
 
-test('behaves like a Map of Maps under any sequence of changes', () => {
+test('the block map behaves like a Map of Maps under any sequence of changes', () => {
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 300 }), (operations) => {
       const map = new BlockMap();
@@ -34,7 +34,7 @@ test('behaves like a Map of Maps under any sequence of changes', () => {
   );
 });
 
-test('finds and removes a hundred thousand blocks', () => {
+test('the block map finds and removes a hundred thousand blocks', () => {
   const map = new BlockMap();
   map.reserve(50_000);
   for (let i = 0; i < 100_000; i++) insert(map, i * 3);
@@ -44,7 +44,7 @@ test('finds and removes a hundred thousand blocks', () => {
   assert.equal(map.slotOf(1), -1);
 });
 
-test('finds and removes blocks whose ids all have the same place in their group of the index', () => {
+test('the block map finds and removes blocks whose ids collide on one position within their index groups', () => {
   const map = new BlockMap();
   for (let i = 0; i < 100_000; i++) insert(map, i * 16);
   for (let i = 0; i < 100_000; i += 3) map.remove(map.slotOf(i * 16));

@@ -116,7 +116,7 @@ test('favored datanodes come first, the local one is avoided if requested and po
   assert.equal(all.length, 5);
 });
 
-test('adds to a pipeline without repeating its datanodes', () => {
+test('placement adds a datanode to a pipeline without choosing one that is already in it', () => {
   const cluster = new TestCluster().start(4, 2);
   const chosen = cluster.blocks.chooseTargets(request(cluster, 0), cluster.nowMs).slice(0, 2);
   const more = cluster.blocks.chooseTargets(

@@ -111,7 +111,7 @@ test('the ring fills datanodes by their capacity, and a join moves about the sha
   assert.ok(simulatePlacement('default', scenario, seededRandom(1)).fill.max < 1.3);
 });
 
-test('no other datanode takes the position of an unavailable one', () => {
+test('no other datanode takes the ring position of an unavailable one', () => {
   const cluster = ring().start(6);
   const [own] = targets(cluster, 1, { replicas: 1 });
   assert.deepEqual(targets(cluster, 1, { replicas: 1, isAvailable: (datanode) => indexOf(datanode) !== own }), []);

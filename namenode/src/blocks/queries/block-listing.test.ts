@@ -46,7 +46,7 @@ test('a listing has each block of the datanode once, with all locations of the b
   assert.deepEqual(ids(list(nine(), 3)), []);
 });
 
-test('a listing starts at a random place and ends when it has enough bytes', () => {
+test('a block listing for the balancer starts at a random position, and ends when it has enough bytes', () => {
   const firsts = new Set<number>();
   const cluster = nine();
   for (let time = 0; time < 40; time++) {

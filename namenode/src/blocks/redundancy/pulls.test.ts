@@ -113,7 +113,7 @@ test('re-replication pulls from several sources only for a large block whose tar
   assert.deepEqual(orders(cluster), ['copy to 3']);
 });
 
-test('a target that is receiving a copy gets further blocks by plain transfers', () => {
+test('a target that is already pulling a replica receives additional blocks by ordinary transfers', () => {
   const cluster = clusterOf(3, [0, 1]);
   cluster.write(2, 3, 0, 1);
   assert.deepEqual(orders(cluster), ['copy to 2', '2 pulls from 0,1']);

@@ -125,13 +125,13 @@ test('a block with one replica gets a second on another rack, and only then a th
   assert.deepEqual([cluster.stats.repairRemainingBytes, cluster.poll(200).length], [MIB, 1]);
 });
 
-test('copies are spread over the sources, and cross no rack that they need not', () => {
+test('re-replication is spread over the source datanodes, and avoids unnecessary cross-rack transfers', () => {
   const copies = new RepairCluster(12, 3).add(100, MIB, 3, 0, 1).poll();
   for (const i of [0, 1]) assert.ok(copies.filter(({ source }) => source === i).length >= 40);
   assert.ok(copies.every(({ source, targets }) => targets.every((target) => target % 3 === source % 3)));
 });
 
-test('a failed copy is repeated in the next interval, and one without an outcome after three heartbeats', () => {
+test('a failed re-replication is retried in the next interval, and one without an outcome after three heartbeats', () => {
   const cluster = new RepairCluster(2).add(1, MIB, 2, 0);
   cluster.end(cluster.poll(), 'failed');
   assert.deepEqual([cluster.stats.pendingReconstructionBlocks, cluster.poll(200)], [0, []]);
@@ -163,7 +163,7 @@ test('re-replication waits for an unresponsive rack only until its datanodes are
   assert.deepEqual(cluster.poll()[0]?.targets, [2]);
 });
 
-test('the copies of an unresponsive source go to another source', () => {
+test('the replication tasks of an unresponsive source datanode are reassigned to another source', () => {
   const cluster = new RepairCluster(3).add(1, MIB, 3, 0, 1);
   const { source } = cluster.poll()[0]!;
   cluster.unresponsive.add(source);
@@ -239,7 +239,7 @@ test('after a failover, decommissioning ends soon after the last full report or 
   }
 });
 
-test('a target that has failed twice is avoided, unless the block needs it', () => {
+test('a replication target that has failed twice is avoided, unless the block needs it', () => {
   const targetsOf = (cluster: RepairCluster) =>
     Array.from({ length: 5 }, () => {
       const copies = cluster.poll();

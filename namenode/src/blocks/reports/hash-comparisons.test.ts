@@ -46,7 +46,7 @@ test('block report hashes from before a failover leave the storage stale', () =>
   assert.equal(cluster.wantsReport(0), false);
 });
 
-test('a list of buckets is refused after a registration or another report', () => {
+test('a block report of only the differing buckets is refused after a registration or another report', () => {
   const cluster = filled();
   for (const interrupt of [() => cluster.register(0), () => cluster.fullReport(0, written(...IDS))]) {
     const report = new HashedReport(cluster, 0, written(2, 3));

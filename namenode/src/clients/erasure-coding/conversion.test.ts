@@ -36,7 +36,7 @@ function check(own: readonly number[], needsLayoutChecks: boolean): string {
   return responses.join();
 }
 
-test("a conversion that relies on the datanodes' checks is refused while one of them is Apache's", () => {
+test('an erasure coding conversion that relies on checks by the datanodes is refused while an Apache datanode exists', () => {
   assert.match(check([0], true), /the datanode 10.0.0.1:9866 is Apache's/);
   assert.deepEqual([check([0, 1], true), check([0], false)], ['accepted', 'accepted']);
 });

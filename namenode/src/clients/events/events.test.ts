@@ -44,7 +44,7 @@ function lines(told: readonly Told[]): string[] {
   return told.map(({ type, path, destination }) => [type, path ?? '?', destination].filter(Boolean).join(' '));
 }
 
-test('only the last event of a change has an id, so that a reader gets a change again as a whole or not at all', () => {
+test('only the last event of a change has an id, so that a resuming client receives the whole change again or none of it', () => {
   const harness = Harness.made();
   harness.run('root', CommandKind.MKDIRS, { path: '/a/b', mode: 0o755 });
   const index = harness.log.length;
@@ -141,7 +141,7 @@ test('a user cannot find out hidden paths by asking for events below them', () =
   assert.deepEqual(toldTo(harness, 'bob', '/alice/plan'), []);
 });
 
-test('a reader that waits at the end gets what is added to the same row later', () => {
+test('a client that waits at the end of the feed receives events that are later appended to the same store row', () => {
   const harness = Harness.made();
   const { machine } = harness;
   const pages = new EventPages(machine, NO_DIGESTS);

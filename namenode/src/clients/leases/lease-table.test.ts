@@ -15,13 +15,13 @@ test('the lease of a holder passes the soft limit and then the hard limit', () =
   assert.equal(leases.softExpired('writer', 1_260_001), false);
 });
 
-test('an unknown holder counts as renewed when it is first asked about', () => {
+test('an unknown lease holder counts as renewed when it is first queried', () => {
   const leases = new LeaseTable(limits);
   assert.equal(leases.hardExpired('before-the-failover', 5_000_000), false);
   assert.equal(leases.softExpired('before-the-failover', 5_060_001), true);
 });
 
-test('only idle holders are removed', () => {
+test('only idle lease holders are removed', () => {
   const leases = new LeaseTable(limits);
   leases.renew('open', 0);
   leases.renew('idle', 0);

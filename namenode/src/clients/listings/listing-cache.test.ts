@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness } from '../../namespace/harness.fixture.js';
 import { ListingCache } from './listing-cache.js';
 
-test('clients that request positions without entries do not fill the memory', () => {
+test('listing requests for positions without entries do not grow the listing cache without bound', () => {
   const { tree } = Harness.made().machine;
   const pages = new ListingCache();
   const root = tree.root()!;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { DatanodeWaits } from './datanode-waits.js';
 
-test('a call is repeated while datanodes are expected, within its time limit, and at once on closing', () => {
+test('a write call is retried while datanodes are still expected, within its time limit, and immediately at shutdown', () => {
   const clock = new VirtualClock();
   let expects = true;
   const waits = new DatanodeWaits({ expectsDatanodes: () => expects }, clock, 1000);

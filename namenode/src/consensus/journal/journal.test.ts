@@ -14,7 +14,7 @@ function opened(disk: SimulatedDisk, options: ConstructorParameters<typeof Watch
 
 const only = (disk: SimulatedDisk): string => `${DIRECTORY}/${disk.list(DIRECTORY).sort().at(-1)!}`;
 
-describe('appending', () => {
+describe('appending to the journal', () => {
   test('all appends during a sync become one write', () => {
     const disk = new SimulatedDisk();
     const watched = opened(disk);

@@ -110,7 +110,7 @@ test('messages arrive in the order they were sent, also those sent before the co
   );
 });
 
-test('only a few of many batches request a response', async (t) => {
+test('only a few of many message batches to a Raft peer request an RPC response', async (t) => {
   let taken = 0;
   let noReply = 0;
   let allTaken: () => void = () => undefined;

@@ -41,7 +41,7 @@ test('of two starting members of different Raft groups, exactly one yields to th
   assert.equal(outcome(MEMBERS.twin, MEMBERS.used, true), 'rejoin');
 });
 
-test('beside a running group, only an unused copy of its backup is deleted, and all others are refused', () => {
+test('a member that meets a running rival group rejoins it if it is an unused restore of its backup, or else is refused', () => {
   const rejoining = Object.entries(MEMBERS).flatMap(([name, own]) =>
     Object.entries(MEMBERS).flatMap(([otherName, other]) =>
       own === other || outcome(own, other, false) === 'refuse'
@@ -64,7 +64,7 @@ const running = (member: Contender, facts: object) => ({
   response: { ...member, members: [], ...facts } as unknown as DescribeGroupResponseProto,
 });
 
-test('a stray member does not keep the members of a working group from restarting', () => {
+test('a member of a rival Raft group does not prevent the members of a working group from restarting', () => {
   const { original, used, unused } = MEMBERS;
   assert.equal(decide(used, [running(original, { leader: 0 })]), 'start');
   assert.equal(decide(original, [running(used, { leader: 1 }), running(original, { leader: 0 })]), 'start');

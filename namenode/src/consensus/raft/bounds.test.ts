@@ -37,7 +37,7 @@ test('a member whose disk hangs gets one window of entries, and then only empty 
   assert.equal(hung.applied, network.node(1).applied, 'it has every entry once its disk works again');
 });
 
-test('a window whose messages were lost is sent again', () => {
+test('a window of in-flight Raft entries is retransmitted when its messages were lost', () => {
   const network = new TestNetwork([1, 2, 3], { windowCount: 3, appendBytes: 1 });
   network.elect(1);
   network.loses = ({ type, to }) => type === 'appendEntries' && to === 3;

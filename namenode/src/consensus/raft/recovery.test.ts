@@ -65,7 +65,7 @@ for (const evidence of ['summary', 'unknown'] as const) {
   });
 }
 
-test('an identified write is fetched from one intact member while the third is down', () => {
+test('a lost journal write whose index and term are known is fetched from one intact member while the third is down', () => {
   const network = afterWrite([1, 2, 3], [1, 2]);
   loseLast(network, 2, 'summary');
   network.node(1).restart();

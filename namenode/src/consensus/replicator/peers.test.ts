@@ -210,7 +210,7 @@ test('a member without work sleeps for a third of the election timeout, but wake
   assert.deepEqual(counts, [20, 20, 5, 5]);
 });
 
-test('a leader with a lease is not current while it has committed entries to apply: a follower may have shown them', () => {
+test('a leader with a lease is not up to date until it has applied all committed entries, which followers may have served', () => {
   const group = new SimulatedGroup(VOTERS);
   group.run(2000);
   const { replicator } = group.leader!;

@@ -100,7 +100,7 @@ describe('a single-member Raft group', () => {
     assert.ok(applier.batches.every((count) => count <= 10));
   });
 
-  test('applying pauses to let other work run', () => {
+  test('the apply loop yields to let other work run', () => {
     const disk = new SimulatedDisk();
     const bench = started(disk);
     propose(bench, new Answers(), ...Array.from({ length: 100 }, (_, i) => `c${i}`));
@@ -142,7 +142,7 @@ describe('a single-member Raft group', () => {
     assert.deepEqual(sizes.slice(0, 5), [32, 64, 128, 256, 128]);
   });
 
-  test('applying pauses while the state machine is congested, and continues by itself', () => {
+  test('the apply loop pauses while the state machine is congested, and continues by itself', () => {
     const disk = new SimulatedDisk();
     const applier = new ListApplier();
     const bench = started(disk, applier);
@@ -324,7 +324,7 @@ describe('power loss', () => {
   });
 });
 
-test('all steps on a real disk', async () => {
+test('the replicator works end to end on a real disk', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-replicator-'));
   try {
     const run = async (applier: ListApplier, commands: number): Promise<void> => {

@@ -5,7 +5,7 @@ import { CoalescedAction } from './coalesced-action.js';
 
 const turn = (): Promise<void> => new Promise(setImmediate);
 
-test('the first caller is served at once, and those of the next second share one run', async () => {
+test('the first caller triggers the action at once, and all callers within the next second share one run', async () => {
   const clock = new VirtualClock();
   let runs = 0;
   const shared = new CoalescedAction(clock, async () => ++runs);

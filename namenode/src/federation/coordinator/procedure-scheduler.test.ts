@@ -4,7 +4,7 @@ import { isFailure } from '@rfs/base/failure';
 import { run } from '../../runtime/index.js';
 import { ProcedureScheduler } from './procedure-scheduler.js';
 
-test('the renames of one user neither fill the queue for others nor make them wait long', () => {
+test("one user's renames between nameservices neither fill the queue nor starve other users", () => {
   const scheduler = new ProcedureScheduler();
   const seen: string[] = [];
   const request = (user: string): void =>

@@ -73,7 +73,7 @@ describe('the feed of changes', () => {
     ]);
   });
 
-  test('an event has the new values', () => {
+  test('a change event carries the new attribute values', () => {
     const harness = Harness.made();
     harness.run('root', CommandKind.MKDIRS, { path: '/d', mode: 0o750 });
     const entries = [{ scope: 1, type: 0, access: 6, name: 'bob' }];

@@ -56,7 +56,7 @@ test('every command is refused, and changes no row, if its target is frozen or b
   checkEveryKind(isCarriedOutOnlyByOwner);
 });
 
-test('every kind of command with a subject changes no row in safe mode', () => {
+test('in safe mode, no command that targets an inode changes any row', () => {
   checkEveryKind((harness, _kind, name, run) => {
     const setSafeMode = (on: boolean): unknown => harness.run('root', CommandKind.SET_SAFE_MODE, { on });
     const wasOn = harness.machine.state.safeMode;

@@ -35,7 +35,7 @@ function setUp() {
   return { harness, tree: harness.machine.tree, create };
 }
 
-test('a walk applies the denial of a file in a directory without subdirectories', () => {
+test('a tree walk enforces a deny policy on a file in a directory without subdirectories', () => {
   const { tree } = setUp();
   const attributesFor = (user: User): number => {
     let count = 0;
@@ -56,7 +56,7 @@ test('only a user who may read a file marks it as a public object', () => {
   assert.equal(harness.outcome('alice', CommandKind.SET_XATTR, mark), true);
 });
 
-test('a conditional change does not confirm a guess of unreadable attributes', () => {
+test('a conditional change cannot be used to probe the values of attributes that the caller may not read', () => {
   const { harness, tree } = setUp();
   const entry = orThrow(getEntry(tree, callerOf('alice'), NOTE.path, { xattrNames: [NOTE.name] }));
   const deletion = { path: NOTE.path, recursive: false, ifVersion: entry?.attributesVersion };

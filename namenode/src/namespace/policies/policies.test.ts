@@ -95,7 +95,7 @@ test('as in Ranger, no policy allows a check without access bits, or a content s
   assert.deepEqual([sums('/closed'), sums('/closed/.snapshot/s')], [true, false]);
 });
 
-test('only its owner reads, changes, renames or undeletes an upload, but others may delete the tree that has it', () => {
+test('only its owner reads, changes, renames or undeletes a multipart upload, but others may delete the tree that has it', () => {
   const harness = withPolicies([{ path: '/open', allow: { groups: ['public'], access: Access.ALL } }]);
   harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1000 });
   const upload = '/open/a/.s3-staging-1';
@@ -207,7 +207,7 @@ test('an entry cannot escape a deny policy by being renamed or undeleted', () =>
   assert.equal(harness.outcome('bob', CommandKind.UNDELETE, { path: '/open/mine', inodeId }), true);
 });
 
-test('a difference of snapshots is refused if a denied directory is in it, however the call names the path', () => {
+test('a snapshot diff is refused if a denied directory is in it, however the call names the path', () => {
   const harness = withPolicies([]);
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/open' });
   harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/open', name: 's' });
@@ -288,7 +288,7 @@ test('policies of many rows survive a restart and invalid commands, and leave no
   assert.ok(may(harness, 'alice', '/open'));
 });
 
-test('an explanation names the policy or the mode that decides', () => {
+test('an access explanation names the policy or the permission bits that decide', () => {
   const harness = withPolicies([
     { path: '/closed/a', allow: { users: ['alice'], access: Access.READ } },
     { path: '/open/a', deny: ALICE_ALL },

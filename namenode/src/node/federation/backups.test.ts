@@ -43,7 +43,7 @@ function settled(): TestFederation {
   return federation;
 }
 
-test('a backup keeps the epoch of its beginning while directories move and leaders change', () => {
+test('a federated backup keeps the mount table epoch at which it began, while directories move and leaders change', () => {
   const federation = settled();
   const { epoch } = federation.table;
   const backup = begin(federation);
@@ -60,7 +60,7 @@ test('a backup names the nameservice that is down, and leaves no state pinned', 
     assert.match(begin(federation).finish(), /No leader responds in .* ns2/);
 });
 
-test('four backups run at once, and a reader that hangs loses its state after two minutes', () => {
+test('four backups run at once, and the state pinned for a stalled backup client is released after two minutes', () => {
   const federation = settled();
   const hanging = [1, 2, 3, 4].map(() => begin(federation));
   assert.match(begin(federation).finish(), /4 backups are already in progress/);

@@ -213,7 +213,7 @@ test('a subtree move completes despite a leader failover at any of its messages'
   }
 });
 
-test('a cancelled move leaves the entries where they were, and nothing at its target', () => {
+test('a cancelled subtree move leaves the entries where they were, and nothing at its target', () => {
   const federation = twoGroups();
   const id = idOf(federation, '/near/d0') as number;
   const target = (federation.groups[1] as TestGroup).node(1).machine;
@@ -397,7 +397,7 @@ test('a new nameservice gets half of a range of a spread directory, whose listin
   assert.equal(names.length, 250);
 });
 
-test('the copy of a deep tree does not walk to its top for each entry', (context) => {
+test('copying a deep tree to another nameservice does not walk up to its root for each entry', (context) => {
   const config = { ...SERVICE_CONFIG, federation: { ...SERVICE_CONFIG.federation, pageEntries: 1000 } };
   const federation = new TestFederation(2, config);
   const depth = 200;

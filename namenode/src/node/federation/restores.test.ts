@@ -98,7 +98,7 @@ test('a nameservice is found at new addresses, also by a root group that has jus
   assert.ok(root.leader?.blocks.safeMode.isEpochConfirmed);
 });
 
-test('while a nameservice is down, only a restart of the whole root group needs it, or an operator', () => {
+test('while a nameservice is down, only a full restart of the root nameservice waits in safe mode for it or an operator', () => {
   const federation = new TestFederation(3);
   const [root, second, third] = federation.groups as [TestGroup, TestGroup, TestGroup];
   const isConfirmed = (group: TestGroup): boolean => {

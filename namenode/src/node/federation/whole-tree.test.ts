@@ -122,7 +122,7 @@ test('safe mode is entered and left in all nameservices, and is reported while o
   assert.match(refusal?.message ?? '', /No leader responds in the nameservice ns3/);
 });
 
-test('renewLease waits for no other nameservice, a gathered call counts once, and inotify is refused', () => {
+test('renewLease waits for no other nameservice, a call to all nameservices counts once, and inotify is refused', () => {
   const { federation, request, root } = divided();
   assert.deepEqual(root.node(1).call('renewLease', { clientName: 'c', namespaces: [] }).response, {});
   request('getContentSummary', { path: '/' });

@@ -128,7 +128,7 @@ test('a superuser goes before users who have arrived earlier, and the renewal of
   assert.deepEqual(begun.slice(0, 4), ['heavy', 'root', 'ann', 'bob']);
 });
 
-test('deep paths enter the log one at a time, so that the changes of others are not behind them', () => {
+test('changes of deep paths are proposed one at a time, so that they do not delay the changes of other users', () => {
   const { call, turns, callsOf, unanswered, clock } = namenode();
   call('light');
   call('deep', { method: 'mkdirs', src: '/d'.repeat(990), ms: 0, count: 60, isSlow: true });

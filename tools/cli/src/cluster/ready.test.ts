@@ -43,7 +43,7 @@ test('a cluster with missing blocks keeps running in safe mode, and the user is 
   assert.match(warnings[1]!, /Safe mode is still on/);
 });
 
-test('blocks that are newer than the namespace end the wait', async (t) => {
+test('waiting for the cluster to become ready ends if datanodes have blocks that are newer than the namespace', async (t) => {
   const warnings = await waitFor(t, { NumLiveDataNodes: 1, FSState: 'safeMode', BytesWithFutureGenerationStamps: 5 });
   assert.equal(warnings.length, 1);
   assert.match(warnings[0]!, /-safemode forceExit/);

@@ -25,7 +25,7 @@ writeFileSync(
 
 const ask = (...args: readonly string[]) => told(getconf, '--conf', directory, ...args);
 
-test('the lists of namenodes and journal nodes', async () => {
+test('getconf lists the namenodes and the journal nodes', async () => {
   assert.deepEqual(await ask('-namenodes'), { code: 0, out: 'hosta hostb\n', err: '' });
   assert.equal((await ask('-nnRpcAddresses')).out, 'hosta:8020\nhostb:8021\n');
   assert.equal((await ask('-journalNodes')).out, 'j1 j2\n');

@@ -42,7 +42,7 @@ test("snapshots are created, renamed, compared and deleted with HDFS's messages"
   assert.deepEqual(await fs('-deleteSnapshot', '/s', 'b'), good(`Deleted snapshot b under ${hdfs}/s\n`));
 });
 
-test('the verbs about snapshots have no options, as in HDFS', async () => {
+test('the snapshot commands have no options, as in HDFS', async () => {
   const missing = { code: 1, out: '', err: "createSnapshot: `-z': No such file or directory\n" };
   assert.deepEqual(await fs('-createSnapshot', '-z', 'a'), missing);
 });

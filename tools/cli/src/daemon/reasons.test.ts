@@ -5,7 +5,7 @@ import { datanodeOptions, loadConfig } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { reasonOf } from './reasons.js';
 
-test('an operator reads what is wrong, which setting it is about, and what to do', async (t) => {
+test("a daemon's error message names the problem, the setting concerned and the remedy", async (t) => {
   const other = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => other.once('listening', resolve));
   t.after(() => other.close());

@@ -94,12 +94,12 @@ async function check(address: string, rows: readonly RouteRight[]): Promise<void
   }
 }
 
-test('the table has every route', () => {
+test('the table of expected HTTP permissions covers every route', () => {
   const listed = new Set([...NAMENODE, ...DATANODE, ...KMS].map(([route]) => route));
   assert.deepEqual([...listed].sort(), [...DECLARED_ROUTES].sort());
 });
 
-test('each daemon admits the callers of the table, and no others', async () => {
+test('each daemon admits exactly the callers that the table of HTTP permissions lists', async () => {
   const { namenodes, datanodes } = cluster.description;
   assert.deepEqual(namenodes.map(({ state }) => state).sort(), ['active', 'journal', 'standby']);
   for (const { http, state } of namenodes) await check(http, state === 'journal' ? JOURNAL_NODE : NAMENODE);
@@ -107,7 +107,7 @@ test('each daemon admits the callers of the table, and no others', async () => {
   await check(new URL(cluster.description.kms?.uri ?? '').host, KMS);
 });
 
-test('a datanode acts only with the token of a request, and takes it only to its own namenodes', async () => {
+test('a datanode acts only with the token of a request, and sends the token only to its own namenodes', async () => {
   const { webhdfs, datanodes } = cluster.description;
   const redirect = async (path: string, method = 'GET'): Promise<URL> => {
     const answer = await callers.superuser.fetch(new URL(`${webhdfs}/webhdfs/v1${path}`), { method });

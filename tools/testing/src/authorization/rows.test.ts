@@ -28,7 +28,7 @@ test('the authorization matrix has every operation of WebHDFS, every HTTP route 
   );
 });
 
-test('no call whose declaration names an inode is exempt as having nothing to do with files', () => {
+test('no RPC that operates on an inode is exempt from the authorization matrix', () => {
   const exempt = Object.keys(RPC_ROWS).filter((method) => RPC_ROWS[method as ClientMethod] === NO_FILE);
   assert.deepEqual(
     exempt.filter((method) => typeof callOf(method as ClientMethod).target === 'function'),

@@ -18,7 +18,7 @@ test('three namenodes return to health after silent damage on one', async (t) =>
   await rfs('fs -mkdir /warehouse');
   await rfs(`fs -put ${PROGRAM} /ledger`);
 
-  await t.test('a flipped bit in a key of a stopped follower', async () => {
+  await t.test('the cluster recovers from a flipped bit in a store key of a stopped follower', async () => {
     const [, victim] = await byRole();
     assert.equal(await victim.caller.exists('/ledger'), true);
     await victim.stop();
@@ -31,16 +31,19 @@ test('three namenodes return to health after silent damage on one', async (t) =>
     assert.equal(await rfs('fs -cat /warehouse/new'), readFileSync(PROGRAM, 'utf8'));
   });
 
-  await t.test('a flipped bit that the running leader meets while it applies a change', async () => {
-    await untilHealthy();
-    const [leader] = await byRole();
-    flipText(leader.storeFile, keyInRoot('ledger'));
-    assert.equal(await leader.caller.rename('/ledger', '/renamed'), 'done');
-    await isEverywhere('/renamed');
-    assert.notEqual((await byRole())[0], leader);
-  });
+  await t.test(
+    'the cluster recovers from a flipped bit that the running leader meets while it applies a change',
+    async () => {
+      await untilHealthy();
+      const [leader] = await byRole();
+      flipText(leader.storeFile, keyInRoot('ledger'));
+      assert.equal(await leader.caller.rename('/ledger', '/renamed'), 'done');
+      await isEverywhere('/renamed');
+      assert.notEqual((await byRole())[0], leader);
+    },
+  );
 
-  await t.test('an older copy of the name directory', async () => {
+  await t.test('the cluster recovers when a name directory is replaced by an older copy', async () => {
     const [, victim] = await byRole();
     const copy = `${victim.nameDirectory}-copy`;
     await victim.stop();
@@ -56,20 +59,23 @@ test('three namenodes return to health after silent damage on one', async (t) =>
     await isEverywhere('/later');
   });
 
-  await t.test('a damaged last write, while its only other copy is unavailable', async () => {
-    const [leader, victim, third] = await byRole();
-    await third.stop();
-    await rfs('fs -mkdir /acknowledged');
-    for (const member of [victim, leader]) await member.stop('SIGKILL');
-    flipText(victim.segments.at(-1)!, '/acknowledged');
-    for (const member of [victim, third]) member.start();
-    await untilProblem(victim, new RegExp(`waits for ${leader.name},.*-acceptLoss ${victim.name}`));
-    assert.match((await call(`haadmin -acceptLoss ${third.name}`)).err, /not waiting/);
-    leader.start();
-    await isEverywhere('/acknowledged');
-  });
+  await t.test(
+    'the cluster recovers from a corrupt last journal write whose only other copy is temporarily unavailable',
+    async () => {
+      const [leader, victim, third] = await byRole();
+      await third.stop();
+      await rfs('fs -mkdir /acknowledged');
+      for (const member of [victim, leader]) await member.stop('SIGKILL');
+      flipText(victim.segments.at(-1)!, '/acknowledged');
+      for (const member of [victim, third]) member.start();
+      await untilProblem(victim, new RegExp(`waits for ${leader.name},.*-acceptLoss ${victim.name}`));
+      assert.match((await call(`haadmin -acceptLoss ${third.name}`)).err, /not waiting/);
+      leader.start();
+      await isEverywhere('/acknowledged');
+    },
+  );
 
-  await t.test('a flipped bit in an old write of a running member', async () => {
+  await t.test('the cluster recovers from a flipped bit in an old journal write of a running member', async () => {
     const [, victim] = await byRole();
     flipText(victim.segments.at(-1)!, '/later');
     assert.equal((await call('haadmin -verify')).code, 1);

@@ -59,7 +59,7 @@ test('a sole namenode fails only the calls that need a damaged row, and drops a 
   assert.ok(code !== 0 && /is damaged/.test(out) && !/All data/.test(out), out);
 });
 
-test('two namenodes with a journal node repair damage, and leave a dispute to the operator', async (t) => {
+test('two namenodes with a journal node repair damage, and leave a state mismatch to the operator', async (t) => {
   const { rfs, call, byRole, untilHealthy, untilProblem, replicaCount } = await startMembers(t, '--namenodes', '2+1');
   await rfs(`fs -put ${PROGRAM} /ledger`);
   const [leader, follower, journalNode] = await byRole();

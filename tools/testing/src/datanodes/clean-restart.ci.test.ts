@@ -13,7 +13,7 @@ const SETTINGS = [
 ].flatMap((setting) => ['-D', setting]);
 const PORTS = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
 
-test('replicas that vanish during a clean stop prove nothing, and are found and repaired', async () => {
+test('replicas that vanish while a datanode is cleanly stopped are not relied on, and are detected and replaced', async () => {
   const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '0', ...STABLE_LEADER, ...SETTINGS);
   const { conf, hdfs } = cluster.description;
   const root = mkdtempSync(join(tmpdir(), 'rfs-restart-'));

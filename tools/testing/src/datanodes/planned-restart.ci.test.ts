@@ -13,7 +13,7 @@ const SETTINGS = [
 ].flatMap((setting) => ['-D', setting]);
 const PORTS = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
 
-test('a namenode starts from its saved block map without a list of replicas, but not from an outdated one', async () => {
+test('a namenode starts from its saved block map without a full replica list, but not from an outdated map', async () => {
   const root = mkdtempSync(join(tmpdir(), 'rfs-planned-'));
   const [local, file] = [join(root, 'local'), join(root, 'name', 'block-map')];
   const start = (address: string) =>

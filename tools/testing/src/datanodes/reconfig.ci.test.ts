@@ -103,7 +103,7 @@ describe('daemons are reconfigured while they run', () => {
     assert.match(await (await fetch(`http://${datanode().http}/metrics`)).text(), /^rfs_datanode_volumes_failed 0$/m);
   });
 
-  test('a namenode protects other directories, and asks for more free space', async () => {
+  test('the protected directories and the required free space of a namenode can be reconfigured', async () => {
     const key = 'dfs.namenode.block-placement.min-blocks-for.write';
     const write = async (path: string): Promise<void> => {
       const out = await client.create(path);
@@ -128,7 +128,7 @@ describe('daemons are reconfigured while they run', () => {
     assert.match(await reconfigure('namenode', { [weights]: '9,4,2,1' }), /SUCCESS: .*weights/);
   });
 
-  test('a datanode takes fewer connections, and lets the running transfers end', async () => {
+  test('lowering the connection limit of a datanode lets running transfers finish', async () => {
     const key = 'dfs.datanode.max.transfer.threads';
     const writersAt = async (): Promise<number> => {
       const metrics = await (await fetch(`http://${datanode().http}/metrics`)).text();

@@ -90,7 +90,7 @@ test('two replicas that are damaged in different places are both repaired', asyn
   assert.deepEqual([fs.readFileSync(one), fs.readFileSync(other)], [bytes, bytes]);
 });
 
-test('a copy does not wait for a holder that hangs', async () => {
+test('re-replication does not wait for a source datanode that hangs', async () => {
   const replicas = await write('/copied', DATA.subarray(0, 16 * MB), 2);
   const { datanodes } = cluster.description;
   const target = replicas().indexOf(undefined);

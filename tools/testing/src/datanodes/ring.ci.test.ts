@@ -31,7 +31,7 @@ async function withCluster(directory: string, datanodes: number, work: (cluster:
   await work(cluster).finally(() => cluster.stop());
 }
 
-test('under the ring, the balancer moves replicas only to a datanode that has joined', async (t) => {
+test('with ring placement, the balancer moves replicas only to a datanode that has joined', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-ring-'));
   t.after(() => rmSync(directory, { recursive: true }));
   await withCluster(directory, 2, async (cluster) => {

@@ -38,7 +38,7 @@ async function slowRelay(port: number, sockets: Set<Socket>): Promise<Server> {
   return server;
 }
 
-test('a datanode with a slow network is named', async () => {
+test('a datanode with a slow network is reported as slow', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-slow-'));
   const cluster = await ProcessCluster.start(
     ...['--datanodes', '2'],

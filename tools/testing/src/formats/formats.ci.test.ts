@@ -14,7 +14,7 @@ import { assertSameRows } from './rows.js';
 const work = mkdtempSync(join(tmpdir(), 'rfs-formats-'));
 after(() => rmSync(work, { recursive: true }));
 
-test('this release has archives', () => {
+test('on-disk format archives exist for the current release', () => {
   assert.ok(keptReleases().includes(MINOR_RELEASE), 'write them with: node tools/testing/dist/formats/main.js');
 });
 
@@ -29,7 +29,7 @@ test('the options, settings and metrics of all releases still exist', async () =
 
 for (const release of keptReleases()) {
   describe(`the directories of rfs ${release}`, () => {
-    test('have every byte and attribute, and can be changed', async (t) => {
+    test('the archived directories of a release keep every byte and attribute, and can be changed', async (t) => {
       const directory = join(work, release);
       const { settings, observed } = unpack(release, 'lmdb', directory);
       const cluster = await KeptCluster.start(directory, settings);
@@ -39,7 +39,7 @@ for (const release of keptReleases()) {
       await assertChangeable(cluster);
     });
 
-    test('have a backup that brings all of it back', async (t) => {
+    test('the archived backup of a release restores all of its data', async (t) => {
       const directory = join(work, `${release}-restored`);
       const { settings, observed } = unpack(release, 'lmdb', directory);
       await Promise.all([

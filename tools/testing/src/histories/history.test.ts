@@ -8,14 +8,14 @@ function violated(...requests: string[]): string[] {
   return violatedKeys(parseHistory(lines.join('\n')));
 }
 
-test('a stale read, a lost swap and a swap that ran twice violate a register', () => {
+test('the history checker detects a stale read, a lost compare-and-swap and a duplicated compare-and-swap', () => {
   assert.deepEqual(violated('swap|a|initial>x|true', 'swap|a|initial>y|false', 'get|a||x', 'get|b||initial'), []);
   assert.deepEqual(violated('swap|a|initial>x|true', 'get|a||initial'), ['a']);
   assert.deepEqual(violated('swap|a|initial>x|true', 'swap|a|initial>y|true'), ['a']);
   assert.deepEqual(violated('swap|a|initial>x|false', 'get|a||x'), ['a']);
 });
 
-test('a failed swap may take effect later, but is never undone', () => {
+test('the history checker lets a failed compare-and-swap take effect later, but never be undone', () => {
   const history = ['swap|a|initial>x|error timeout', 'get|a||initial', 'get|a||error timeout', 'get|a||x'];
   assert.deepEqual(violated(...history), []);
   assert.deepEqual(violated(...history, 'get|a||initial'), ['a']);

@@ -71,38 +71,41 @@ test("fsck's repairs keep all readable bytes", async (t) => {
     await dfs.snapshots.remove('/dir', 's');
   });
 
-  await t.test('-salvage neither gives away nor deletes a file that takes the place of its copy', async ({ mock }) => {
-    const src = '/shared/bait';
-    for (const path of [src, '/shared/secret']) await write(path, DATA.subarray(0, 100), { mode: 0o600 });
-    await dfs.setOwner(src, 'mallory', 'staff');
-    const secret = await dfs.getFileInfo('/shared/secret');
-    await rfs(`fs -setfattr -n raw.key -v bait /.reserved/raw${src}`);
-    const rpc = rpcOf(cluster);
-    await callAsync(rpc, protocols.client, 'append', { src, clientName: 'gone' });
-    await callAsync(rpc, protocols.client, 'fsync', { src, client: 'gone', lastBlockLength: 200 });
-    rpc.close();
-    mock.method(DfsClient.prototype, 'recoverLease', () => Promise.reject(new Error('refused by the test')));
-    const { create } = DfsClient.prototype;
-    let staged = '';
-    mock.method(
-      DfsClient.prototype,
-      'create',
-      async function (this: DfsClient, path: string, options: CreateFileOptions) {
-        const output = await create.call(this, path, options);
-        staged = `/shared/${basename(path)}`;
-        await dfs.rename2(staged, '/shared/aside');
-        await dfs.rename2('/shared/secret', staged);
-        return output;
-      },
-    );
-    assert.match((await rfs('fsck /shared -salvage')).out, /Skipped .* was moved or deleted/);
-    const found = await dfs.getFileInfo(staged);
-    assert.deepEqual([found?.fileId, found?.owner], [secret?.fileId, secret?.owner]);
-    const rawOf = async (path: string) =>
-      (await dfs.attributes.xattrs(`/.reserved/raw${path}`)).map(({ name }) => name);
-    assert.deepEqual([await rawOf(staged), await rawOf('/shared/aside')], [[], ['key']]);
-    await dfs.delete('/shared', true);
-  });
+  await t.test(
+    '-salvage neither changes the owner of nor deletes a file that has replaced its staged copy',
+    async ({ mock }) => {
+      const src = '/shared/bait';
+      for (const path of [src, '/shared/secret']) await write(path, DATA.subarray(0, 100), { mode: 0o600 });
+      await dfs.setOwner(src, 'mallory', 'staff');
+      const secret = await dfs.getFileInfo('/shared/secret');
+      await rfs(`fs -setfattr -n raw.key -v bait /.reserved/raw${src}`);
+      const rpc = rpcOf(cluster);
+      await callAsync(rpc, protocols.client, 'append', { src, clientName: 'gone' });
+      await callAsync(rpc, protocols.client, 'fsync', { src, client: 'gone', lastBlockLength: 200 });
+      rpc.close();
+      mock.method(DfsClient.prototype, 'recoverLease', () => Promise.reject(new Error('refused by the test')));
+      const { create } = DfsClient.prototype;
+      let staged = '';
+      mock.method(
+        DfsClient.prototype,
+        'create',
+        async function (this: DfsClient, path: string, options: CreateFileOptions) {
+          const output = await create.call(this, path, options);
+          staged = `/shared/${basename(path)}`;
+          await dfs.rename2(staged, '/shared/aside');
+          await dfs.rename2('/shared/secret', staged);
+          return output;
+        },
+      );
+      assert.match((await rfs('fsck /shared -salvage')).out, /Skipped .* was moved or deleted/);
+      const found = await dfs.getFileInfo(staged);
+      assert.deepEqual([found?.fileId, found?.owner], [secret?.fileId, secret?.owner]);
+      const rawOf = async (path: string) =>
+        (await dfs.attributes.xattrs(`/.reserved/raw${path}`)).map(({ name }) => name);
+      assert.deepEqual([await rawOf(staged), await rawOf('/shared/aside')], [[], ['key']]);
+      await dfs.delete('/shared', true);
+    },
+  );
 
   await t.test('a failed -salvage keeps the file and removes its staged copy', async () => {
     await writeDamaged('/full/f', rmSync);

@@ -48,7 +48,7 @@ test('a user with too many unanswered calls is not read from, while others are',
   await until(() => calls.length === 5);
 });
 
-test("a user's unread responses hold up only that user's connections that have some", async (t) => {
+test("a user's unread responses block only those connections of that user that have unread responses", async (t) => {
   const { server, calls, connect } = await serve(t, { maxPendingBytesPerUser: 1 << 20, maxPendingBytes: 1 << 30 });
   const deaf = await connect('ann');
   deaf.socket.pause();

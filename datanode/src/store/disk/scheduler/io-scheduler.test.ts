@@ -144,7 +144,7 @@ test('a background request does not wait beyond its deadline for its share', () 
   assert.deepEqual(disk.names, ['read', 'second', 'third']);
 });
 
-test('many copies at once leave most of the disk to clients', () => {
+test('many concurrent replica copies leave most of the disk time to client reads', () => {
   const disk = new Disk();
   disk.keepBusy('read', 4, 0);
   disk.keepBusy('background', 24, 8 * MIB);

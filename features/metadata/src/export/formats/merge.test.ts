@@ -16,7 +16,7 @@ async function* part(...rows: Row[]): AsyncGenerator<Uint8Array> {
     yield Uint8Array.of(byte);
 }
 
-test('parts are merged by the bytes of their paths, and the shares of a shared directory add up', async () => {
+test('the exports of nameservices are merged in byte order of paths, and the totals of a shared directory are summed', async () => {
   const parts = [
     part(['/', 1, null], ['/a', 0, null], ['/😀', 1, null]),
     part(),

@@ -29,7 +29,7 @@ for (const [layout, maskBits] of [
   });
 }
 
-test('a table without mask bits has one numbering, and a name that it lacks is refused', () => {
+test('a string table without mask bits has one numbering, and a name that it lacks is refused', () => {
   const unpacker = new Unpacker({ maskBits: 0 }, [
     { id: 1, str: 'hdfs' },
     { id: 2, str: 'supergroup' },

@@ -8,7 +8,7 @@ import { formatScenario, parseScenario, Scenario } from './scenario.fixture.js';
 /** The scenarios are in the source directory. `UPDATE=1` rewrites the responses; check the difference by reading it. */
 const DIRECTORY = join(import.meta.dirname, '../../../../src/consensus/raft/scenarios');
 
-describe('scenarios', () => {
+describe('scripted Raft scenarios', () => {
   for (const name of readdirSync(DIRECTORY).filter((file) => file.endsWith('.txt'))) {
     test(name.slice(0, -4), () => {
       const path = join(DIRECTORY, name);

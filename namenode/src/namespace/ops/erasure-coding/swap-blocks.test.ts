@@ -9,7 +9,7 @@ import { beforeSwap, blocksOf, POLICY, usedSpace } from './striped.fixture.js';
 
 const idsOf = ({ blocks }: FileBlocks) => blocks.map(({ id }) => id);
 
-test('a swap changes only the blocks and the redundancy of the file', () => {
+test('the block swap of an erasure coding conversion changes only the blocks and the redundancy of the file', () => {
   const { harness, replicas, groups, file, copy, swap } = beforeSwap();
   assert.equal(harness.run('root', CommandKind.SWAP_BLOCKS, swap), true);
   harness.restart();
@@ -52,7 +52,7 @@ test('a block swap keeps the content version, and the next change of the content
   assert.notEqual(version(), before);
 });
 
-test('the swap is refused if the file has changed, is open or in a snapshot, or the quota has no room', () => {
+test('the block swap is refused if the file has changed, is open or in a snapshot, or the quota has no room', () => {
   const file = { path: '/f', clientName: 'c', storages: [] };
   const changes: readonly (readonly [string, (harness: Harness) => unknown])[] = [
     ['IOException', (harness) => harness.run('alice', CommandKind.TRUNCATE, { ...file, newLengthBytes: 2048 })],

@@ -95,7 +95,7 @@ test('publishing content needs permission to read and delete the source file, an
   }
 });
 
-test('content of another layout is refused, and so is a target that is being written', () => {
+test('publishing is refused for content with another block layout, and for a target that is being written', () => {
   const harness = withPolicy();
   write(harness, '/d/f', [5]);
   for (const create of [{ replication: 1 }, { ecPolicyName: POLICY }, { blockSizeBytes: 4096 }]) {

@@ -4,7 +4,7 @@ import { ArgumentError, parseBalancerArgs } from './args.js';
 import { exitCodeOf } from './statuses.js';
 import { tableRow } from './table.js';
 
-test("HDFS's words, in any case", () => {
+test("the balancer accepts HDFS's options, case-insensitively", () => {
   const args =
     '-policy BlockPool -Threshold 5.5 -include a,b:9866, -source -f hosts -idleIterations -1 -runDuringUpgrade';
   assert.deepEqual(parseBalancerArgs(args.split(' ')), {
@@ -24,7 +24,7 @@ test("HDFS's words, in any case", () => {
   assert.equal(parseBalancerArgs([]).idleIterations, 5);
 });
 
-test('arguments that HDFS refuses', () => {
+test('the balancer refuses the arguments that HDFS refuses', () => {
   const refused: Readonly<Record<string, RegExp>> = {
     '-threshold 0.5': /range of \[1\.0, 100\.0\]: 0\.5/,
     '-threshold x': /range of/,

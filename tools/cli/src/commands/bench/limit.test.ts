@@ -20,7 +20,7 @@ function limitOf(shares: Partial<Record<Reading['role'], Shares>>, gaps: string[
   return findLimit(at(5), at(15), tookMs);
 }
 
-test('a saturated resource is the limit, also if others are not measured', () => {
+test('a saturated resource is reported as the bottleneck, also if others are not measured', () => {
   for (const [expected, shares] of [
     ['client CPU', { client: { 'main thread': 0.9 } }],
     ['namenode main thread', { namenode: { 'main thread': 0.9 } }],
@@ -35,7 +35,7 @@ test('a saturated resource is the limit, also if others are not measured', () =>
   assert.equal(limitOf({ namenode: { disk: 0.97 } }).reason, 'disk of namenode: 97 % busy');
 });
 
-test('latency is the limit only if everything was measured', () => {
+test('latency is reported as the bottleneck only if every resource was measured', () => {
   assert.equal(limitOf({}).resource, 'latency');
   for (const [{ resource, reason }, expected] of [
     [limitOf({}, ['a gap']), /^a gap, and no measured resource/],

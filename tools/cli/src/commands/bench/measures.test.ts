@@ -46,7 +46,7 @@ function fake() {
   return { client, clock: { monotonicMs: () => state.nowMs } as Clock, files };
 }
 
-test('each measure counts what it has done in its time', async () => {
+test('each benchmark counts the work that it has completed within its duration', async () => {
   const { client, clock, files } = fake();
   const results: Result[] = [];
   for (const { run } of MEASURES) {
@@ -63,7 +63,7 @@ test('each measure counts what it has done in its time', async () => {
   assert.equal(results[0]?.p50Ms, 1);
 });
 
-test('an interrupted measure ends at once', async () => {
+test('an interrupted benchmark ends at once', async () => {
   const { client, clock, files } = fake();
   const interrupt = new AbortController();
   interrupt.abort();

@@ -13,7 +13,7 @@ const [block, meta] = [join(directory, 'blk_1'), join(directory, 'blk_1.meta')];
 const data = Buffer.alloc(5_000_001, 'some bytes');
 writeFileSync(block, data);
 
-test("a block's sums are computed, and checked against it", async () => {
+test('rfs debug computes the checksums of a block file, and verifies the file against them', async () => {
   const made = await told(debug, 'computeMeta', '-block', block, '-out', meta);
   assert.deepEqual([made.code, made.err], [0, '']);
   assert.equal(readFileSync(meta).length, 7 + 4 * Math.ceil(data.length / 512));

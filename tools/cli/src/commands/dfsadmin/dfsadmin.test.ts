@@ -14,7 +14,7 @@ import { racksOf, topologyText } from './topology.js';
 
 const run = (...args: readonly string[]) => told(dfsadmin, ...args);
 
-describe('words', () => {
+describe('argument parsing', () => {
   test('numbers may have a binary prefix, of either case', () => {
     assert.equal(longWithPrefix(' 20m '), 20 * 1024 ** 2);
     assert.equal(longWithPrefix('-1230K'), -1230 * 1024);
@@ -22,7 +22,7 @@ describe('words', () => {
     assert.equal(longWithPrefix('3p'), 3 * 1024 ** 5);
   });
 
-  test("numbers that are none are refused in Java's words", () => {
+  test("invalid numbers are refused with Java's error messages", () => {
     assert.throws(() => longWithPrefix('xk'), new NotANumber('For input string: "x"'));
     assert.throws(() => longWithPrefix(''), new NotANumber('For input string: ""'));
     assert.throws(() => longWithPrefix('9223372036854775808'), NotANumber);
@@ -67,8 +67,8 @@ describe('words', () => {
   });
 });
 
-describe('text', () => {
-  test('the status of settings that change at runtime', () => {
+describe('output formatting', () => {
+  test('the reconfiguration status is formatted as text', () => {
     assert.equal(statusText({ startTime: 0, changes: [] }), 'no task was found.\n');
     const started = 'started at 1970-01-01T00:00:01.000Z and';
     assert.equal(statusText({ startTime: 1000, changes: [] }), `${started} is still running.\n`);

@@ -11,7 +11,7 @@ import { VirtualClock } from '@rfs/base/system';
 import { clusterCertificate } from '@rfs/base/tls';
 import { checkCertificate, checkShownCertificates } from './certificate.js';
 
-test('a certificate is advice in its last month, and an error before and after its time', async (t) => {
+test('doctor warns in the last month of a certificate, and reports an error outside its validity period', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-doctor-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new VirtualClock();
@@ -27,7 +27,7 @@ test('a certificate is advice in its last month, and an error before and after i
   );
 });
 
-test('the certificate that a daemon shows must have its name, and last a month', async (t) => {
+test("a daemon's certificate must match its host name, and be valid for another month", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-doctor-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new VirtualClock();

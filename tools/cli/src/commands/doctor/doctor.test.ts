@@ -76,7 +76,7 @@ test('a name directory that is set for one namenode is checked too', async () =>
   assert.ok(found.some(({ text }) => text.startsWith(`The disk of ${tmpdir()} is `)));
 });
 
-test('clocks more than a second apart are advice; what a namenode finds urgent is an error', () => {
+test("doctor warns of clock skew above one second, and reports a namenode's urgent findings as errors", () => {
   assert.equal(clockOf('http://nn1:9870', -900, 5).level, 'fine');
   assert.match(clockOf('http://nn1:9870', -2500, 5).text, /nn1:9870 is 2.5 s behind/);
   assert.equal(clockOf('http://nn1:9870', -2500, 2000).level, 'fine', 'the answer was too slow to know');
@@ -104,7 +104,7 @@ test('it is an error when the namenode does not know whether all data is there',
   assert.deepEqual(levels(found), ['error', 'error', 'error']);
 });
 
-test('a namenode without the store of the others is named', () => {
+test('doctor reports a namenode that does not use the same store as the others', () => {
   const answer = { atMs: 0, leader: 'nn1', namenodes: [], state: { sentences: [] } };
   const store = { url: 'tikv://pd/main', available: true, checkpointLag: 0, cacheHitPercent: 0, readMs: 0 };
   const remote = { name: 'nn1', answer: { ...answer, store } };
@@ -131,7 +131,7 @@ test('wrong settings are all named, and nothing else is tried', async () => {
   assert.doesNotMatch(out, /namenode .* does not respond/);
 });
 
-test('who has named no configuration is told how to do it', () => {
+test('doctor tells a user who has specified no configuration how to specify one', () => {
   const context = { environment: {}, workingDirectory: '/', features: [] } as unknown as CommandContext;
   const nextOf = (...args: readonly string[]): string => checkSettings(takeGeneric(args), context).found[0]?.next ?? '';
   assert.match(nextOf(), /HADOOP_CONF_DIR/);
@@ -183,7 +183,7 @@ test('the replica trash is called empty only when all datanodes say so', () => {
   assert.match(trashFindings([empty, { ...empty, replicas: 3 }])[0]?.next ?? '', /-replicaTrash restore/);
 });
 
-test('a policy that needs more datanodes than there are gets advice, unless nobody has asked for it', () => {
+test('doctor warns of an erasure coding policy that needs more datanodes than exist, unless nobody has requested it', () => {
   const short = { isSupported: false, resultMessage: '9 DataNodes are required' };
   const found = [policyFinding('RS-6-3-1024k', short, false), policyFinding('RS-6-3-1024k', short, true)];
   assert.deepEqual(levels(found), ['advice', 'fine']);
@@ -191,7 +191,7 @@ test('a policy that needs more datanodes than there are gets advice, unless nobo
   assert.match(found[1]!.text, /9 DataNodes are required/);
 });
 
-test('mixed releases are named, and a member that does not respond has none', () => {
+test('doctor reports mixed releases, and attributes no release to an unresponsive member', () => {
   const members = [
     { name: 'nn1', release: '1.0.0' },
     { name: 'nn2', release: undefined },
@@ -208,7 +208,7 @@ test('only TiKV is called experimental', () => {
   assert.deepEqual([levelsAt('tikv://pd/main'), levelsAt('postgres://db/rfs')], [['advice'], []]);
 });
 
-test('a follower without a leader is not believed that there is no backup', () => {
+test("doctor does not trust a leaderless follower's report that there is no backup", () => {
   const overview = { backups: { directory: '/backups', ageMs: null }, state: { sentences: [] } };
   assert.deepEqual(levels(backupsOf({ ...overview, leader: 'nn1' })), ['advice']);
   assert.deepEqual(backupsOf({ ...overview, leader: null }), []);

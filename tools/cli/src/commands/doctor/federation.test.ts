@@ -25,13 +25,13 @@ test('a nameservice that is down or stays behind is an error', () => {
   assert.match(said(status(5, { epoch: 4 }), status(7, { epoch: 6 })), /^fine/);
 });
 
-test('a frozen path counts only if one procedure holds it at both looks', () => {
+test('doctor reports a frozen path only if the same procedure holds it in both samples', () => {
   const frozen = ['/a'];
   assert.match(said(status(5, { frozen })), /^advice: Requests for \/a /);
   assert.match(said(status(5, { frozen }), status(6, { frozen })), /^fine/);
 });
 
-test('a failed move counts until the path is moved again', () => {
+test('doctor reports a failed subtree move until the path is moved again', () => {
   const failed = { id: 2, path: '/a', state: RfsMoveStateProto.FAILED, problem: 'It has a quota' };
   assert.match(said(status(5, {}, [failed])), /^advice: Move 2 of \/a has failed: It has a quota$/);
   assert.match(said(status(5, {}, [failed, { id: 4, path: '/a', state: RfsMoveStateProto.DONE }])), /^fine/);

@@ -13,7 +13,7 @@ function stepsOf(workers: number, cores: number, busySeconds: number, lost = 0):
   return found.map(({ next }) => next).join();
 }
 
-test('lost workers, too many, and too few busy ones get advice', () => {
+test('doctor warns of crashed workers, of too many workers, and of too few workers that are busy', () => {
   assert.match(stepsOf(4, 8, 1, 2), /a worker thread is lost/);
   assert.match(stepsOf(32, 2, 1), /Lower or remove KEY/);
   assert.match(stepsOf(4, 32, 70), /Raise KEY/);

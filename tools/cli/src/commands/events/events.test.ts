@@ -8,7 +8,7 @@ import { events } from './index.js';
 import { readEvents } from './reading.js';
 import { eventLine } from './text.js';
 
-test('a change is complete with its id, wherever the pieces of the answer end', () => {
+test('a change is complete when its event id arrives, however the response is split into chunks', () => {
   const answer = 'retry: 1000\n\ndata: {"a":1}\n\nid: 7\ndata: {"b":"x: y"}\n\n: alive\n\nid: 9\n\ndata: {"c":3}\n\n';
   for (let size = 1; size <= answer.length; size++) {
     const parser = new EventParser();
@@ -27,13 +27,13 @@ test('names may contain characters that end a line for JavaScript, but not in se
   assert.deepEqual(new EventParser().take(`id: 7\ndata: ${line}\n\n`), [{ position: '7', lines: [line] }]);
 });
 
-test('the namenode may say that the next events are gone', () => {
+test("the event reader recognizes the namenode's notice that the next events have been purged", () => {
   const parser = new EventParser();
   assert.deepEqual(parser.take('event: gone\ndata: why\n\n'), []);
   assert.equal(parser.gone, 'why');
 });
 
-test('a line for people has the paths and the other values', () => {
+test('the human-readable line of an event has its paths and its other values', () => {
   const event = { index: 7, type: 'rename', path: null, destination: '/b', time: 0, directory: true, mode: '755' };
   const [index, , type, ...rest] = eventLine(JSON.stringify(event)).trim().split(/ {2,}/);
   assert.deepEqual([index, type, rest], ['7', 'rename', ['(hidden) -> /b', 'directory', 'mode=755']]);

@@ -72,4 +72,4 @@ async function compare(scheme: 'hdfs' | 'webhdfs'): Promise<void> {
 
 test('rfs fs gives exactly the same answers as the shell of Apache Hadoop', () => compare('hdfs'));
 
-test('and also through WebHDFS', () => compare('webhdfs'));
+test('rfs fs gives the same output as the shell of Apache Hadoop through WebHDFS too', () => compare('webhdfs'));

@@ -6,7 +6,7 @@ import { parseFsckArgs } from './args.js';
 import { CheckProgress } from './progress.js';
 import { exitCodeOf, resultOf } from './result.js';
 
-test("words become the parameters of HDFS's servlet", () => {
+test("fsck arguments become the parameters of HDFS's servlet", () => {
   assert.deepEqual(
     parseFsckArgs(['/d', '-files', '-replicaDetails', '--explain', '-blockId', 'blk_1', 'blk_2', '--json']),
     {
@@ -38,7 +38,7 @@ test("a dry run sends none of the parameters that make Apache's namenode change 
   assert.deepEqual(parseFsckArgs(['-delete', '--dry-run', '-move']).parameters, [['rfsdryrun', 'move,delete']]);
 });
 
-test('the end of the text decides the exit code', () => {
+test('the end of the fsck output decides the exit code', () => {
   const codes: readonly (readonly [string, number])[] = [
     ["The filesystem under path '/' is HEALTHY", 0],
     ["a\n\n\nThe filesystem under path '/' is CORRUPT", 1],
@@ -51,7 +51,7 @@ test('the end of the text decides the exit code', () => {
   for (const [text, code] of codes) assert.equal(exitCodeOf(text), code, text);
 });
 
-test('the text is converted to data', () => {
+test('the fsck output is parsed into structured data', () => {
   const text = `FSCK started by root (auth:SIMPLE) from /127.0.0.1 for path / at DATE
 
 

@@ -49,7 +49,7 @@ test('the table has the release of each member, and a summary only if the releas
   ]);
 });
 
-test('a node that has not joined its group does not speak for it', async () => {
+test('the status of a Raft group is not taken from a node that has not joined it', async () => {
   const describe = (...memberCounts: number[]) =>
     GroupAdmin.prototype.describe.call({
       services: memberCounts.map((count) => ({ rpc: `${count}` })),

@@ -6,7 +6,7 @@ import { PLANTED_BUGS } from './planted-bugs.js';
 /** Each change of the code gives a seed another run, and a run may miss a rare bug. So one of these must find it. */
 const SEEDS = [1, 2, 3, 4, 5];
 
-describe('planted bugs are found', () => {
+describe('the simulation detects deliberately injected bugs', () => {
   for (const bug of PLANTED_BUGS) {
     test(bug.name, () => {
       const isFound = SEEDS.some((seed) => findPlantedBug(bug, seed) !== undefined);

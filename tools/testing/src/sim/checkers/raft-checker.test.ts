@@ -11,7 +11,7 @@ function forgetVoteFor(candidate: number): void {
   checker.restarted(1, { hardState: { term: 2, vote: 0 }, firstIndex: 1 } as Journal);
 }
 
-test('a vote for another member is a promise, but not the vote of a candidate for itself, which a full disk may lose', () => {
+test("the Raft checker requires a vote for another member to be durable, but not a candidate's vote for itself", () => {
   assert.throws(() => forgetVoteFor(2), /1 has forgotten its vote for 2/);
   assert.doesNotThrow(() => forgetVoteFor(1));
 });

@@ -31,12 +31,12 @@ function move(from: string, to: string, moves = new Moves({ perNode: 9, all: 9 }
   return moves.next(sourceNode, 0);
 }
 
-test('of a block group, the source gives its own internal block, and only it can be the proxy', () => {
+test('for a block group, the source datanode moves its own internal block, and is the only possible proxy', () => {
   const { block, proxy } = move('a1', 'c2')!;
   assert.deepEqual([block.id, block.bytes, proxy.uuid], [internalBlockId(groupId(1), 1), 7, 'a1']);
 });
 
-test('an internal block does not move to another internal block, or to a rack that would have more than its own has now', () => {
+test('an internal block moves neither to a datanode with another one, nor to a rack that would exceed its source rack', () => {
   assert.deepEqual(
     ['a2', 'a3', 'b3', 'c1', 'c2'].filter((to) => move('a1', to)),
     ['a3', 'c2'],

@@ -75,7 +75,7 @@ test('a balanced cluster has nothing to do', () => {
   assert.deepEqual([left, tasks], [0, []]);
 });
 
-test('groups that are over give to lower ones, and groups that are under receive from higher ones', () => {
+test('over-utilized storage groups send to less utilized ones, and under-utilized groups receive from fuller ones', () => {
   const one = [
     datanode('full', '/r', { capacity: 100 * GB, used: 90 * GB }),
     ...['a', 'b', 'c', 'd'].map((name) => datanode(name, '/r', { capacity: 100 * GB, used: 50 * GB })),
@@ -117,7 +117,7 @@ test('every storage type is balanced separately, and memory is not balanced', ()
   assert.deepEqual(planned(cluster).tasks, ['a>b 30', 'b>a 5']);
 });
 
-test("the policy says what is full: the disk, or the block pool's part of it", () => {
+test('the balancing policy selects whether utilization is measured per datanode or per block pool', () => {
   const cluster = [
     datanode('a', '/r', { capacity: 100 * GB, used: 80 * GB, poolUsed: 5 * GB }),
     datanode('b', '/r', { capacity: 100 * GB, used: 20 * GB, poolUsed: 20 * GB }),
@@ -170,7 +170,7 @@ test('a block is not moved to a datanode that has it, and is never on fewer rack
   assert.equal(goes([b, c], a, d), undefined, 'the source no longer has it');
 });
 
-test('datanodes take part in as many moves as they may, and rest after a failure', () => {
+test("the balancer respects each datanode's limit of concurrent moves, and backs off after a failure", () => {
   const [a, b, c] = [on('a', '/r'), on('b', '/r'), on('c', '/r')];
   const { moves, sourceNode } = choice([a], a, b, 1);
   moves.offer(sourceNode, [

@@ -29,7 +29,7 @@ test('wrong options are refused with Hadoop’s messages', () => {
   assert.deepEqual(args, ['-7', 'x']);
 });
 
-test('the bar shows amount, speed and remaining time, within the width of the terminal', () => {
+test('the progress bar shows amount, speed and remaining time, within the width of the terminal', () => {
   const line = progressLine('/data/x', 512 * 1024, 1024 * 1024, 1024 * 128, 100);
   assert.equal(line, '/data/x  [##########..........]  50%  512 K / 1 M  128 K/s  0:04');
   assert.equal(progressLine('-', 2048, undefined, 0, 80), '-  2 K  0/s');
