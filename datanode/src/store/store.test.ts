@@ -220,7 +220,7 @@ test('truncate copies a block that a snapshot needs', async () => {
   await fixture.end();
 });
 
-test('a temporary replica is replaced only by a newer one, and a deletion needs the right generation stamp', async () => {
+test('a copy replaces a replica only if its generation stamp is newer, and a deletion needs the right stamp', async () => {
   const fixture = await new Fixture().start();
   await stored(fixture.store, block(17), bytes(600));
   const writer = new Writer();

@@ -163,7 +163,7 @@ describe('rfs dfsadmin on a cluster', () => {
     }
   });
 
-  test('commands for the upkeep of the namenode', async () => {
+  test('-saveNamespace needs safe mode, the refresh commands succeed, and -rollEdits and -finalizeUpgrade are refused', async () => {
     const early = await admin('-saveNamespace');
     assert.equal(early.err, 'saveNamespace: Safe mode should be turned ON in order to create namespace image.\n');
     assert.equal(early.code, 255);

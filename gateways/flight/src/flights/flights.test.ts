@@ -160,7 +160,7 @@ test('a directory is read as one table, as Spark does', async () => {
   assert.deepEqual(listed, [[['sales'], 3]]);
 });
 
-test('a ticket cannot make a small table huge', () => {
+test('a ticket with oversized partition values is refused, so that it cannot inflate a small table', () => {
   const partitions = [['a', 'string', 'x'.repeat(900_000)]];
   const ticket = Buffer.from(JSON.stringify({ ...partOf('/t/a.parquet', 1), partitions }));
   assert.throws(() => readTicket(ticket), /The partitions in the ticket are too long/);

@@ -65,7 +65,7 @@ test('tables are as wide as their widest cells', () => {
   assert.deepEqual(table.lines(), ['A    LONG  C', 'xyz     1  end']);
 });
 
-test("timestamps are formatted for the shell's output", () => {
+test('timestamps of the output, of touch and of trash checkpoints are formatted and parsed', () => {
   assert.equal(utcSecond(Date.UTC(2026, 0, 2, 3, 4, 5, 678)), '2026-01-02 03:04:05');
   const local = new Date(2026, 0, 2, 3, 4, 5).getTime();
   assert.equal(parseTouchTime('20260102:030405'), local);
