@@ -2,6 +2,7 @@
 
 export { AccessTimes, type SendAccessTimes } from './attributes/access-times.js';
 export { AuditLog } from './audit/audit-log.js';
+export { formatUgi } from './audit/line.js';
 export { onlyRefusals } from './audit/rule.js';
 export { type BlockTokenSettings, BlockTokens } from './block-tokens.js';
 export { CacheMonitor } from './cache-monitor.js';

@@ -46,13 +46,12 @@ export class Fsck {
 
   /** Starts a check. Its text is written to `output` incrementally. */
   start({ parameters, identity, parts, checkPart }: FsckRequest, output: FsckOutput): void {
-    const { user, clientAddress: address } = identity;
-    const context = { ...internalContext(user), ...identity };
+    const context = { ...internalContext(identity.user), ...identity };
     const options = fsckOptions(parameters);
     const source = options.blockIds === undefined ? options.path : `blocksIds=[${options.blockIds.join(', ')}]`;
     // HDFS's audit line for fsck has no protocol.
     this.deps.audit?.write('fsck', true, { ...context, protocol: 'null' }, source);
-    const whole = options.losses ? LOSS_REPORT : new TextReport(this.deps, this.settings, options, user, address);
+    const whole = options.losses ? LOSS_REPORT : new TextReport(this.deps, this.settings, options, identity);
     const report = checkPart ? PART_REPORT : whole;
     if (parts !== undefined) {
       void checkWholeTree(parts, options, report, output);

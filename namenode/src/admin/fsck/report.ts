@@ -1,4 +1,6 @@
 import { javaDate } from '@rfs/base/java-text';
+import type { Identity } from '@rfs/protocol/service';
+import { formatUgi } from '../../clients/index.js';
 import type { StoragePolicy } from '../../namespace/index.js';
 import type { CorruptFiles } from '../corrupt-files.js';
 import type { FsckDeps } from './deps.js';
@@ -59,12 +61,11 @@ export class TextReport implements Report {
   private readonly started: string;
   private readonly startedMs: number;
 
-  /** @param address the numeric address of the caller */
-  constructor(deps: FsckDeps, settings: FsckSettings, options: FsckOptions, user: string, address: string) {
+  constructor(deps: FsckDeps, settings: FsckSettings, options: FsckOptions, identity: Identity) {
     this.deps = deps;
     this.settings = settings;
     this.options = options;
-    this.started = `FSCK started by ${user} (auth:SIMPLE) from /${address}`;
+    this.started = `FSCK started by ${formatUgi(identity)} from /${identity.clientAddress}`;
     this.startedMs = deps.clock.monotonicMs();
   }
 

@@ -23,7 +23,7 @@ export function auditLine(call: AuditedCall): string {
   const said = callerContext === undefined ? '' : `\tcallerContext=${callerContext}`;
   const trace = context.span === undefined ? '' : `\ttrace_id=${context.span.traceId}`;
   return (
-    `allowed=${call.allowed}\tugi=${userText(context)}\tip=${address === '' ? 'null' : `/${address}`}` +
+    `allowed=${call.allowed}\tugi=${formatUgi(context)}\tip=${address === '' ? 'null' : `/${address}`}` +
     `\tcmd=${call.command}\tsrc=${pathText(source)}` +
     `\tdst=${pathText(destination)}\tperm=${call.attributes ?? 'null'}` +
     `\tproto=${context.protocol ?? 'rpc'}${said}${trace}\n`
@@ -38,7 +38,7 @@ function pathText(path: string | undefined): string {
 }
 
 /** UserGroupInformation.toString. The names are escaped too, because callers choose them. */
-function userText({ user, realUser, authMethod, principal }: Identity): string {
+export function formatUgi({ user, realUser, authMethod, principal }: Identity): string {
   const proven = `${escapeJava(principal ?? realUser ?? user)} (auth:${authMethod})`;
   return realUser === undefined ? proven : `${escapeJava(user)} (auth:PROXY) via ${proven}`;
 }
