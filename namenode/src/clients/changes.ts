@@ -1,6 +1,8 @@
+import { IMPLICIT_XATTR } from '@rfs/protocol/attributes';
 import type { RequestOf } from '@rfs/protocol/service';
 import { CommandKind, checkPathLength, type FileStatus, storagePolicyByName } from '../namespace/index.js';
 import { checkPolicyName } from './attributes/storage-policies.js';
+import { checkUserXAttrs } from './attributes/xattrs.js';
 import { onlyTrue } from './audit/rule.js';
 import { attributeChange, type Calls } from './call.js';
 import type { ClientsConfig } from './config.js';
@@ -72,12 +74,14 @@ export const namespaceChanges = {
     handler: handle({
       kind: CommandKind.MKDIRS,
       what: (request) => `Cannot create directory ${request.src}`,
-      check: (request) => checkPathLength(request.src, 'mkdirs'),
+      check: ({ src, rfsIsImplicit }, deps, caller) =>
+        checkPathLength(src, 'mkdirs') ?? (rfsIsImplicit ? checkUserXAttrs([IMPLICIT_XATTR], deps, caller) : undefined),
       command: (request, deps) => ({
         path: request.src,
         mode: request.masked.perm,
         createParent: request.createParent,
         unmaskedMode: unmaskedMode(request, deps),
+        isImplicit: request.rfsIsImplicit,
       }),
       respond: verdict,
     }),

@@ -266,10 +266,26 @@ export class DfsClient {
 
   /** Creates a directory and its parents. Returns true even if it already exists. */
   async mkdirs(path: string, mode?: number, createParent = true, unmaskedMode = mode): Promise<boolean> {
-    // Under a default ACL, the unmasked mode applies.
-    const masked = { perm: mode ?? DIRECTORY_MODE & ~this.settings.umask };
-    const request = { src: path, masked, createParent, unmasked: { perm: unmaskedMode ?? DIRECTORY_MODE } };
+    const request = { src: path, createParent, ...this.directoryModes(mode, unmaskedMode) };
     return (await this.namenodes.call('mkdirs', request)).result;
+  }
+
+  /**
+   * Creates a directory that is not an S3 object, with the attribute that says so. An existing directory is left
+   * unchanged. Throws FileNotFoundException if the parent is missing.
+   */
+  async mkdirImplicit(path: string): Promise<void> {
+    await this.namenodes.call('mkdirs', {
+      src: path,
+      createParent: false,
+      ...this.directoryModes(),
+      rfsIsImplicit: true,
+    });
+  }
+
+  /** Under a default ACL, the unmasked mode applies. */
+  private directoryModes(mode = DIRECTORY_MODE & ~this.settings.umask, unmaskedMode = DIRECTORY_MODE) {
+    return { masked: { perm: mode }, unmasked: { perm: unmaskedMode } };
   }
 
   /** Creates a file and opens it for writing. */

@@ -13,6 +13,12 @@ export const UPLOAD_ATTRIBUTE = 's3.upload';
 export const OBJECT_ATTRIBUTE = 's3.object';
 /** The user attribute that marks an implicit directory, which is not listed as an S3 object when it is empty. */
 export const IMPLICIT_ATTRIBUTE = 's3.implicit';
+/** That attribute with its namespace (user) and its value. */
+export const IMPLICIT_XATTR = {
+  namespace: 0,
+  name: IMPLICIT_ATTRIBUTE,
+  value: new TextEncoder().encode('true'),
+} as const;
 /** The user attribute that lets the S3 gateway serve an object without a signature. */
 export const PUBLIC_ATTRIBUTE = 's3.public';
 

@@ -86,6 +86,20 @@ describe('races between concurrent S3 requests', () => {
     assert.deepEqual(await found(), ['authenticated-read', 0o755]);
   });
 
+  test('a new key with a trailing slash and its parent are no objects during the Put, and are gone if it fails', async (t) => {
+    const { attributes, entries } = s3.hdfs();
+    const seen: string[][] = [];
+    const listAndFail = async () => {
+      seen.push(await keysIn('/races', 'new/'));
+      throw new FailureError(failure('AccessControlException', 'Permission denied'));
+    };
+    t.mock.method(attributes, 'setXAttr', listAndFail);
+    t.mock.method(entries, 'setXAttrs', listAndFail);
+    await assert.rejects(s3.ok('PUT', '/races/new/directory/', tagged('lost')), /AccessDenied/);
+    assert.deepEqual(seen, [[]]);
+    assert.equal(await s3.hdfs().getFileInfo('/races/new'), undefined);
+  });
+
   test('an emptied directory is not pruned if a concurrent Put makes it an object', async (t) => {
     const path = '/races/emptied/';
     await s3.ok('PUT', `${path}child`);

@@ -3,7 +3,7 @@ import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { isRefusal, S3Error, succeeds } from '../errors/index.js';
 import { attributeOf, attributesVersionOf, setAttribute } from './attributes.js';
 import { type Bucket, isDirectory, MAX_ATTEMPTS } from './bucket.js';
-import { ancestorsOf } from './keys.js';
+import { ancestorsOf, isDirectoryKey } from './keys.js';
 
 /** The errors of a directory deletion that are tolerated: the directory is kept. */
 const KEPT = ['PathIsNotEmptyDirectoryException', 'AccessControlException', 'SnapshotException'] as const;
@@ -25,18 +25,27 @@ export async function makeParents(bucket: Bucket, key: string): Promise<void> {
   for (const ancestor of ancestorsOf(key)) if (ancestor.length > existing.length) await makeImplicit(bucket, ancestor);
 }
 
-/** Creates one directory and marks it as implicit. Does nothing if its parent is gone. */
+/** Creates one directory that is marked as implicit. Does nothing if its parent is gone. */
 export async function makeImplicit(bucket: Bucket, directoryKey: string): Promise<void> {
-  const { client } = bucket;
-  const path = bucket.pathOf(directoryKey);
-  if (!(await succeeds(client.mkdirs(path, undefined, false), 'FileNotFoundException', 'FileAlreadyExistsException')))
-    return;
-  await markImplicit(client, path);
+  const creation = bucket.client.mkdirImplicit(bucket.pathOf(directoryKey));
+  await succeeds(creation, 'FileNotFoundException', 'FileAlreadyExistsException');
+}
+
+/** Runs the write of a key. If it throws, the empty directories that the gateway has made for the key are removed. */
+export async function pruneOnFailure<T>(bucket: Bucket, key: string, write: () => Promise<T>): Promise<T> {
+  try {
+    return await write();
+  } catch (error) {
+    // The first error is the one to report.
+    await Promise.allSettled([pruneAbove(bucket, key)]);
+    throw error;
+  }
 }
 
 /** Removes the empty directories that the gateway has made for a key that has not become an object. */
 export function pruneAbove(bucket: Bucket, key: string): Promise<void> {
-  return prune(bucket, ancestorsOf(key), (entry) => attributeOf(entry, 's3.implicit') === true);
+  const directoryKeys = isDirectoryKey(key) ? [...ancestorsOf(key), key] : ancestorsOf(key);
+  return prune(bucket, directoryKeys, (entry) => attributeOf(entry, 's3.implicit') === true);
 }
 
 /**

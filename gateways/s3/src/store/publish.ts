@@ -5,7 +5,7 @@ import { applyAcl, initialMode, permissionsOf } from './acls.js';
 import { attributesVersionOf, replaceObjectAttributes } from './attributes.js';
 import { type Bucket, isDirectory, MAX_ATTEMPTS, tooManyAttempts } from './bucket.js';
 import { type Describing, describing, type Metadata, type StoredDigest, storedDigest } from './description.js';
-import { makeImplicit, makeParents, parentIsFile, pruneAbove } from './directories.js';
+import { makeImplicit, makeParents, parentIsFile, pruneOnFailure } from './directories.js';
 import { isDirectoryKey } from './keys.js';
 import { LISTED, matchesEtag, noSuchKey, objectOf, preconditionFailed } from './objects.js';
 import { besideKey, removedMeanwhile, StagedFile } from './staging.js';
@@ -38,7 +38,8 @@ export async function putObject(
 ): Promise<StoredDigest> {
   // This early check only avoids a useless upload. The namenode makes the final check at the rename.
   await checkConditions(bucket, key, conditions);
-  if (isDirectoryKey(key)) return putDirectory(bucket, key, content, metadata, conditions);
+  if (isDirectoryKey(key))
+    return pruneOnFailure(bucket, key, () => putDirectory(bucket, key, content, metadata, conditions));
   const { acl } = metadata;
   const options = { lengthBytes: content.lengthBytes, mode: initialMode(acl, key) };
   const staged = await besideKey(bucket, key, (directoryKey) => StagedFile.create(bucket, directoryKey, options));
@@ -81,18 +82,14 @@ export async function publish(
   xattrs: Describing,
   conditions: Conditions,
 ): Promise<void> {
-  try {
+  await pruneOnFailure(bucket, key, async () => {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       if (await tryToPublish(bucket, staged, key, xattrs, conditions)) return;
       if ((await bucket.entry(staged.key)) === undefined) throw removedMeanwhile();
       await makeParents(bucket, key);
     }
     throw tooManyAttempts(key);
-  } catch (error) {
-    // The first error is the one to report.
-    await Promise.allSettled([pruneAbove(bucket, key)]);
-    throw error;
-  }
+  });
 }
 
 /** Returns false when a directory is missing, or the object has changed since its ETag was compared. */

@@ -9,7 +9,7 @@ import { NEWEST_VERSION, RELEASE } from '../rows/versions.js';
 import { checkSince } from './entries.js';
 
 /** The newest version of the log's rules, and the checksum of the commands that it has. */
-const PINNED = [1, 2578790958] as const;
+const PINNED = [1, 640487381] as const;
 
 const ADVICE =
   'A released program does not know changed commands, and would apply them differently or stop. If PINNED has the ' +

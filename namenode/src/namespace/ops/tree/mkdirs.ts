@@ -1,7 +1,9 @@
 import { isFailure } from '@rfs/base/failure';
+import { IMPLICIT_XATTR } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, MkdirsCommand } from '../../../generated/command.js';
 import { countDirectories } from '../../batch/ancestors.js';
+import { putXAttrs } from '../../batch/attribute-rows.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
@@ -50,5 +52,11 @@ function mkdirs(context: OpContext, command: MkdirsCommand): true | Refusal {
   const parent = makeAncestors(context, path, mode, unmaskedMode);
   makeDirectory(context, parent, path.name, mode & 0o1777, unmaskedMode, ownersOf(context, parent));
   countDirectories(view, parent, path.name, 1);
+  if (command.isImplicit) {
+    const directory = view.tree.child(parent, path.name) as Directory;
+    putXAttrs(view, directory, [IMPLICIT_XATTR]);
+    view.save(directory);
+    view.feed.xattrSet(directory, IMPLICIT_XATTR, false);
+  }
   return true;
 }

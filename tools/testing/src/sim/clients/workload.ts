@@ -180,7 +180,7 @@ type Draw = (random: Random, subject: Subject) => Asked;
 
 /** The changes that take one call, and how often each is made. */
 const CHANGES: readonly (readonly [weight: number, draw: Draw])[] = [
-  [12, (random, { path }) => ({ method: 'mkdirs', request: { src: path, masked: mode(random), createParent: true } })],
+  [12, drawMkdirs],
   [8, (_random, { path, holder }) => ({ method: 'complete', request: { src: path, clientName: holder } })],
   [12, (random, { path }) => ({ method: 'rename', request: { src: path, dst: pick(random, PATHS) } })],
   [12, drawRename2],
@@ -240,6 +240,11 @@ function drawAcl(random: Random, { path }: Subject): Asked {
   const scope = random.below(3) === 0 ? AclScope.DEFAULT : AclScope.ACCESS;
   const aclSpec = aclToProto([{ scope, type, name, access: random.below(8) }]);
   return { method: 'modifyAclEntries', request: { src: path, aclSpec } };
+}
+
+function drawMkdirs(random: Random, { path }: Subject): Asked {
+  const rfsIsImplicit = path.length % 4 === 0;
+  return { method: 'mkdirs', request: { src: path, masked: mode(random), createParent: true, rfsIsImplicit } };
 }
 
 /** The service allows three extended attributes per inode. */

@@ -259,18 +259,19 @@ export class ModelFiles {
     }
   }
 
-  private mkdirs(caller: ModelCaller, { path, mode, unmaskedMode }: Message<typeof CommandKind.MKDIRS>): string {
+  private mkdirs(
+    caller: ModelCaller,
+    { path, mode, unmaskedMode, isImplicit }: Message<typeof CommandKind.MKDIRS>,
+  ): string {
     const to = walkTo(this.root, path);
     if (!mayWalk(caller, to)) return REFUSED;
     if (to.last !== undefined) return to.last.children === undefined ? REFUSED : 'true';
     if (!this.mayAdd(caller, to)) return REFUSED;
     const parent = this.makeAbove(caller, to, mode, unmaskedMode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
-    put(
-      parent,
-      to.names.at(-1)!,
-      inherit(newDirectory(this.counters.newInodeId(), ownership), parent, unmaskedMode ?? mode),
-    );
+    const directory = inherit(newDirectory(this.counters.newInodeId(), ownership), parent, unmaskedMode ?? mode);
+    if (isImplicit) directory.xattrs.add('s3.implicit');
+    put(parent, to.names.at(-1)!, directory);
     return 'true';
   }
 
