@@ -11,7 +11,7 @@ export type PinState = (nameservice: number) => Task<PinnedStateProto>;
 const TABLE_CHANGED = failure('RetriableException', 'The mount table changed while the backup was starting');
 
 /**
- * PinnedStates one state of each nameservice, to form a consistent cut: all states have the same epoch, so every move and
+ * Pins one state of each nameservice, to form a consistent cut: all states have the same epoch, so every move and
  * rename between nameservices is included on both sides or on neither. Other procedures wait while the states are being
  * pinned.
  */

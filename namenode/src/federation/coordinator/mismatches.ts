@@ -4,7 +4,7 @@ import { type Federation, overlap } from '../../namespace/index.js';
 import { runAll, type Task } from '../../runtime/index.js';
 import type { Groups } from './groups.js';
 
-/** A responding nameservice, in the form that `Groups.ask` accepts. */
+/** A responding nameservice, in the form that `Groups.request` accepts. */
 export type Contact = Parameters<Groups['request']>[0];
 
 export interface OutdatedGroup {
