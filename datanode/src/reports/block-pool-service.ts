@@ -275,7 +275,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     const believed = choice.believedTxid;
     const wasActive = choice.active === actor;
     const verdict = choice.onHeartbeatResponse(actor, state === HaState.ACTIVE, txid);
-    if (!wasActive) this.repeatBadBlocks(actor);
+    // The former leader forgets the damaged replicas when it steps down.
+    if (!wasActive && choice.active === actor) for (const each of this.actors) this.repeatBadBlocks(each);
     const facts = { namenode: actor.name, txid, believed };
     if (verdict === 'older')
       options.log.warn(
@@ -381,18 +382,17 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     return { volume: view.volume, info: this.stateOf(view) };
   };
 
-  /** Reports a damaged replica to every namenode. The active one handles it. */
+  /** Reports a damaged replica to every namenode. */
   reportBad(block: Block, volume: Volume): void {
     this.damaged.add(block, volume);
     for (const actor of this.actors) actor.queueBadBlock(block.blockId);
   }
 
   /**
-   * Reports the damaged replicas again, if the namenode is active. A namenode discards such a report while it is a
-   * standby or does not know the replica yet, which is the usual case when a whole cluster starts after a power loss.
+   * Reports the damaged replicas again. A namenode discards such a report while it does not know the replica, which is
+   * the usual case when a whole cluster starts after a power loss. Apache's namenode also does so in standby.
    */
   repeatBadBlocks(actor: Actor): void {
-    if (!this.isActive(actor)) return;
     for (const blockId of this.damaged.ids()) actor.queueBadBlock(blockId);
   }
 

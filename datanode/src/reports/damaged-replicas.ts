@@ -2,7 +2,7 @@ import { type BlockId, idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { type Block, blockText, type ReplicaStore, type ReplicaView, type Volume } from '../store/index.js';
 
-/** The damaged replicas on all volumes. Only the leader knows them otherwise, so the datanode keeps them across restarts. */
+/** The damaged replicas on all volumes. Namenodes keep them only in memory, so the datanode keeps them across restarts. */
 export class DamagedReplicas {
   private readonly store: () => ReplicaStore | null;
   private readonly log: Logger;

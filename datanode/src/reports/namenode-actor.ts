@@ -471,7 +471,7 @@ export class NamenodeActor implements Actor {
         for (const block of taken) this.badBlocks.add(block);
         throw error;
       }
-      // A namenode in standby refuses this report, but the active one accepts it.
+      // Apache's namenode refuses this report in standby.
       this.options.log.debug('a report of bad blocks was refused', { namenode: this.name, error });
     }
     return hasMore;

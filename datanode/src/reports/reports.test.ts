@@ -348,6 +348,8 @@ test('a damaged replica is reported again to a new leader and after a full repor
   await namenode.until(() => namenode.reports.length === 1);
   for (const id of [5, 6, 7, 8]) service.reportBad(block(id), fixture.volume);
   await namenode.until(() => namenode.count('reportBadBlocks') === 1);
+  service.namenodes[0]!.triggerBlockReport();
+  await namenode.until(() => namenode.count('reportBadBlocks') === 2);
 
   namenode.state = HaState.ACTIVE;
   clock.advance(TIMES.heartbeatMs);
@@ -366,7 +368,7 @@ test('a damaged replica is reported again to a new leader and after a full repor
   service.namenodes[0]!.triggerBlockReport();
   await namenode.until(() => namenode.badBlocks.length > 0);
   assert.deepEqual(namenode.badBlocks, [8]);
-  assert.equal(namenode.reports.length, 2);
+  assert.equal(namenode.reports.length, 3);
   await fixture.end();
 });
 

@@ -176,6 +176,20 @@ test('a corrupt replica is kept until the good replicas are confirmed', () => {
   assert.deepEqual(cluster.where(B), [1, 2]);
 });
 
+test('a new leader applies the corruption reports that it got as a follower, unless the replica was verified or replaced', () => {
+  const cluster = new TestCluster().start(3).lead();
+  const block = { id: B, stamp: GS, lengthBytes: 100 };
+  cluster.write(B, 3, 0, 1, 2);
+  cluster.blocks.setLeader(false, cluster.nowMs);
+  for (const i of [0, 1, 2]) cluster.blocks.reportBadBlock(block, uuid(i), storageId(i));
+  cluster.incremental(1, 'RECEIVED', block, '', true);
+  cluster.incremental(2, 'DELETED', block);
+  cluster.incremental(2, 'RECEIVED', block);
+  assert.deepEqual(cluster.where(B), [0, 1, 2]);
+  cluster.blocks.setLeader(true, cluster.nowMs);
+  assert.deepEqual(cluster.where(B), [1, 2]);
+});
+
 test('when all replicas are corrupt, they are listed as corrupt and the block is missing', () => {
   const cluster = new TestCluster().start(2).lead();
   cluster.write(B, 1, 0);

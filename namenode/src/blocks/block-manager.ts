@@ -229,6 +229,7 @@ export class BlockManager {
       this.reports.outdate();
       this.tasks.reprocessAll();
       this.recovery.disown();
+      this.reportProcessor.markDeferredCorrupt();
     }
     this.tasks.updatePopulating();
   }

@@ -24,7 +24,7 @@ export interface BlockChangeDeps {
 
 const NOTHING = {};
 
-/** Messages of datanodes that only the leader handles. */
+/** The calls with which datanodes report corrupt replicas and the results of block recoveries. */
 export class BlockChanges {
   private readonly deps: BlockChangeDeps;
 
@@ -32,8 +32,8 @@ export class BlockChanges {
     this.deps = deps;
   }
 
+  /** Unlike a standby of HDFS, a follower accepts the report, because the datanode may be down after a failover. */
   reportBadBlocks(blocks: readonly LocatedBlockProto[], sink: ReplySink<DatanodeReportBadBlocksResponseProto>): void {
-    if (this.refusedAsFollower(sink)) return;
     markBad(this.deps, blocks, 'a datanode');
     sink.reply(NOTHING);
   }
@@ -43,8 +43,11 @@ export class BlockChanges {
     request: CommitBlockSynchronizationRequestProto,
     sink: ReplySink<CommitBlockSynchronizationResponseProto>,
   ): void {
-    if (this.refusedAsFollower(sink)) return;
     const { blocks, proposer } = this.deps;
+    if (!proposer.leading) {
+      sink.fail(failure('StandbyException', 'Operation category WRITE is not supported in state standby'));
+      return;
+    }
     const block = blockRef(request.block);
     const refusal = request.deleteBlock ? this.refuseToDelete(block) : undefined;
     if (refusal !== undefined) {
@@ -89,12 +92,6 @@ export class BlockChanges {
       `blk_${idToText(block.id)} is kept, although none of the queried datanodes has any of its data.${known}` +
         (absent.length === 0 ? '' : ` Datanodes that may have some: ${absent.join(', ')}`),
     );
-  }
-
-  private refusedAsFollower(sink: ReplySink<never>): boolean {
-    if (this.deps.proposer.leading) return false;
-    sink.fail(failure('StandbyException', 'Operation category WRITE is not supported in state standby'));
-    return true;
   }
 }
 

@@ -317,8 +317,7 @@ export class RedundancyMonitor {
 
   /**
    * Clears the EXCESS flags, which would hide good replicas, because queued deletions are dropped when leadership ends.
-   * On a follower, also clears corruption reported by readers: only the leader receives such reports and has them
-   * verified.
+   * On a follower, also clears reported corruption, because only the leader can have a replica verified.
    */
   private cancelDeletions(slot: number): void {
     const { map, replicas, leader } = this.context;

@@ -9,6 +9,7 @@ import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { isSuspect } from '../redundancy/suspect-replicas.js';
 import type { BlockRef, Fingerprint, IncrementalEntry } from '../types.js';
 import { BlockState, isCommitted, ReplicaState } from '../types.js';
+import { DeferredCorruptionReports } from './deferred-corruption-reports.js';
 import { MAX_LEAD } from './future-replicas.js';
 import { PendingDatanodeMessages, type QueuedMessage } from './pending-messages.js';
 import type { ReportEntries } from './report-cursor.js';
@@ -23,6 +24,7 @@ export class ReportProcessor {
   private readonly context: BlockContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly watchers: Watchers;
+  private readonly deferredCorruption = new DeferredCorruptionReports();
   /** Positions in the entries of `addPlainReplicas`. */
   private readonly picked = new Int32Array(MAX_LOOKUPS);
 
@@ -165,6 +167,7 @@ export class ReportProcessor {
   deleted(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
     const { map } = this.context;
     storage.deletedSinceMark?.add(id);
+    this.deferredCorruption.remove(storage, id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0) {
       if (this.mayBeFutureStamp(stamp)) this.enqueue(storage, id, stamp, 0, undefined, undefined);
@@ -188,10 +191,14 @@ export class ReportProcessor {
 
   /**
    * Marks a replica that a reader or datanode reported as corrupt (reportBadBlocks). Unknown replicas and other stamps
-   * are ignored.
+   * are ignored. A follower defers the report.
    */
   markCorrupt(storage: Storage, block: BlockRef, by: string): void {
-    const { map, replicas, history, suspects, nowMs } = this.context;
+    const { map, replicas, history, suspects, nowMs, leader } = this.context;
+    if (!leader) {
+      this.deferredCorruption.add({ storage, block, reporter: by });
+      return;
+    }
     const slot = map.slotOf(owningBlockId(block.id));
     if (slot < 0) return;
     const ref = map.find(slot, storage.index, blockIndexOf(block.id));
@@ -204,9 +211,16 @@ export class ReportProcessor {
     this.redundancy.refresh(slot);
   }
 
+  /** Applies the reports that this node has received as a follower. */
+  markDeferredCorrupt(): void {
+    for (const { storage, block, reporter } of this.deferredCorruption.drain())
+      if (this.context.table.get(storage.index) === storage) this.markCorrupt(storage, block, reporter);
+  }
+
   /** Records that the datanode has successfully verified the replica that it just reported. */
   private verified(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
     const { map, digests, pending, suspects } = this.context;
+    this.deferredCorruption.remove(storage, id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
     digests.verified(slot, storage);

@@ -165,3 +165,22 @@ test("fsck's repairs keep all readable bytes", async (t) => {
   );
   for (const daemon of restarted) await daemon.end('SIGKILL');
 });
+
+test('after a failover, fsck knows a corrupt replica whose datanode is down', async (t) => {
+  const layout = ['--namenodes', '3', '--restart', 'false', '-Ddfs.namenode.stale.datanode.interval=600000'];
+  const { cluster, rfs, write, read, replicasAt } = await startRepairCluster(t, ...layout);
+  const { namenodes, datanodes } = cluster.description;
+  await write('/file', DATA);
+  for (const file of await replicasAt('/file', 0)) flipByte(file, 0);
+  assert.equal(await read('/file'), undefined);
+  for (const { http } of namenodes) {
+    await until(`${http} has the report of the datanode`, async () => {
+      const response = await fetch(`http://${http}/metrics`);
+      return /^rfs_rpc_call_seconds_count.*datanode.*reportBadBlocks.* [1-9]/im.test(await response.text());
+    });
+  }
+  for (const { pid } of [...datanodes, ...cluster.now().namenodes.filter(({ state }) => state === 'active')])
+    killHard(pid);
+  assert.equal((await rfs('fs -mkdir /after-failover')).code, 0);
+  assert.match((await rfs('fsck /file')).out, /is CORRUPT\n$/);
+});

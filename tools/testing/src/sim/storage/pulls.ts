@@ -53,7 +53,7 @@ export class SimPulls implements PullsView {
         // Every run must end healthy, so this was only a loose cable.
         this.damage.delete(id);
         node.verify(id);
-      } else if (world.leader()?.running?.server === server) {
+      } else {
         const block = { id: id as BlockId, stamp: stamp as GenerationStamp, lengthBytes: replica.text.length };
         server.blocks.reportBadBlock(block, node.id.datanodeUuid, '');
       }
