@@ -1,0 +1,136 @@
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import process from 'node:process';
+import { createInterface } from 'node:readline';
+import { parseArgs } from 'node:util';
+import { anonymousMb, BOTH_CORES, inScratch, PROGRAM, rfsUp, runProgram, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
+import { ROOT, runBatch, STRIPED } from './batch.js';
+import type { MemoryUsage } from './probe.js';
+
+/**
+ * Do the daemons leak? Measures their memory after equal batches of work, and then compares the heap snapshots of all
+ * their threads before and after one more batch. The snapshots come last, because they allocate native memory themselves.
+ */
+const { values } = parseArgs({
+  options: { batches: { type: 'string', default: '8' }, sessions: { type: 'string', default: '500' } },
+});
+const [batches, sessions] = [Number(values.batches), Number(values.sessions)];
+/** Time for the deletion of replicas, and for the expiry of idle connections and cached files. */
+const SETTLE_MS = 20_000;
+/** What is retained by design is given limits that the first batch reaches. */
+const SETTINGS = [
+  'rfs.journal.segment.bytes=256k',
+  'rfs.journal.retained.bytes=512k',
+  'rfs.events.retained.bytes=256k',
+  'dfs.blockreport.intervalMsec=20000',
+];
+const MIB = 2 ** 20;
+
+/** A thread's probe. Resolves with undefined if the thread has exited. */
+type Probe = (snapshotPath?: string) => Promise<MemoryUsage | undefined>;
+const probes = new Set<Probe>();
+
+await inScratch('leaks', async (scratch) => {
+  const socketPath = join(scratch, 'probe');
+  acceptProbes(socketPath);
+  process.env.RFS_PROBE_SOCKET = socketPath;
+  process.env.RFS_NODE_FLAGS = `--expose-gc --require ${join(import.meta.dirname, 'probe.js')}`;
+  const layout = ['--namenodes', '3', '--datanodes', '3', '--s3', '--no-restart', '--dir', join(scratch, 'cluster')];
+  const { description: cluster, stop } = await rfsUp([...layout, ...SETTINGS.flatMap((s) => ['-D', s])], BOTH_CORES);
+  try {
+    process.env.HADOOP_CONF_DIR = cluster.conf;
+    for (const command of [
+      `fs -mkdir -p ${STRIPED}`,
+      'ec -enablePolicy -policy XOR-2-1-1024k',
+      `ec -setPolicy -policy XOR-2-1-1024k -path ${STRIPED}`,
+      `dfsadmin -allowSnapshot ${ROOT}`,
+    ])
+      await runProgram(process.execPath, [PROGRAM, ...command.split(' ')]);
+    const daemons = Object.entries({
+      leader: cluster.namenodes.find(({ state }) => state === 'active')!.pid,
+      follower: cluster.namenodes.find(({ state }) => state !== 'active')!.pid,
+      datanode: cluster.datanodes[0]!.pid,
+      'S3 gateway': cluster.s3!.pid,
+    });
+    const work = async (batch: number): Promise<void> => {
+      await runBatch(cluster, batch, sessions);
+      await sleep(SETTLE_MS);
+      process.stderr.write(`batch ${batch} of ${batches + 1} after ${Math.round(process.uptime())} s\n`);
+    };
+    await printUsage(daemons, work);
+    await printObjectGrowth(daemons, join(scratch, 'heap'), () => work(batches + 1));
+  } finally {
+    await stop();
+  }
+});
+
+type Daemons = readonly (readonly [name: string, pid: number])[];
+
+async function printUsage(daemons: Daemons, work: (batch: number) => Promise<void>): Promise<void> {
+  const rows = new Map<string, string[]>();
+  const add = (row: string, cell: string) => rows.set(row, [...(rows.get(row) ?? [row]), cell]);
+  for (let batch = 1; batch <= batches; batch++) {
+    await work(batch);
+    // The first collection only schedules the release of buffers.
+    await measureThreads();
+    const threads = await measureThreads();
+    add('MiB after batch', String(batch));
+    for (const [name, pid] of daemons) {
+      const total = (field: keyof MemoryUsage): number =>
+        threads.reduce((sum, { usage }) => sum + (usage?.pid === pid ? usage[field] : 0), 0) / MIB;
+      add(`${name}: heap`, total('heapBytes').toFixed(1));
+      add(`${name}: malloc, in use`, total('mallocBytes').toFixed(1));
+      add(`${name}: resident`, anonymousMb(pid).toFixed(0));
+    }
+  }
+  process.stdout.write(table([...rows.values()]));
+}
+
+async function printObjectGrowth(daemons: Daemons, snapshotPath: string, work: () => Promise<void>): Promise<void> {
+  const growths = new Map(daemons.map(([, pid]) => [pid, new Map<string, number>()]));
+  const count = async (sign: 1 | -1): Promise<void> => {
+    for (const { probe, usage } of await measureThreads()) {
+      const growth = usage && growths.get(usage.pid);
+      if (growth === undefined || (await probe(snapshotPath)) === undefined) continue;
+      for (const name of objectClasses(snapshotPath)) growth.set(name, (growth.get(name) ?? 0) + sign);
+    }
+  };
+  await count(-1);
+  await work();
+  await count(1);
+  const rows = daemons.map(([name, pid]) => {
+    const largest = [...growths.get(pid)!].sort(([, a], [, b]) => b - a).slice(0, 4);
+    return [name, largest.map((each) => each.join(' ')).join(', ')];
+  });
+  process.stdout.write(table([['', `largest increases in objects after ${sessions} more sessions`], ...rows]));
+}
+
+/** The constructor or the type of each object in a heap snapshot, without V8's code and internal objects. */
+function* objectClasses(path: string): Generator<string> {
+  const { snapshot, nodes, strings } = JSON.parse(readFileSync(path, 'utf8'));
+  for (let at = 0; at < nodes.length; at += snapshot.meta.node_fields.length) {
+    const type: string = snapshot.meta.node_types[0][nodes[at]];
+    if (type === 'object' || type === 'native') yield strings[nodes[at + 1]];
+    else if (/string|closure|number|bigint/.test(type)) yield type;
+  }
+}
+
+function measureThreads(): Promise<{ probe: Probe; usage: MemoryUsage | undefined }[]> {
+  return Promise.all([...probes].map(async (probe) => ({ probe, usage: await probe() })));
+}
+
+function acceptProbes(socketPath: string): void {
+  const server = createServer((socket) => {
+    const responses = createInterface({ input: socket })[Symbol.asyncIterator]();
+    const probe: Probe = async (snapshotPath = '') => {
+      socket.write(`${snapshotPath}\n`);
+      const { value } = await responses.next();
+      return value && JSON.parse(value);
+    };
+    probes.add(probe);
+    socket.on('end', () => probes.delete(probe));
+  });
+  server.listen(socketPath).unref();
+}
