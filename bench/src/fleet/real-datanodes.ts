@@ -69,7 +69,7 @@ async function repairBesideReaders(run: Run): Promise<void> {
   const before = await readDuring(cluster.killDatanode);
   const during = await readDuring(() => secondsUntil(cluster.isRedundant, run.timeoutSeconds));
   run.record('one of five real datanodes is killed while clients read: full redundancy, s', during.result);
-  run.record('... MB to copy', (before.result * bytes) / 1e6);
+  run.record('... repair, MB/s', (before.result * bytes) / 1e6 / during.result);
   run.record('... readers before the repair, MB/s', before.megabytesPerSecond);
   run.record('... readers during the repair, MB/s', during.megabytesPerSecond);
 }
