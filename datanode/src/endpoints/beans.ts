@@ -135,5 +135,6 @@ function volumes({ namenodes }: BeanSource): readonly Volume[] {
 
 function volumeInfo(volume: Volume): [string, JmxObject] {
   const { directory, usedBytes: usedSpace, availableBytes: freeSpace, claimedBytes: reservedSpaceForReplicas } = volume;
-  return [directory, { usedSpace, freeSpace, reservedSpaceForReplicas, storageType: volume.storageType }];
+  const { storageType, capacityBytes: rfsCapacity } = volume;
+  return [directory, { usedSpace, freeSpace, reservedSpaceForReplicas, storageType, rfsCapacity }];
 }

@@ -1,7 +1,7 @@
 // The administrative operations: dfsadmin, fsck, health, usage, export, backup and metasave.
 
 export { Activity } from './activity/activity.js';
-export { type Growth, growthOf } from './activity/forecast.js';
+export { forecastCapacity, type Growth, growthOf } from './activity/forecast.js';
 export { type Columns, History, type Sample } from './activity/history.js';
 export { Latencies } from './activity/latencies.js';
 export { EVENT_KINDS, NORMAL, subjectOf, type Timeline, type TimelineEvent } from './activity/timeline.js';

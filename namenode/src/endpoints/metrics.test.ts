@@ -26,7 +26,12 @@ function setUp() {
       journalBytes: 4096,
     },
     fetched: () => undefined,
-    integrity: { own: { condition: MemberCondition.HEALTHY, isScrubbing: false }, isTrusted: true, repairCount: 0 },
+    integrity: {
+      own: { condition: MemberCondition.HEALTHY, isScrubbing: false },
+      isTrusted: true,
+      repairCount: 0,
+      restartCount: 2,
+    },
     directories: { failed: [] },
     rpc: {
       stats: {
@@ -111,6 +116,7 @@ test('each scrape reads the state of the components, and calculates the sums ove
     'rfs_live_datanodes 0',
     'rfs_blocks_missing 0',
     'rfs_replica_waits 1',
+    'rfs_member_restarts_total 2',
     'rfs_reads_served_total 90',
     'rfs_reads_forwarded_total 7',
     'rfs_calls_without_leader_total 2',

@@ -69,7 +69,7 @@ export interface MetricSources {
   readonly rpc: { readonly stats: RpcServerStats };
   /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
   readonly fetched: () => number | undefined;
-  readonly integrity: Pick<IntegrityMonitor, 'own' | 'isTrusted' | 'repairCount'>;
+  readonly integrity: Pick<IntegrityMonitor, 'own' | 'isTrusted' | 'repairCount' | 'restartCount'>;
   readonly blocks: {
     readonly safeMode: { readonly on: boolean };
     stats(nowMs: number): ClusterStats;
@@ -211,6 +211,11 @@ const GROUP_TOTALS: readonly Reading<GroupSources>[] = [
     'Damaged or diverged stores that were replaced',
     ({ integrity }) => integrity.repairCount,
   ],
+  [
+    'rfs_member_restarts_total',
+    'Restarts of this member with its current name directory',
+    ({ integrity }) => integrity.restartCount,
+  ],
   ['rfs_rpc_calls_total', 'RPC calls received', ({ rpc }) => rpc.stats.calls],
   ['rfs_rpc_malformed_total', 'Connections closed because of malformed data', ({ rpc }) => rpc.stats.malformed],
 ];
@@ -221,11 +226,7 @@ const TOTALS: readonly Reading<MetricSources>[] = [
     'Deleted entries that were purged early because a limit was reached',
     ({ retention }) => retention.purgedEarlyCount,
   ],
-  [
-    'rfs_reads_served_total',
-    'Reads that this namenode served locally, in a group with several members',
-    ({ routing }) => routing.counts.readsServed,
-  ],
+  ['rfs_reads_served_total', 'Reads that this namenode served locally', ({ routing }) => routing.counts.readsServed],
   [
     'rfs_reads_forwarded_total',
     'Reads that this namenode forwarded to the leader',
@@ -233,7 +234,7 @@ const TOTALS: readonly Reading<MetricSources>[] = [
   ],
   [
     'rfs_changes_served_total',
-    'Changes that this namenode made as the leader of a group with several members',
+    'Changes that this namenode made as the leader',
     ({ routing }) => routing.counts.changesServed,
   ],
   [

@@ -26,7 +26,9 @@ export class RoutedService implements ClientService {
   ): void {
     const tooLarge = checkRequestSize(method, request);
     if (tooLarge !== undefined) sink.fail(tooLarge);
-    else if (this.router.direct) this.serve(method, request, context, sink as ReplySink<unknown>);
-    else this.router.admit(method, request, context, sink as ReplySink<unknown>);
+    else if (this.router.direct) {
+      this.router.countDirect(method);
+      this.serve(method, request, context, sink as ReplySink<unknown>);
+    } else this.router.admit(method, request, context, sink as ReplySink<unknown>);
   }
 }

@@ -44,7 +44,7 @@ export interface RoutingLimits {
   readonly maxWaiting: number;
 }
 
-/** The routing statistics since startup, in a group with several members. */
+/** The routing statistics since startup. */
 export interface RoutingCounts {
   /** Reads and changes that this node served itself. */
   readsServed: number;
@@ -172,6 +172,12 @@ export class Router implements Rerouting {
     }
     const Kind = sink.replyBytes === undefined ? RoutedCall : RoutedBytesCall;
     this.route(new Kind(method, request, context, route, forwarded, sink, this), context.receivedMs);
+  }
+
+  /** Counts a call that was served without routing; see {@link direct}. */
+  countDirect(method: ClientMethod): void {
+    if (needsLeader(callOf(method).route)) this.counts.changesServed++;
+    else this.counts.readsServed++;
   }
 
   /** Accepts a call that another namenode has forwarded. */

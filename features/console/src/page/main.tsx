@@ -6,6 +6,7 @@ import { ChangesPage } from './changes/index.js';
 import { DatanodesPage } from './datanodes/index.js';
 import { FederationPage } from './federation/index.js';
 import { FilesPage } from './files/index.js';
+import { NamenodesPage } from './namenodes/index.js';
 import { NodePage } from './nodes/index.js';
 import { OverviewPage } from './overview/index.js';
 import { fetchTheRest, followLinks, route } from './parts/index.js';
@@ -24,6 +25,8 @@ function Page() {
   switch (name) {
     case 'files':
       return <FilesPage />;
+    case 'namenodes':
+      return <NamenodesPage />;
     case 'datanodes':
       return <DatanodesPage />;
     case 'federation':

@@ -16,6 +16,9 @@ const BASIS_MS = 7 * DAY_MS;
  * is no estimate.
  */
 const MIN_POINTS = 24;
+/** With a shorter history than this, a forecast reaches at most `MAX_EXTRAPOLATION` times the history's length. */
+const LONG_HISTORY_MS = 6 * DAY_MS;
+const MAX_EXTRAPOLATION = 4;
 
 /**
  * The growth of the used space over the last week, or over the available history; undefined in the first 24 minutes.
@@ -23,6 +26,20 @@ const MIN_POINTS = 24;
 export function growthOf(history: ClusterHistory, nowMs: number): Growth | undefined {
   const { month, day } = history.since(nowMs - BASIS_MS, nowMs);
   return slopeOf(month.series.usedBytes, month.stepMs) ?? slopeOf(day.series.usedBytes, day.stepMs);
+}
+
+/**
+ * Extrapolates the growth to the time until the cluster is full, which is null without growth. Returns undefined if
+ * the history is too short for that result: one busy hour says nothing about the next weeks.
+ */
+export function forecastCapacity(
+  growth: Growth,
+  remainingBytes: number,
+): (Growth & { readonly fullInMs: number | null }) | undefined {
+  const { bytesPerDay, basisMs } = growth;
+  const fullInMs = bytesPerDay > 0 ? Math.round((DAY_MS * remainingBytes) / bytesPerDay) : null;
+  const isNear = fullInMs !== null && fullInMs < MAX_EXTRAPOLATION * basisMs;
+  return isNear || basisMs >= LONG_HISTORY_MS ? { ...growth, fullInMs } : undefined;
 }
 
 /** Linear regression by least squares. */

@@ -10,6 +10,8 @@ export interface IntegrityHistory {
   rejectedBy?: 'majority' | 'operator' | undefined;
   /** See `StateComparison.mismatches`. */
   mismatches: [PeerId, number][];
+  /** How often the member has started with this name directory. */
+  starts: number;
   /** The last starts that followed a crash, since the last clean stop. */
   crashesMs: number[];
   /** The number of crashes since the last scrub. Damage may have caused them. */
@@ -28,6 +30,7 @@ export interface HistoryStore {
 
 export const NO_HISTORY: Readonly<IntegrityHistory> = {
   mismatches: [],
+  starts: 0,
   crashesMs: [],
   unexplainedCrashes: 0,
   isDamaged: false,
@@ -39,8 +42,10 @@ export const RESTART_LIMIT = { count: 3, windowMs: 10 * 60_000 } as const;
 
 /** The changes of the history at a start. */
 export function historyAtStart(before: IntegrityHistory, nowMs: number): Partial<IntegrityHistory> {
-  if (!before.isRunning) return { isRunning: true, crashesMs: [] };
+  const starts = before.starts + 1;
+  if (!before.isRunning) return { starts, isRunning: true, crashesMs: [] };
   return {
+    starts,
     crashesMs: [...before.crashesMs, nowMs].slice(-RESTART_LIMIT.count),
     unexplainedCrashes: before.unexplainedCrashes + 1,
   };

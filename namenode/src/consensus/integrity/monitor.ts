@@ -134,6 +134,11 @@ export class IntegrityMonitor {
     return this.storeDamage !== undefined || this.rejectedBy !== undefined;
   }
 
+  /** The starts after the first one, whether they followed a clean stop or a crash. */
+  get restartCount(): number {
+    return this.deps.history.current.starts - 1;
+  }
+
   get own(): MemberIntegrityProto {
     const { history, state } = this.deps;
     return {

@@ -1,3 +1,4 @@
+import { formatBytes } from '@rfs/base/text';
 import { adminStateNames } from './datanode-tables.js';
 import { percentUsed } from './percents.js';
 import type { DatanodeFacts, NamenodeSnapshot } from './view.js';
@@ -6,8 +7,6 @@ const STYLE =
   'body{font:14px/1.5 sans-serif;margin:2em;color:#222}h1{font-size:1.4em}h2{font-size:1.1em}' +
   'table{border-collapse:collapse}th,td{text-align:left;padding:.2em 1em .2em 0;border-bottom:1px solid #ddd}' +
   '.number{text-align:right}.warn{color:#b00}';
-
-const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
 /** The human-readable overview, as one self-contained HTML page. */
 export function overviewPage(from: NamenodeSnapshot): string {
@@ -41,10 +40,10 @@ function overview(from: NamenodeSnapshot): string {
     ['Files and directories', String(from.inodes)],
     ['Open files', String(from.openFiles)],
     ['Blocks', String(stats.blocks)],
-    ['Capacity', sizeText(stats.capacityBytes)],
-    ['Used', `${sizeText(stats.usedBytes)} (${share}%)`],
-    ['Remaining', sizeText(stats.remainingBytes)],
-    ['Used by others', sizeText(stats.nonDfsUsedBytes)],
+    ['Capacity', formatBytes(stats.capacityBytes)],
+    ['Used', `${formatBytes(stats.usedBytes)} (${share}%)`],
+    ['Remaining', formatBytes(stats.remainingBytes)],
+    ['Non-DFS used', formatBytes(stats.nonDfsUsedBytes)],
     ['Missing blocks', checked(stats.missingBlocks)],
     ['Under-replicated blocks', checked(stats.lowRedundancyBlocks)],
     ['Corrupt replicas', String(stats.corruptReplicaBlocks)],
@@ -69,20 +68,12 @@ function datanodeRow(node: DatanodeFacts): string {
     `${condition}, ${adminStateNames[node.adminState]}`,
     `${Math.trunc(node.lastContactMs / 1000)} s ago`,
     String(node.blocks),
-    sizeText(node.capacityBytes),
-    sizeText(node.usedBytes),
-    sizeText(node.remainingBytes),
+    formatBytes(node.capacityBytes),
+    formatBytes(node.usedBytes),
+    formatBytes(node.remainingBytes),
     String(node.failedVolumes),
   ].map((text, column) => `<td${column > 3 ? ' class="number"' : ''}>${escaped(text)}</td>`);
   return `<tr${node.alive ? '' : ' class="warn"'}>${cells.join('')}</tr>`;
-}
-
-/** Formats a size like "252.0 GiB". */
-function sizeText(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  for (; value >= 1024 && unit < UNITS.length - 1; unit++) value /= 1024;
-  return unit === 0 ? `${value} B` : `${value.toFixed(1)} ${UNITS[unit] as string}`;
 }
 
 /** Names come from datanodes and from the configuration, so they must not be interpreted as HTML. */

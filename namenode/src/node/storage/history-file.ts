@@ -23,7 +23,10 @@ export class HistoryFile implements HistoryStore {
     this.log = log;
     const text = readPrivateText(this.path);
     const [json = ''] = text?.split('\n') ?? [];
-    this.current = text === withCrc(json) ? JSON.parse(json) : { ...NO_HISTORY, isDamaged: text !== undefined };
+    this.current = {
+      ...NO_HISTORY,
+      ...(text === withCrc(json) ? JSON.parse(json) : { isDamaged: text !== undefined }),
+    };
   }
 
   /** Writes the file if anything has changed. */

@@ -93,7 +93,7 @@ test('a datanode with a slow network is reported as slow', async () => {
     };
     const [slow] = JSON.parse(beans[0]!.SlowPeersReport) as { SlowNode: string }[];
     assert.equal(slow?.SlowNode, `${ADDRESS}:${id.infoPort}`);
-    const advice = `${RELAY}:${id.xferPort} takes data far more slowly than other datanodes.\n +Check its disks and its network`;
+    const advice = `${RELAY}:${id.xferPort} receives data far more slowly than other datanodes.\n +Check its disks and its network`;
     assert.match((await runRfs(['doctor', '--conf', conf])).out, new RegExp(advice));
   } finally {
     client.close();

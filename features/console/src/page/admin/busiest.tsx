@@ -15,8 +15,8 @@ export function Busiest() {
   return (
     <section aria-labelledby="busiest-title">
       <header class="admin-line">
-        <h2 id="busiest-title">Most active</h2>
-        <fieldset class="switch" aria-label="How long">
+        <h2 id="busiest-title">Top namenode calls</h2>
+        <fieldset class="switch" aria-label="Time window">
           {MINUTES.map((each) => (
             <button key={each} type="button" aria-pressed={each === minutes} onClick={() => setMinutes(each)}>
               {each} min

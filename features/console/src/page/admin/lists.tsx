@@ -2,8 +2,8 @@ import { change, superuserOnly } from '../api/index.js';
 import { attempt, Button, notify } from '../parts/index.js';
 
 const LISTS = [
-  { what: 'hosts', text: 'Allowed datanodes' },
-  { what: 'groups', text: 'Groups of users' },
+  { what: 'hosts', text: 'Include and exclude files' },
+  { what: 'groups', text: 'Group mappings' },
   { what: 'proxy-users', text: 'Proxy users' },
 ];
 
@@ -12,13 +12,13 @@ export function Lists() {
   const read = (what: string, text: string) =>
     attempt(async () => {
       await change('/refresh', { what });
-      notify(`${text}: read again.`);
+      notify(`${text}: refreshed.`);
     });
   return (
     <section class="admin-line" aria-labelledby="lists-title">
       <div>
-        <h2 id="lists-title">Lists</h2>
-        <p class="muted">After you change one of these lists, reload it on the namenodes.</p>
+        <h2 id="lists-title">Refresh</h2>
+        <p class="muted">Reloads a part of the configuration on all namenodes.</p>
       </div>
       {LISTS.map(({ what, text }) => (
         <Button key={what} refusal={superuserOnly()} onClick={() => read(what, text)}>

@@ -2,7 +2,6 @@ import { overview } from '../api/index.js';
 import { BundleButton } from '../nodes/index.js';
 import { Busiest } from './busiest.jsx';
 import { Lists } from './lists.jsx';
-import { Members } from './members.jsx';
 import { SafeMode } from './safe-mode.jsx';
 import { Settings } from './settings.jsx';
 
@@ -15,7 +14,6 @@ export function AdminPage() {
         <h1>Administration</h1>
         <BundleButton />
       </header>
-      {now !== undefined && <Members members={now.namenodes} leader={now.leader} />}
       {now !== undefined && <SafeMode state={now.safeMode} />}
       <Lists />
       <Busiest />

@@ -9,7 +9,7 @@ export function SafeMode({ state }: { readonly state: Overview['safeMode'] }) {
     showDialog(
       <ChangeDialog
         title={on ? 'Leave safe mode?' : 'Enter safe mode?'}
-        action={on ? 'Leave it' : 'Enter safe mode'}
+        action={on ? 'Leave safe mode' : 'Enter safe mode'}
         path="/safemode"
         body={{ on: !on }}
         done={() => notify(on ? 'The file system is writable again.' : 'Safe mode is on.')}

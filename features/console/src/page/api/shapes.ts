@@ -29,12 +29,12 @@ export interface Namenode {
   readonly id: number;
   readonly name: string;
   readonly role: 'namenode' | 'journal';
-  readonly state: string;
+  readonly state: 'active' | 'standby' | 'journal' | 'unreachable' | 'unknown';
   readonly votes: boolean;
   readonly self: boolean;
   readonly rpc: string;
   readonly url: string | null;
-  /** The number of log entries that the member has not applied yet. */
+  /** The number of log entries of the leader that are not yet durable on the member. */
   readonly lag: number | null;
   readonly fetchedPercent: number | null;
   readonly condition: string | null;
@@ -282,7 +282,13 @@ export interface NodeDetails {
   readonly memoryBytes: number | null;
   readonly openFiles: number | null;
   readonly term: number | null;
-  readonly disks: readonly (Pick<Volume, 'type' | 'usedBytes' | 'remainingBytes'> & { readonly path: string })[];
+  readonly restarts: number | null;
+  /** Since `startedMs`. */
+  readonly readsServed: number | null;
+  readonly disks: readonly (Pick<Volume, 'type' | 'usedBytes' | 'remainingBytes'> & {
+    readonly path: string;
+    readonly capacityBytes: number | null;
+  })[];
 }
 
 export interface Setting {

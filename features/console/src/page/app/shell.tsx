@@ -9,6 +9,7 @@ import {
   Network,
   Radio,
   Search,
+  Server,
   Settings,
 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
@@ -25,6 +26,7 @@ const PAGES = [
   { path: '/files/', text: 'Files', Icon: FolderOpen },
   { path: '/space/', text: 'Space', Icon: ChartPie },
   { path: '/query', text: 'Query', Icon: Search },
+  { path: '/namenodes', text: 'Namenodes', Icon: Server },
   { path: '/datanodes', text: 'Datanodes', Icon: HardDrive },
   { path: '/federation', text: 'Federation', Icon: Network },
   { path: '/problems', text: 'Problems', Icon: CircleAlert },

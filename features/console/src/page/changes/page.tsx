@@ -25,7 +25,8 @@ export function ChangesPage() {
         <h1>Changes</h1>
         <form onSubmit={submit}>
           <label>
-            Below <input key={path} name="path" required pattern="/.*" title="An absolute path" defaultValue={path} />
+            Directory{' '}
+            <input key={path} name="path" required pattern="/.*" title="An absolute path" defaultValue={path} />
           </label>
         </form>
       </header>
@@ -51,17 +52,17 @@ function OpenFiles({ path }: { readonly path: string }) {
     <section class="open-files" aria-labelledby="open-title">
       <h2 id="open-title">Open files</h2>
       {failure !== undefined && <p class="failure">{failure}</p>}
-      {value?.complete === true && files.length === 0 && <p class="muted">No file is being written.</p>}
+      {value?.complete === true && files.length === 0 && <p class="muted">No files are open for writing.</p>}
       {value?.complete === false && (
         <p>
-          There may be more.{' '}
-          <a href={`/query?${new URLSearchParams({ question: 'open', path })}`}>A query finds them.</a>
+          The list may be incomplete.{' '}
+          <a href={`/query?${new URLSearchParams({ question: 'open', path })}`}>Query all open files.</a>
         </p>
       )}
       {files.length > 0 && (
         <DataTable
-          label="Files that are being written"
-          columns={files[0]?.client === null ? ['Path'] : ['Path', 'Machine', 'Client']}
+          label="Files open for writing"
+          columns={files[0]?.client === null ? ['Path'] : ['Path', 'Client host', 'Lease holder']}
           rows={files.map(({ path, client, machine }) => [
             <FileLink key="path" path={path} />,
             ...(client === null ? [] : [machine, client]),

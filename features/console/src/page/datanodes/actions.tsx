@@ -13,14 +13,14 @@ const TEXTS: Record<Action, { readonly button: string; readonly title: string; r
   },
   maintenance: {
     button: 'Maintenance',
-    title: 'Maintenance of',
+    title: 'Start maintenance of',
     what:
       'The replicas stay on the datanode. Only blocks without another replica are copied first. The datanode can ' +
       'then be shut down temporarily.',
   },
   recommission: {
-    button: 'Back into service',
-    title: 'Back into service:',
+    button: 'Recommission',
+    title: 'Recommission',
     what: 'The datanode serves reads and writes again.',
   },
 };
@@ -33,7 +33,7 @@ interface ActionsProps {
 /** The actions for the selected datanodes. */
 export function ChosenActions({ nodes, done }: ActionsProps) {
   if (nodes.length === 0)
-    return <span class="muted">Select datanodes to decommission them, or to put them back in service.</span>;
+    return <span class="muted">Select datanodes to decommission, recommission or put into maintenance.</span>;
   const allServe = nodes.every(({ admin }) => admin === 'in-service');
   const actions: readonly Action[] = allServe ? ['decommission', 'maintenance'] : ['recommission'];
   return (
@@ -47,7 +47,7 @@ export function ChosenActions({ nodes, done }: ActionsProps) {
           {TEXTS[action].button}
         </Button>
       ))}
-      <span class="muted">{counted(nodes.length, 'datanode')} chosen</span>
+      <span class="muted">{counted(nodes.length, 'datanode')} selected</span>
     </>
   );
 }

@@ -19,10 +19,10 @@ export function BalanceSection() {
   };
   return (
     <section class="balance" aria-labelledby="balance-title">
-      <h2 id="balance-title">Balance</h2>
+      <h2 id="balance-title">Balancer</h2>
       {spread !== null && (
         <p>
-          Blocks take between {percent(spread.min)} and {percent(spread.max)} of a datanode's capacity. The median is{' '}
+          DFS usage is between {percent(spread.min)} and {percent(spread.max)} of a datanode's capacity. The median is{' '}
           {percent(spread.median)}.
         </p>
       )}
@@ -30,7 +30,7 @@ export function BalanceSection() {
       <SmallForm action={running ? 'Stop' : 'Start balancing'} refusal={superuserOnly()} run={run}>
         {!running && (
           <label>
-            Allowed difference from the average, in percent
+            Threshold (percentage points from the average)
             <input
               type="number"
               min={1}

@@ -16,24 +16,28 @@ export function healthOf({ state, admin, slow, full, failedVolumes }: Datanode):
 export function conditionText(node: Datanode, nowMs: number): string {
   const { state, admin, slow, failedVolumes, leavingServiceStatus: leaving, maintenanceUntilMs: until } = node;
   const words: string[] = [];
-  if (admin === 'decommissioned') words.push('out of service');
+  if (admin === 'decommissioned') words.push('decommissioned');
   if (admin === 'in-maintenance')
     words.push(until === null ? 'in maintenance' : `in maintenance until ${momentText(until, nowMs)}`);
   const isLeaving = admin === 'decommissioning' || admin === 'entering-maintenance';
+  if (isLeaving) words.push(admin.replace('-', ' '));
   if (isLeaving && leaving !== null) {
-    const left = leaving.leftMs === null ? '' : `, ${durationText(leaving.leftMs)} left`;
+    const left = leaving.leftMs === null ? '' : `, about ${durationText(leaving.leftMs)}`;
     if (leaving.blocksLeft === 0) words.push('waiting for its blocks to be checked');
     else words.push(`${counted(leaving.blocksLeft, 'block')} left to re-replicate${left}`);
-  } else if (isLeaving) words.push(admin.replace('-', ' '));
+  }
   if (state === 'dead') words.push(`dead, last contact ${durationText(nowMs - node.lastContactAtMs)} ago`);
-  else if (slow !== null) words.push(slow.replace(/\.$/, ''));
-  else if (state === 'stale') words.push('stale');
+  else if (state === 'stale') words.push(`stale, last contact ${durationText(nowMs - node.lastContactAtMs)} ago`);
+  else if (slow !== null) words.push(`slow: ${slow.charAt(0).toLowerCase()}${slow.slice(1).replace(/\.$/, '')}`);
   if (node.full) words.push('full');
   if (failedVolumes > 0) words.push(`${failedVolumes} failed ${failedVolumes === 1 ? 'disk' : 'disks'}`);
-  return words.length === 0 ? 'fine' : words.join('; ');
+  return words.length === 0 ? 'in service' : words.join('; ');
 }
 
-/** The used share of the space that blocks can have, as in `df`. It is 1 when other files have taken the rest. */
-export function fullness({ usedBytes, remainingBytes }: Pick<Datanode, 'usedBytes' | 'remainingBytes'>): number {
-  return remainingBytes === 0 ? 1 : usedBytes / (usedBytes + remainingBytes);
+/** The share of the capacity that is not available for new replicas, from 0 to 1. It includes non-DFS usage. */
+export function fullness({
+  capacityBytes,
+  remainingBytes,
+}: Pick<Datanode, 'capacityBytes' | 'remainingBytes'>): number {
+  return capacityBytes === 0 ? 1 : 1 - remainingBytes / capacityBytes;
 }

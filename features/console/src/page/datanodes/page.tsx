@@ -82,5 +82,5 @@ function summaryOf(nodes: readonly Datanode[]): string {
     [count('away'), 'out of service'],
   ] as const;
   const told = others.filter(([number]) => number > 0).map(([number, text]) => `${number} ${text}`);
-  return nodes.length === 0 ? 'none yet' : [counted(nodes.length, 'datanode'), ...told].join(', ');
+  return nodes.length === 0 ? 'none registered' : [counted(nodes.length, 'datanode'), ...told].join(', ');
 }

@@ -1,5 +1,5 @@
 import type { Datanode } from '../api/index.js';
-import { conditionText, healthOf } from './condition.js';
+import { conditionText, fullness, healthOf } from './condition.js';
 
 interface RackMapProps {
   readonly nodes: readonly Datanode[];
@@ -16,7 +16,7 @@ export function RackMap({ nodes, nowMs, find }: RackMapProps) {
   return (
     <section class="rack-map" aria-label="Racks">
       <p class="muted">
-        Each column is a datanode, and its height shows how full it is. Those in colour have a problem, or are being
+        Each column is a datanode, and its height shows its disk usage. Those in colour have a problem, or are being
         taken out of service.
       </p>
       {sorted.map(([rack, members]) => (
@@ -27,7 +27,7 @@ export function RackMap({ nodes, nowMs, find }: RackMapProps) {
           <ul>
             {members.map((node) => (
               <li key={node.name} class={healthOf(node)} title={titleOf(node, nowMs)}>
-                <i style={{ height: `${Math.round(shareOf(node) * 100)}%` }} />
+                <i style={{ height: `${Math.round(fullness(node) * 100)}%` }} />
               </li>
             ))}
           </ul>
@@ -37,10 +37,7 @@ export function RackMap({ nodes, nowMs, find }: RackMapProps) {
   );
 }
 
-function shareOf({ usedBytes, capacityBytes }: Datanode): number {
-  return capacityBytes === 0 ? 0 : usedBytes / capacityBytes;
-}
-
 function titleOf(node: Datanode, nowMs: number): string {
-  return `${node.hostName}, ${Math.round(shareOf(node) * 100)} % full: ${conditionText(node, nowMs)}`;
+  const usage = node.state === 'dead' ? '' : `, ${Math.round(fullness(node) * 100)} % used`;
+  return `${node.hostName}${usage}: ${conditionText(node, nowMs)}`;
 }

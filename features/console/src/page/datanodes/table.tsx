@@ -16,8 +16,9 @@ const COLUMNS: readonly Column[] = [
   { text: 'Datanode', by: ({ hostName, name }) => `${hostName} ${name}` },
   { text: 'State', by: (node) => UNHEALTHY_FIRST.indexOf(healthOf(node)) },
   { text: 'Rack', by: ({ rack }) => rack },
-  { text: 'Full', by: fullness },
+  { text: 'Disk usage', by: fullness },
   { text: 'Free', number: true, by: ({ remainingBytes }) => remainingBytes },
+  { text: 'DFS used', number: true, by: ({ usedBytes }) => usedBytes },
   { text: 'Blocks', number: true, by: ({ blocks }) => blocks },
   { text: 'Transfers', number: true, by: ({ transfers }) => transfers },
   { text: 'Reads', number: true, by: ({ bytesReadPerSecond }) => bytesReadPerSecond ?? -1 },
@@ -51,7 +52,7 @@ export function NodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
             <th scope="col">
               <input
                 type="checkbox"
-                aria-label="Choose all"
+                aria-label="Select all"
                 checked={nodes.length > 0 && nodes.every(({ name }) => chosen.has(name))}
                 onChange={(event) => choose(new Set(event.currentTarget.checked ? nodes.map(({ name }) => name) : []))}
               />
@@ -99,10 +100,11 @@ interface RowProps {
 
 function NodeRow({ node, nowMs, chosen, toggle }: RowProps) {
   const health = healthOf(node);
+  const ifLive = (value: number) => (node.state === 'dead' ? null : value);
   return (
     <tr class={health} aria-selected={chosen}>
       <td>
-        <input type="checkbox" aria-label={`Choose ${node.name}`} checked={chosen} onChange={toggle} />
+        <input type="checkbox" aria-label={`Select ${node.name}`} checked={chosen} onChange={toggle} />
       </td>
       <th scope="row">
         <a href={nodePage(node.name)}>{node.hostName}</a>
@@ -110,10 +112,17 @@ function NodeRow({ node, nowMs, chosen, toggle }: RowProps) {
       </th>
       <td class="health">{conditionText(node, nowMs)}</td>
       <td class="muted">{node.rack}</td>
-      <td>{node.state === 'dead' ? '–' : <Bar share={fullness(node)} />}</td>
-      <td class="number">{sizeText(node.remainingBytes)}</td>
-      <td class="number">{countText(node.blocks)}</td>
-      <td class="number">{countText(node.transfers)}</td>
+      <td>
+        {node.state === 'dead' ? (
+          '–'
+        ) : (
+          <Bar share={fullness(node)} label="DFS and non-DFS usage, as a share of the capacity" />
+        )}
+      </td>
+      <td class="number">{sizeText(ifLive(node.remainingBytes))}</td>
+      <td class="number">{sizeText(ifLive(node.usedBytes))}</td>
+      <td class="number">{countText(ifLive(node.blocks))}</td>
+      <td class="number">{countText(ifLive(node.transfers))}</td>
       <td class="number">{rateText(node.bytesReadPerSecond)}</td>
       <td class="number">{rateText(node.bytesWrittenPerSecond)}</td>
     </tr>

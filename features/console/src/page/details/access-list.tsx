@@ -28,7 +28,7 @@ export function AccessList({ path, status, refusals, changed }: SectionProps) {
     changed();
   };
   return (
-    <Section title="Access list" summary={entries.length === 0 ? 'none' : counted(entries.length, 'entry', 'entries')}>
+    <Section title="ACL" summary={entries.length === 0 ? 'none' : counted(entries.length, 'entry', 'entries')}>
       <ul class="plain">
         {entries.map((entry) => (
           <li key={entry}>
@@ -46,7 +46,7 @@ export function AccessList({ path, status, refusals, changed }: SectionProps) {
       </ul>
       <SmallForm action="Add" disabled={name === ''} refusal={refusals.own} run={add}>
         <div class="fields">
-          <select aria-label="For" value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
+          <select aria-label="Entry type" value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
             {KINDS.slice(0, status.type === 'DIRECTORY' ? 4 : 2).map((each) => (
               <option key={each}>{each}</option>
             ))}
@@ -58,7 +58,7 @@ export function AccessList({ path, status, refusals, changed }: SectionProps) {
             spellcheck={false}
             onInput={(event) => setName(event.currentTarget.value)}
           />
-          <select aria-label="May" value={rights} onChange={(event) => setRights(event.currentTarget.value)}>
+          <select aria-label="Permissions" value={rights} onChange={(event) => setRights(event.currentTarget.value)}>
             {RIGHTS.map((each) => (
               <option key={each}>{each}</option>
             ))}

@@ -76,9 +76,9 @@ function Sections(props: SectionProps) {
       <dl class="facts">
         {isDirectory && <Fact name="Contains">{summary === undefined ? failure : contentsText(summary)}</Fact>}
         <Fact name="Size">{sizeText(summary?.length ?? null)}</Fact>
-        <Fact name="On disks">{sizeText(summary?.spaceConsumed ?? null)}</Fact>
-        <Fact name="Changed">{timeText(status.modificationTime)}</Fact>
-        {status.accessTime > 0 && <Fact name="Read">{timeText(status.accessTime)}</Fact>}
+        <Fact name="Space consumed">{sizeText(summary?.spaceConsumed ?? null)}</Fact>
+        <Fact name="Modified">{timeText(status.modificationTime)}</Fact>
+        {status.accessTime > 0 && <Fact name="Accessed">{timeText(status.accessTime)}</Fact>}
         {!isDirectory && <Fact name="Block size">{sizeText(status.blockSize)}</Fact>}
         {isFederated.value && <Owners path={path} />}
       </dl>

@@ -55,7 +55,7 @@ export function Rights({ path, status, refusals, changed }: SectionProps) {
               <td />
               {WHAT.map((what) => (
                 <th key={what} scope="col">
-                  {what === 'Execute' && isDirectory ? 'Enter' : what}
+                  {what}
                 </th>
               ))}
             </tr>

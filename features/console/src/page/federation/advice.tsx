@@ -16,7 +16,7 @@ interface AdviceProps {
 export function AdviceSection({ controller: { acts, advice, spares }, changed }: AdviceProps) {
   const ask = ({ id, action, reason }: FederationAdvice) =>
     showDialog(
-      <Dialog title={action} action="Follow" run={() => change('/federation/follow', { id }).then(changed)}>
+      <Dialog title={action} action="Apply" run={() => change('/federation/follow', { id }).then(changed)}>
         <p>{reason}</p>
       </Dialog>,
     );
@@ -31,8 +31,8 @@ export function AdviceSection({ controller: { acts, advice, spares }, changed }:
                 <strong>{each.action}</strong> {each.reason}
               </p>
               {each.canBeFollowed && (
-                <Button refusal={superuserOnly()} aria-label={`Follow: ${each.action}`} onClick={() => ask(each)}>
-                  Follow
+                <Button refusal={superuserOnly()} aria-label={`Apply: ${each.action}`} onClick={() => ask(each)}>
+                  Apply
                 </Button>
               )}
             </li>
@@ -44,7 +44,7 @@ export function AdviceSection({ controller: { acts, advice, spares }, changed }:
         {ACTS[acts]}{' '}
         {spares.length === 0
           ? 'No spare is available.'
-          : `${counted(spares.length, 'spare waits', 'spares wait')}: ${spares.join(', ')}.`}
+          : `${counted(spares.length, 'spare is available', 'spares are available')}: ${spares.join(', ')}.`}
       </p>
     </section>
   );

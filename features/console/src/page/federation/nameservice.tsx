@@ -5,12 +5,12 @@ import { colorOf } from './colors.js';
 const SHOWN_SUBTREES = 4;
 const MOST = 0.9;
 const ROLES: Readonly<Record<NameserviceMember['role'], string>> = {
-  leader: 'leads',
+  leader: 'active',
   follower: 'standby',
   journal: 'journal node',
-  reader: 'serves reads',
-  learner: 'catches up',
-  unknown: '',
+  reader: 'non-voting',
+  learner: 'catching up',
+  unknown: 'unknown',
 };
 
 interface CardProps {
@@ -108,7 +108,11 @@ function Member({ member: { name, role, url, deadMs, cpu } }: { readonly member:
   return (
     <li>
       {url === null ? <span>{name}</span> : <a href={url}>{name}</a>}
-      {deadMs === null ? <span>{ROLES[role]}</span> : <span class="failure">silent for {durationText(deadMs)}</span>}
+      {deadMs === null ? (
+        <span>{ROLES[role]}</span>
+      ) : (
+        <span class="failure">unreachable for {durationText(deadMs)}</span>
+      )}
       {deadMs === null && <span class="muted">{cpu !== null && `${Math.round(100 * cpu)}\u00a0% CPU`}</span>}
     </li>
   );

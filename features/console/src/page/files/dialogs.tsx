@@ -11,7 +11,7 @@ export function askNewDirectory(directory: string): void {
     <NameDialog
       title="New directory"
       label="Name"
-      action="Make it"
+      action="Create"
       initial=""
       run={async (name) => {
         await hdfs('PUT', 'MKDIRS', join(directory, name));
@@ -46,7 +46,7 @@ export function askMove(paths: readonly string[], from: string, then = filesChan
   showDialog(
     <NameDialog
       title={`Move ${whatOf(paths)}`}
-      label="To the directory"
+      label="Destination directory"
       action="Move"
       initial={from}
       run={async (directory) => {
@@ -63,7 +63,7 @@ export function askCopy(path: string, status: FileStatus): void {
   showDialog(
     <NameDialog
       title={`Copy ${nameOf(path)}`}
-      label="The copy's path"
+      label="Destination path"
       action="Copy"
       initial={`${path}.copy`}
       run={(target) => copy(path, target, status, fileArrived)}
@@ -76,7 +76,7 @@ export function askCopyAll(from: string, entries: readonly FileStatus[]): void {
   showDialog(
     <NameDialog
       title={`Copy ${counted(entries.length, 'entry', 'entries')}`}
-      label="To the directory"
+      label="Destination directory"
       action="Copy"
       initial={from}
       run={async (directory) => {
@@ -192,7 +192,7 @@ async function contentsOf(paths: readonly string[]): Promise<string> {
   const add = (key: keyof Summary) => found.reduce((sum, { ContentSummary }) => sum + ContentSummary[key], 0);
   const directories = add('directoryCount');
   const within = directories === 0 ? '' : ` in ${counted(directories, 'directory', 'directories')}`;
-  return `${counted(add('fileCount'), 'file')}${within}, ${sizeText(add('length'))}, ${sizeText(add('spaceConsumed'))} on disks.`;
+  return `${counted(add('fileCount'), 'file')}${within}, ${sizeText(add('length'))}, ${sizeText(add('spaceConsumed'))} with all replicas.`;
 }
 
 function whatOf(paths: readonly string[]): string {

@@ -235,7 +235,7 @@ function DropZone({ path, refusal, children }: DropZoneProps) {
 }
 
 function countOf(shown: number, all: number, chosen: number, complete: boolean): string {
-  if (chosen > 0) return `${countText(chosen)} of ${countText(shown)} chosen`;
+  if (chosen > 0) return `${countText(chosen)} of ${countText(shown)} selected`;
   const some = shown === all ? countText(all) : `${countText(shown)} of ${countText(all)}`;
   return complete ? `${some} ${all === 1 ? 'entry' : 'entries'}` : `${some} so far…`;
 }

@@ -19,10 +19,10 @@ const ICONS = {
 const COLUMNS: readonly { readonly key: SortKey; readonly text: string; readonly class: string }[] = [
   { key: 'name', text: 'Name', class: 'name' },
   { key: 'length', text: 'Size', class: 'size' },
-  { key: 'modificationTime', text: 'Changed', class: 'changed' },
+  { key: 'modificationTime', text: 'Modified', class: 'changed' },
   { key: 'owner', text: 'Owner', class: 'owner' },
   { key: 'permission', text: 'Permissions', class: 'permission' },
-  { key: 'replication', text: 'Replicas', class: 'replication' },
+  { key: 'replication', text: 'Replication', class: 'replication' },
 ];
 
 interface GridProps {
@@ -85,7 +85,7 @@ export function Grid({ path, rows, order, selection, reorder, act }: GridProps) 
       onKeyDown={press}
     >
       <div role="row" class="grid-head" aria-rowindex={1}>
-        <span role="columnheader" class="pick" aria-label="Chosen" />
+        <span role="columnheader" class="pick" aria-label="Selected" />
         {COLUMNS.map(({ key, text, class: name }) => (
           <span
             key={key}
@@ -147,7 +147,7 @@ function Row({ row, path, entry, problem, selection }: RowProps) {
           type="checkbox"
           tabIndex={-1}
           checked={chosen}
-          aria-label={`Choose ${entry.pathSuffix}`}
+          aria-label={`Select ${entry.pathSuffix}`}
           onClick={(event) => selection.choose(row, event.shiftKey ? 'extend' : 'toggle')}
         />
       </span>

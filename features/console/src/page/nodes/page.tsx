@@ -7,6 +7,7 @@ import {
   counted,
   countText,
   durationText,
+  isUnhealthy,
   roleText,
   route,
   SpaceShares,
@@ -47,7 +48,7 @@ export function NodePage() {
         {listed && datanode && <DatanodeFacts node={datanode} nowMs={listed.atMs} />}
         {details && <ProcessFacts details={details} />}
       </dl>
-      {datanode && <Disks node={datanode} disks={details?.disks ?? []} />}
+      {datanode && datanode.state !== 'dead' && <Disks node={datanode} disks={details?.disks ?? []} />}
       {(datanode || member?.role === 'namenode') && <NodeCharts name={name} />}
       <RecentEvents node={name} limit={20} />
     </div>
@@ -67,8 +68,9 @@ function MemberFacts({ member, term }: { readonly member: Namenode; readonly ter
   return (
     <>
       <Fact name="State">
-        <span class={member.state === 'unreachable' ? 'level-danger' : undefined}>
+        <span class={member.state === 'unreachable' || isUnhealthy(member) ? 'level-danger' : undefined}>
           {roleText(member, overview.value?.leader ?? null)}
+          {isUnhealthy(member) && `, ${member.condition}`}
         </span>
       </Fact>
       <Fact name="Raft term">{countText(term)}</Fact>
@@ -88,7 +90,7 @@ function DatanodeFacts({ node, nowMs }: { readonly node: Datanode; readonly nowM
       </Fact>
       <Fact name="Last heartbeat">{durationText(nowMs - node.lastContactAtMs)} ago</Fact>
       <Fact name="Rack">{node.rack}</Fact>
-      <Fact name="Blocks">{countText(node.blocks)}</Fact>
+      <Fact name="Blocks">{countText(node.state === 'dead' ? null : node.blocks)}</Fact>
     </>
   );
 }
@@ -105,7 +107,7 @@ function ProcessFacts({
           <span title={`Since ${timeText(startedMs)}`}>{durationText(atMs - startedMs)}</span>
         )}
       </Fact>
-      <Fact name="Version of rfs">{release}</Fact>
+      <Fact name="Version">{release}</Fact>
       <Fact name="Memory">{sizeText(memoryBytes)}</Fact>
       <Fact name="File descriptors">{countText(openFiles)}</Fact>
     </>
@@ -128,12 +130,12 @@ function Disks({ node, disks }: { readonly node: Datanode; readonly disks: NodeD
             <strong>failed</strong>
           </li>
         ))}
-        {(disks.length > 0 ? disks : known).map(({ path, type, usedBytes, remainingBytes }) => (
+        {(disks.length > 0 ? disks : known).map(({ path, type, capacityBytes, usedBytes, remainingBytes }) => (
           <li key={path}>
             <code>{path}</code>
             <span class="muted">{type}</span>
-            <Bar share={fullness({ usedBytes, remainingBytes })} />
-            <span class="number">{sizeText(usedBytes)} used</span>
+            {capacityBytes === null ? <span>–</span> : <Bar share={fullness({ capacityBytes, remainingBytes })} />}
+            <span class="number">{sizeText(usedBytes)} DFS used</span>
             <span class="number">{sizeText(remainingBytes)} free</span>
           </li>
         ))}

@@ -1,7 +1,15 @@
 import type { ComponentChildren } from 'preact';
 import { type Overview, overview } from '../api/index.js';
 import { ClusterCharts } from '../charts/index.js';
-import { clusterState, counted, countText, durationText, MemberList, SpaceShares, sizeText } from '../parts/index.js';
+import {
+  clusterState,
+  counted,
+  countText,
+  durationText,
+  raftGroupSummary,
+  SpaceShares,
+  sizeText,
+} from '../parts/index.js';
 import { RecentEvents } from '../timeline/index.js';
 import { StateSentence } from './sentence.jsx';
 
@@ -11,25 +19,16 @@ const YEAR_MS = 365 * 86_400_000;
 export function OverviewPage() {
   const now = overview.value;
   if (now === undefined) return <p class="empty">Loading…</p>;
-  const allWell = now.namenodes.every(({ state }) => state !== 'unreachable') && now.leader !== null;
   const state = clusterState.value ?? now.state;
   const isOk = now.state.level === 'ok';
   const events = <RecentEvents key="events" limit={5} />;
-  const members = (
-    <section key="namenodes" aria-labelledby="namenodes-title">
-      <h2 id="namenodes-title">Namenodes{now.nameservice !== null && ` of ${now.nameservice}`}</h2>
-      <MemberList members={now.namenodes} leader={now.leader} />
-    </section>
-  );
   return (
     <div class="overview">
       <StateSentence state={state} tolerance={state === now.state ? now.tolerance.text : undefined} />
       <Numbers now={now} />
-      {allWell ? undefined : members}
       {!isOk && events}
       {now.capacity.totalBytes > 0 && <ClusterCharts key="charts" />}
       {isOk && events}
-      {allWell ? members : undefined}
       <p class="muted footnote">
         {now.clusterId} · rfs {now.release}, compatible with HDFS {now.version}
       </p>
@@ -37,25 +36,18 @@ export function OverviewPage() {
   );
 }
 
-function Numbers({
-  now: { counts, capacity, deleted, forecast, saved, store, backups, policies, blocksKnown, healing },
-}: {
-  readonly now: Overview;
-}) {
+function Numbers({ now }: { readonly now: Overview }) {
+  const { counts, capacity, deleted, forecast, saved, store, backups, policies, blocksKnown, healing } = now;
   const { live, stale, dead } = counts.datanodes;
   return (
-    <section class="numbers" aria-label="Numbers">
+    <section class="numbers" aria-label="Summary">
       <a href="/space/" class="capacity">
-        <h3>Space</h3>
+        <h3>Capacity</h3>
         <strong>{sizeText(capacity.remainingBytes)}</strong> free of {sizeText(capacity.totalBytes)}
         <SpaceShares {...capacity} deletedBytes={deleted.spaceBytes} />
         {capacity.totalBytes > 0 && <p class="muted">{forecastText(forecast)}</p>}
       </a>
-      {saved.compressionBytes + saved.dedupBytes > 0 && (
-        <Figure name="Saved" href="/space/" value={sizeText(saved.compressionBytes + saved.dedupBytes)}>
-          {sizeText(saved.compressionBytes)} by compression, {sizeText(saved.dedupBytes)} by deduplication
-        </Figure>
-      )}
+      <NamenodesFigure now={now} />
       <Figure
         name="Datanodes"
         href="/datanodes"
@@ -64,14 +56,19 @@ function Numbers({
         {datanodesText(counts.datanodes)}
       </Figure>
       <Figure name="Files" href="/files/" value={countText(counts.files)}>
-        {countText(counts.directories)} directories
+        {counted(counts.directories, 'directory', 'directories')}
       </Figure>
       <Figure name="Blocks" href="/problems" value={countText(counts.blocks)}>
         {blocksText(counts, blocksKnown, healing !== null)}
       </Figure>
-      <Figure name="Being written" href="/problems" value={countText(counts.openFiles)}>
-        by {countText(counts.writers)} {counts.writers === 1 ? 'client' : 'clients'}
+      <Figure name="Open files" href="/changes" value={countText(counts.openFiles)}>
+        {counted(counts.writers, 'lease holder')}
       </Figure>
+      {saved.compressionBytes + saved.dedupBytes > 0 && (
+        <Figure name="Space saved" href="/space/" value={sizeText(saved.compressionBytes + saved.dedupBytes)}>
+          {sizeText(saved.compressionBytes)} by compression, {sizeText(saved.dedupBytes)} by deduplication
+        </Figure>
+      )}
       {backups && (
         <Figure name="Last backup" href="/admin" value={backups.ageMs === null ? 'none' : durationText(backups.ageMs)}>
           {backups.ageMs !== null && 'ago, '}in {backups.directory}
@@ -83,7 +80,11 @@ function Numbers({
         </Figure>
       )}
       {store && (
-        <Figure name="Store" href="/admin" value={store.available ? `${store.readMs} ms` : 'away'}>
+        <Figure
+          name="Remote store latency"
+          href="/admin"
+          value={store.available ? `${store.readMs} ms` : 'unavailable'}
+        >
           {store.cacheHitPercent}% cache hits, {counted(store.checkpointLag, 'change')} behind
         </Figure>
       )}
@@ -91,8 +92,24 @@ function Numbers({
   );
 }
 
+function NamenodesFigure({ now }: { readonly now: Overview }) {
+  const { namenodes: members, nameservice } = now;
+  const namenodes = members.filter(({ role }) => role === 'namenode').length;
+  const live = members.filter(({ state }) => state === 'active' || state === 'standby').length;
+  return (
+    <Figure
+      name={nameservice === null ? 'Namenodes' : `Namenodes of ${nameservice}`}
+      href="/namenodes"
+      value={live === namenodes ? `${live}` : `${live} of ${namenodes}`}
+    >
+      {members.length > namenodes && `and ${counted(members.length - namenodes, 'journal node')}, `}
+      {raftGroupSummary(now)}
+    </Figure>
+  );
+}
+
 function forecastText(forecast: Overview['forecast']): string {
-  if (forecast === null) return 'A forecast needs half an hour of measurements.';
+  if (forecast === null) return 'The usage history is still too short for a forecast.';
   const { bytesPerDay, basisMs, fullInMs } = forecast;
   if (fullInMs === null) return `The data has not grown in the last ${durationText(basisMs)}.`;
   const when = fullInMs > YEAR_MS ? 'more than a year' : `about ${durationText(fullInMs)}`;
@@ -100,9 +117,9 @@ function forecastText(forecast: Overview['forecast']): string {
 }
 
 function datanodesText({ live, stale, dead }: Overview['counts']['datanodes']): string {
-  if (live + dead === 0) return 'none yet';
+  if (live + dead === 0) return 'none registered';
   const absent = [stale > 0 && `${countText(stale)} stale`, dead > 0 && `${countText(dead)} dead`];
-  return absent.filter(Boolean).join(', ') || 'all there';
+  return absent.filter(Boolean).join(', ') || 'all live';
 }
 
 function blocksText(
@@ -110,11 +127,11 @@ function blocksText(
   known: boolean,
   isRepairing: boolean,
 ): string {
-  if (blocksMissing > 0) return `${countText(blocksMissing)} without a replica`;
+  if (blocksMissing > 0) return `${countText(blocksMissing)} missing`;
   if (!known) return 'state unknown';
   if (blocksUnderReplicated > 0) return `${countText(blocksUnderReplicated)} under-replicated`;
   // As in HDFS, a block whose copies are all scheduled does not count as under-replicated.
-  return isRepairing ? 'some being copied' : 'all copied';
+  return isRepairing ? 're-replication in progress' : 'fully replicated';
 }
 
 interface FigureProps {

@@ -20,7 +20,7 @@ export {
 } from './format.js';
 export { fetchTheRest, later } from './later.jsx';
 export { LevelPicture } from './level.jsx';
-export { MemberList, roleText } from './members.jsx';
+export { isUnhealthy, raftGroupSummary, roleText } from './members.js';
 export { Menu, type MenuItem } from './menu.jsx';
 export { attempt, NoticeHost, notify } from './notices.jsx';
 export { isInSnapshot, join, nameOf, parentOf } from './paths.js';

@@ -22,15 +22,15 @@ export function SpaceShares({ totalBytes, usedBytes, remainingBytes, deletedByte
         <i class="other" style={width(otherBytes)} />
       </span>
       <span>
-        <i class="used" /> {sizeText(liveBytes)} used
+        <i class="used" /> {sizeText(liveBytes)} DFS used
       </span>
       {deletedBytes > 0 && (
         <span title="Deleted files that can be undeleted. They are purged when the space is needed">
-          <i class="deleted" /> {sizeText(deletedBytes)} deleted
+          <i class="deleted" /> {sizeText(deletedBytes)} retained for undelete
         </span>
       )}
       <span title="Other files on the same disks, and reserved space">
-        <i class="other" /> {sizeText(otherBytes)} other
+        <i class="other" /> {sizeText(otherBytes)} non-DFS used
       </span>
       <span>
         <i /> {sizeText(remainingBytes)} free

@@ -102,7 +102,7 @@ function Files({ cause, problems }: { readonly cause: Cause; readonly problems: 
   const unlisted = cause.files - listed.length;
   return (
     <details open={cause.files <= FEW_FILES}>
-      <summary>Which files</summary>
+      <summary>Affected files</summary>
       <ul class="affected">
         {listed.map((problem) => (
           <li key={problem.path}>

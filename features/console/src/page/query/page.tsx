@@ -58,7 +58,7 @@ function Workbench({ questions, tables }: Catalog) {
   });
   return (
     <>
-      <nav class="questions" aria-label="Ready-made questions">
+      <nav class="questions" aria-label="Predefined queries">
         {questions.map((each) => (
           <a
             key={each.name}
@@ -94,7 +94,7 @@ function Workbench({ questions, tables }: Catalog) {
             Run
           </button>
           <label>
-            Below <input required pattern="/.*" title="An absolute path" {...field('path')} />
+            Directory <input required pattern="/.*" title="An absolute path" {...field('path')} />
           </label>
           {needsSnapshot(draft) && (
             <label>

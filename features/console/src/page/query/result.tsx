@@ -44,11 +44,11 @@ export function Result({ answer, tookMs, bars }: ResultProps) {
       </div>
       {truncated && (
         <p class="muted">
-          There are more. <code>rfs meta query</code> returns all rows.
+          The result is truncated. <code>rfs meta query</code> returns all rows.
         </p>
       )}
       <DataTable
-        label="Answer"
+        label="Result"
         columns={drawn < 0 ? heads : [...heads, `chart of ${chosen}`]}
         rows={drawn < 0 ? cells : cells.map((row, at) => [...row, barOf(Number(rows[at]?.[drawn]) / max || 0)])}
       />

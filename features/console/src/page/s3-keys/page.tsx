@@ -70,12 +70,12 @@ export function S3KeysPage() {
       >
         {me.value?.superuser && (
           <label>
-            For the user
+            User
             <input placeholder={me.value.user} value={owner} onInput={(event) => setOwner(event.currentTarget.value)} />
           </label>
         )}
         <label>
-          Valid for days
+          Lifetime in days
           <input
             type="number"
             min="1"

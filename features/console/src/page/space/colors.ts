@@ -6,10 +6,10 @@ export type Coloring = { readonly of: 'age' } | { readonly of: 'owner'; readonly
 const DAY_MS = 86_400_000;
 
 export const AGES = [
-  { text: 'changed within a week', days: 7 },
+  { text: 'modified within a week', days: 7 },
   { text: 'within a month', days: 30 },
   { text: 'within a year', days: 365 },
-  { text: 'longer ago', days: Number.POSITIVE_INFINITY },
+  { text: 'older', days: Number.POSITIVE_INFINITY },
 ];
 
 const OWNER_COLORS = 6;

@@ -27,13 +27,8 @@ export function SpacePage() {
       {failure !== undefined && <p class="failure">{failure}</p>}
       {space?.partial && <p class="muted">Directories that you cannot read are not counted.</p>}
       <div class="toolbar">
-        <Choice
-          label="Size of the areas"
-          now={by}
-          choose={setBy}
-          of={{ bytes: 'Space on disks', files: 'Number of files' }}
-        />
-        <Choice label="Colours" now={colors} choose={setColors} of={{ owner: 'Owner', age: 'Age' }} />
+        <Choice label="Size by" now={by} choose={setBy} of={{ bytes: 'Space consumed', files: 'Number of files' }} />
+        <Choice label="Colour by" now={colors} choose={setColors} of={{ owner: 'Owner', age: 'Age' }} />
         <Legend coloring={coloring} />
       </div>
       {space !== undefined && sizeOf(space, by) === 0 && (
@@ -112,5 +107,5 @@ function Largest({ space, by }: { readonly space: Space; readonly by: By }) {
 
 function summaryOf({ spaceBytes, lengthBytes, files, directories }: Space): string {
   const names = `${counted(files ?? 0, 'file')} in ${counted(directories ?? 0, 'directory', 'directories')}`;
-  return `${sizeText(spaceBytes)} on disks, ${sizeText(lengthBytes)} without replicas, ${names}`;
+  return `${sizeText(spaceBytes)} consumed, ${sizeText(lengthBytes)} before replication, ${names}`;
 }

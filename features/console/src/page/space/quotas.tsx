@@ -16,8 +16,8 @@ export function Quotas({ path }: { readonly path: string }) {
           <thead>
             <tr>
               <th scope="col">Directory</th>
-              <th scope="col">Space</th>
-              <th scope="col">Files and directories</th>
+              <th scope="col">Space quota</th>
+              <th scope="col">Name quota</th>
             </tr>
           </thead>
           <tbody>

@@ -91,7 +91,7 @@ function replace(transfer: Transfer): void {
 }
 
 function headline(count: number, open: number, failed: number): string {
-  if (open > 0) return `${counted(open, 'transfer')} to go`;
+  if (open > 0) return `${counted(open, 'transfer')} remaining`;
   if (failed > 0) return `${counted(failed, 'transfer')} of ${count} failed`;
   return `${counted(count, 'transfer')} done`;
 }

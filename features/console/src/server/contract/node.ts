@@ -4,6 +4,7 @@ import { type Static, Type } from '@sinclair/typebox';
 const disk = Type.Object({
   path: text,
   type: text,
+  capacityBytes: orNull(count),
   usedBytes: count,
   remainingBytes: count,
 });
@@ -18,6 +19,10 @@ export const node = Type.Object({
   memoryBytes: orNull(count),
   openFiles: orNull(count),
   term: orNull(count),
+  /** The restarts of a member with its current name directory. */
+  restarts: orNull(count),
+  /** The reads that a namenode has served itself since `startedMs`. */
+  readsServed: orNull(count),
   /** The healthy disks of a datanode. */
   disks: list(disk),
 });

@@ -14,7 +14,10 @@ export interface Daemon {
 
 const DATANODE_BEAN = '/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo';
 const beans = Type.Object({ beans: list(Type.Object({ DNStartedTimeInMillis: count, VolumeInfo: text })) });
-const volumes = Type.Record(text, Type.Object({ usedSpace: count, freeSpace: count, storageType: text }));
+const volumes = Type.Record(
+  text,
+  Type.Object({ usedSpace: count, freeSpace: count, storageType: text, rfsCapacity: Type.Optional(count) }),
+);
 
 /** Fetches a daemon's description. Apache's datanodes have only /jmx. */
 export async function describeDaemon(others: PeerEndpoints, daemon: Daemon): Promise<Omit<NodeJson, 'atMs'>> {
@@ -36,6 +39,8 @@ export async function describeDaemon(others: PeerEndpoints, daemon: Daemon): Pro
     memoryBytes: gauge('process_resident_memory_bytes'),
     openFiles: gauge('process_open_fds'),
     term: gauge('rfs_raft_term'),
+    restarts: gauge('rfs_member_restarts_total'),
+    readsServed: gauge('rfs_reads_served_total'),
     disks: datanode?.disks ?? [],
   };
 }
@@ -67,9 +72,10 @@ function datanodeOf(body: string): (Pick<NodeJson, 'disks'> & { readonly started
     const bean = Check(beans, answer) ? answer.beans[0] : undefined;
     const found: unknown = bean && JSON.parse(bean.VolumeInfo);
     if (bean === undefined || !Check(volumes, found)) return undefined;
-    const disks = Object.entries(found).map(([path, { usedSpace, freeSpace, storageType }]) => ({
+    const disks = Object.entries(found).map(([path, { usedSpace, freeSpace, storageType, rfsCapacity }]) => ({
       path,
       type: storageType,
+      capacityBytes: rfsCapacity ?? null,
       usedBytes: usedSpace,
       remainingBytes: freeSpace,
     }));

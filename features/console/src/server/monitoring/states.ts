@@ -86,7 +86,7 @@ function datanodeStates(node: DatanodeFacts): State[] {
   const admin = of('datanode', 'admin state', ADMIN_STATES[node.adminState]);
   if (!node.alive) return [admin, of('datanode', 'contact', ['dead', 'danger', 'is dead'])];
   if (node.stale) return [admin, of('datanode', 'contact', ['stale', 'warning', 'is stale: it sends no heartbeats'])];
-  const contact = of('datanode', 'contact', [NORMAL, 'ok', 'is back']);
+  const contact = of('datanode', 'contact', [NORMAL, 'ok', 'is live again']);
   // A datanode that shuts down reports no space.
   if (node.stops) return [admin, contact];
   const failed = named(node.failures?.directories ?? []) || String(node.failedVolumes);
@@ -96,7 +96,7 @@ function datanodeStates(node: DatanodeFacts): State[] {
       : [
           `${node.failedVolumes} failed`,
           'warning',
-          `has lost ${node.failedVolumes === 1 ? 'a disk' : 'disks'}: ${failed}`,
+          `has ${node.failedVolumes === 1 ? 'a failed disk' : 'failed disks'}: ${failed}`,
         ];
   const space: Description = isFull(node) ? ['full', 'warning', 'is full'] : [NORMAL, 'ok', 'has free space again'];
   return [admin, contact, of('disk', 'disks', disks), of('disk', 'space', space)];

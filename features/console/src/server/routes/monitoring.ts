@@ -75,7 +75,7 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
       run: ({ query: { sinceMs, mark } }) => monitor.archive.export(sinceMs, mark),
     }),
     get('/node', {
-      summary: "A daemon's release, start time, memory, Raft term and disks.",
+      summary: "A daemon's release, start time, memory, Raft term, restarts, reads served and disks.",
       by: 'leader if any',
       query: { name },
       reply: node,

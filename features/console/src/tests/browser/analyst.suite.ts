@@ -33,7 +33,7 @@ export const analystTests: BrowserTests = [
       const { page } = stage;
       await stage.open('/changes?path=/ask');
       await page.getByText('Live: 0 changes').waitFor();
-      await page.getByText('No file is being written.').waitFor();
+      await page.getByText('No files are open for writing.').waitFor();
       await stage.put('/ask/arrived', 'abc');
       await page.getByRole('row', { name: /close \/ask\/arrived length 3 B/ }).waitFor();
       await lookForBarriers(page);
@@ -71,7 +71,7 @@ export const analystTests: BrowserTests = [
       await coding.getByLabel('Policy for new files').selectOption('XOR-2-1-1024k');
       await coding.getByRole('button', { name: 'Enable and save' }).click();
       await coding.locator('summary').getByText('XOR-2-1-1024k').waitFor();
-      await page.getByRole('checkbox', { name: 'Choose inner' }).click();
+      await page.getByRole('checkbox', { name: 'Select inner' }).click();
       await page.getByRole('heading', { name: 'inner' }).waitFor();
       await compression.locator('summary').getByText('lz4').waitFor();
     },
@@ -81,7 +81,7 @@ export const analystTests: BrowserTests = [
     async (stage) => {
       const { page, cluster } = stage;
       await page.goto(`${cluster.description.webhdfs}/s3-keys?user.name=ann`);
-      await page.getByLabel('Valid for days').fill('30');
+      await page.getByLabel('Lifetime in days').fill('30');
       await page.getByRole('button', { name: 'Create a key' }).click();
       await page.getByText(/AWS_SECRET_ACCESS_KEY=\S+/).waitFor();
       await page.getByRole('row', { name: /( \d{4}-\d\d-\d\d \d\d:\d\d){2}/ }).waitFor();

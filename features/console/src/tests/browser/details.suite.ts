@@ -31,7 +31,7 @@ export const detailTests: BrowserTests = [
       await rights.getByRole('button', { name: 'Save' }).click();
       await rights.getByText('alice rw-r-----').waitFor();
 
-      const list = await section(page, 'Access list');
+      const list = await section(page, 'ACL');
       await list.getByPlaceholder('Name').fill('bob');
       await list.getByRole('button', { name: 'Add' }).click();
       await list.getByText('user:bob:r-x').waitFor();
@@ -67,7 +67,7 @@ export const detailTests: BrowserTests = [
       const { page } = stage;
       await stage.open('/files/about');
       const title = page.getByRole('complementary', { name: 'Details' }).getByRole('heading', { level: 2 });
-      const entry = page.getByRole('checkbox', { name: 'Choose file' });
+      const entry = page.getByRole('checkbox', { name: 'Select file' });
       await entry.click();
       await page.getByRole('button', { name: 'Details' }).click();
       await title.getByText('file', { exact: true }).waitFor();

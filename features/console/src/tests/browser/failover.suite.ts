@@ -42,7 +42,7 @@ export const failoverTests: BrowserTests = [
       }
       // The code of the other pages is already there, since its namenode cannot send it any more.
       await page.route('**/assets/**', (route) => route.abort());
-      for (const name of ['Space', 'Datanodes', 'Problems', 'Timeline', 'Administration']) {
+      for (const name of ['Space', 'Namenodes', 'Datanodes', 'Problems', 'Timeline', 'Administration']) {
         await page.getByRole('link', { name, exact: true }).click();
         await page.locator('#main h1').waitFor();
       }
@@ -56,14 +56,17 @@ export const failoverTests: BrowserTests = [
   ],
   [
     'who removes the namenode of the page is brought to the page of another one',
-    async ({ page, complaints }) => {
+    async ({ page, cluster, complaints }) => {
       const { host } = new URL(page.url());
-      await page.getByRole('link', { name: 'Administration', exact: true }).click();
-      const own = page.getByRole('listitem').filter({ hasText: host });
+      await page.getByRole('link', { name: 'Namenodes', exact: true }).click();
+      const name = cluster.now().namenodes.find(({ http }) => http === host)?.id as string;
+      const own = page.getByRole('article', { name });
+      // The previous test has killed this namenode once.
+      await own.getByText(/^Restarts1$/).waitFor();
       await own.getByRole('button', { name: 'Remove' }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
-      await page.waitForURL((url) => url.host !== host && url.pathname === '/admin');
-      await page.getByRole('listitem').filter({ hasText: 'leads' }).waitFor();
+      await page.waitForURL((url) => url.host !== host && url.pathname === '/namenodes');
+      await page.getByText('active (leader)').waitFor();
       await own.waitFor({ state: 'detached' });
       // Until then the others refuse what the old page asks.
       complaints.length = 0;

@@ -17,10 +17,15 @@ test('an operator follows advice, merges a directory, and learns that a nameserv
   const { page, cluster } = stage;
   const other = cluster.description.namenodes[1] ?? assert.fail('there is no ns2');
   for (const path of ['/logs/1/2/3/4', '/secret/1/2/3/4/5']) await stage.hdfs('PUT', path, 'MKDIRS');
-  await stage.open(`http://${other.http}/`);
+  await stage.open('/namenodes');
+  await page
+    .getByRole('navigation', { name: 'Other nameservices' })
+    .getByRole('link', { name: 'ns2', exact: true })
+    .click();
+  await page.getByRole('heading', { name: 'Namenodes of ns2' }).waitFor();
   await page.getByRole('link', { name: 'Federation' }).click();
-  await page.getByRole('button', { name: 'Follow: Move /secret to ns2.' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Follow' }).click();
+  await page.getByRole('button', { name: 'Apply: Move /secret to ns2.' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Apply' }).click();
   await page.getByText(/^5 entries in/).waitFor();
   await lookForBarriers(page);
 

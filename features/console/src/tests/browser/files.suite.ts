@@ -79,7 +79,7 @@ export const fileTests: BrowserTests = [
     'directories are made, entries renamed, moved and copied',
     async (stage) => {
       const { page } = stage;
-      const choose = (name: string) => page.getByRole('checkbox', { name: `Choose ${name}` }).click();
+      const choose = (name: string) => page.getByRole('checkbox', { name: `Select ${name}` }).click();
       const more = async (item: string) => {
         await page.getByRole('button', { name: 'More' }).click();
         await page.getByRole('menuitem', { name: item }).click();
@@ -99,20 +99,20 @@ export const fileTests: BrowserTests = [
 
       await choose('two.txt');
       await more('Copy…');
-      await page.getByLabel("The copy's path").fill('/work/copy.txt');
+      await page.getByLabel('Destination path').fill('/work/copy.txt');
       await page.getByRole('button', { name: 'Copy' }).click();
       await page.getByRole('link', { name: 'copy.txt' }).waitFor();
       assert.equal(String(await stage.read('/work/copy.txt')), 'one');
 
       await more('Move…');
-      await page.getByLabel('To the directory').fill('/work/made');
+      await page.getByLabel('Destination directory').fill('/work/made');
       await page.getByRole('button', { name: 'Move' }).click();
       await page.getByText('Moved two.txt to /work/made.').waitFor();
       assert.deepEqual(await stage.names('/work/made'), ['two.txt']);
 
       await choose('made');
       await more('Copy…');
-      await page.getByLabel("The copy's path").fill('/work/again');
+      await page.getByLabel('Destination path').fill('/work/again');
       await page.getByRole('button', { name: 'Copy' }).click();
       await page.getByRole('link', { name: 'again' }).waitFor();
       const isWhole = async () =>
@@ -126,14 +126,14 @@ export const fileTests: BrowserTests = [
     async (stage) => {
       const { page } = stage;
       const remove = async (name: string) => {
-        await page.getByRole('checkbox', { name: `Choose ${name}` }).click();
+        await page.getByRole('checkbox', { name: `Select ${name}` }).click();
         await page.getByRole('button', { name: 'Delete' }).click();
       };
       await stage.put('/bin/keep/a.txt', 'a');
       await stage.put('/bin/keep/b.txt', 'bb');
       await stage.open('/files/bin');
       await remove('keep');
-      await page.getByText('2 files in 1 directory, 3 B, 9 B on disks.').waitFor();
+      await page.getByText('2 files in 1 directory, 3 B, 9 B with all replicas.').waitFor();
       await page.getByRole('button', { name: 'Move to trash' }).click();
       await until('it is gone', async () => (await stage.names('/bin')).length === 0);
       await page.getByRole('button', { name: 'Restore' }).click();
@@ -144,7 +144,7 @@ export const fileTests: BrowserTests = [
       await page.getByText('This directory is empty').waitFor();
       await page.getByRole('button', { name: 'Trash', exact: true }).click();
       await page.getByRole('link', { name: 'bin', exact: true }).click();
-      await page.getByRole('checkbox', { name: 'Choose keep' }).click();
+      await page.getByRole('checkbox', { name: 'Select keep' }).click();
       await page.getByRole('region', { name: 'Directory' }).getByRole('button', { name: 'Restore' }).click();
       await until('it is back', async () => (await stage.names('/bin')).includes('keep'));
 
@@ -182,11 +182,11 @@ export const fileTests: BrowserTests = [
       await stage.put('/several/b/c.txt', 'c');
       await stage.hdfs('PUT', '/several/target', 'MKDIRS');
       await stage.open('/files/several');
-      await page.getByRole('checkbox', { name: 'Choose a.txt' }).click();
-      await page.getByRole('checkbox', { name: 'Choose b', exact: true }).click();
+      await page.getByRole('checkbox', { name: 'Select a.txt' }).click();
+      await page.getByRole('checkbox', { name: 'Select b', exact: true }).click();
       await page.getByRole('button', { name: 'More' }).click();
       await page.getByRole('menuitem', { name: 'Copy…' }).click();
-      await page.getByLabel('To the directory').fill('/several/target');
+      await page.getByLabel('Destination directory').fill('/several/target');
       await page.getByRole('button', { name: 'Copy' }).click();
       await page.getByText('2 transfers done').waitFor();
       assert.equal(String(await stage.read('/several/target/b/c.txt')), 'c');
@@ -205,7 +205,7 @@ export const fileTests: BrowserTests = [
       await stage.put('/out/inner/text.txt', 'in an archive');
       await stage.open('/files/out');
       const download = async (name: string) => {
-        await page.getByRole('checkbox', { name: `Choose ${name}` }).click();
+        await page.getByRole('checkbox', { name: `Select ${name}` }).click();
         const begun = page.waitForEvent('download');
         await page.getByRole('button', { name: 'Download' }).click();
         const file = await begun;
@@ -239,9 +239,9 @@ export const fileTests: BrowserTests = [
       await page.getByRole('link', { name: 'zz.csv' }).waitFor();
       await page.keyboard.press('Home');
       await page.keyboard.press('Shift+ArrowDown');
-      await page.getByText('2 of 2,501 chosen').waitFor();
+      await page.getByText('2 of 2,501 selected').waitFor();
       await page.keyboard.press('Control+a');
-      await page.getByText('2,501 of 2,501 chosen').waitFor();
+      await page.getByText('2,501 of 2,501 selected').waitFor();
       await page.keyboard.press('Delete');
       await page.getByText('1 file, 8 B, and 2,500 directories with their contents.').waitFor();
       await page.getByRole('button', { name: 'Cancel' }).click();

@@ -24,7 +24,7 @@ export const datanodeGrowthTests: BrowserTests = [
       await stage.put('/about/moves', 'from one datanode to another');
       await stage.open('/datanodes');
       await page.getByText('3 datanodes').waitFor();
-      const chosen = page.getByRole('row').filter({ has: page.getByRole('checkbox', { name: /^Choose 127/ }) });
+      const chosen = page.getByRole('row').filter({ has: page.getByRole('checkbox', { name: /^Select 127/ }) });
       const port = await chosen.first().getByRole('rowheader').locator('.muted').textContent();
       await chosen.first().getByRole('checkbox').check();
       await page.getByRole('button', { name: 'Decommission' }).click();
@@ -45,7 +45,7 @@ export const datanodeGrowthTests: BrowserTests = [
       });
       stage.joined.push(new DaemonProcess('datanode', words));
       await page.getByText('4 datanodes').waitFor();
-      await leaving.getByText('out of service').waitFor();
+      await leaving.getByText('decommissioned').waitFor();
       await page.getByText('4 datanodes, 1 out of service').waitFor();
       assert.equal(await page.getByText('left to re-replicate').count(), 0);
     },
@@ -70,9 +70,9 @@ export const namenodeGrowthTests: BrowserTests = [
         'dfs.namenode.name.dir': name,
       });
       stage.joined.push(new NamenodeProcess(words));
-      const member = page.getByRole('listitem').filter({ hasText: 'namenode4' });
-      await member.getByText('standby', { exact: true }).waitFor();
-      await member.getByRole('button', { name: 'Make it the leader' }).waitFor();
+      const member = page.getByRole('article', { name: 'namenode4' });
+      await member.getByText('standby (follower)').waitFor();
+      await member.getByRole('button', { name: 'Make leader' }).waitFor();
     },
   ],
 ];

@@ -13,7 +13,7 @@ export const operatorTests: BrowserTests = [
       await page.getByRole('heading', { name: 'All data is safe.' }).waitFor();
       await page.getByRole('heading', { name: 'Operations' }).waitFor();
       await page.getByRole('button', { name: 'Last day' }).click();
-      await page.getByText('leads', { exact: true }).waitFor();
+      await page.getByRole('link', { name: /^Namenodes 3 leader namenode\d$/ }).waitFor();
       await lookForBarriers(stage.page);
     },
   ],
@@ -37,7 +37,7 @@ export const operatorTests: BrowserTests = [
       await stage.open('/datanodes');
       await page.getByText('3 datanodes').waitFor();
       await page
-        .getByRole('checkbox', { name: /^Choose 127/ })
+        .getByRole('checkbox', { name: /^Select 127/ })
         .first()
         .check();
       await page.getByRole('button', { name: 'Maintenance' }).click();
@@ -46,11 +46,11 @@ export const operatorTests: BrowserTests = [
       assert.equal(await page.getByText('left to re-replicate').count(), 0);
       await lookForBarriers(stage.page);
       await page
-        .getByRole('checkbox', { name: /^Choose 127/ })
+        .getByRole('checkbox', { name: /^Select 127/ })
         .first()
         .check();
-      await page.getByRole('button', { name: 'Back into service' }).click();
-      await page.getByRole('dialog').getByRole('button', { name: 'Back into service' }).click();
+      await page.getByRole('button', { name: 'Recommission' }).click();
+      await page.getByRole('dialog').getByRole('button', { name: 'Recommission' }).click();
       await page.getByText('in maintenance until').waitFor({ state: 'detached' });
     },
   ],
@@ -89,11 +89,11 @@ export const operatorTests: BrowserTests = [
       await page.getByRole('button', { name: 'Enter safe mode' }).click();
       await confirm('Enter safe mode');
       await page.getByRole('button', { name: 'Leave safe mode' }).click();
-      await confirm('Leave it');
+      await confirm('Leave safe mode');
       await page.getByRole('button', { name: 'Enter safe mode' }).waitFor();
 
-      await page.getByRole('button', { name: 'Groups of users' }).click();
-      await page.getByText('Groups of users: read again.').waitFor();
+      await page.getByRole('button', { name: 'Group mappings' }).click();
+      await page.getByText('Group mappings: refreshed.').waitFor();
       await page.getByPlaceholder('Filter by name, value or description').fill('dfs.blocksize');
       await page.getByText('dfs.blocksize', { exact: true }).waitFor();
       await page
@@ -103,10 +103,11 @@ export const operatorTests: BrowserTests = [
         .waitFor();
       await lookForBarriers(stage.page);
 
-      const leads = () => page.getByRole('listitem').filter({ hasText: 'leads' }).getByRole('strong').textContent();
+      await stage.open('/namenodes');
+      const leads = () => page.getByRole('article').filter({ hasText: '(leader)' }).getByRole('heading').textContent();
       const before = await leads();
-      await page.getByRole('button', { name: 'Make it the leader' }).first().click();
-      await confirm('Hand over');
+      await page.getByRole('button', { name: 'Make leader' }).first().click();
+      await confirm('Transfer leadership');
       await until('another one leads', async () => (await leads()) !== before);
       assert.notEqual(await leads(), before);
     },

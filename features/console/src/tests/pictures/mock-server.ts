@@ -160,7 +160,7 @@ function busiestOf(nodes: number): Busiest {
 
 const NEW_MEMBER = {
   steps: [
-    'Copy the configuration of the others to the new machine, and add a name for the new namenode to it.',
+    'Copy the configuration of an existing namenode to the new machine, and add a name for the new namenode to it.',
     'Copy the cluster secret into the empty name directory.',
     'Start the new namenode. It joins the group automatically, and becomes a voter once it has caught up.',
   ],
@@ -169,8 +169,8 @@ const NEW_MEMBER = {
 
 const SETTINGS: readonly Setting[] = [
   ['dfs.blocksize', '268435456', '134217728', 'Block size of new files.'],
-  ['dfs.namenode.handler.count', '64', '10', 'Calls that are worked on at the same time.'],
-  ['dfs.permissions.superusergroup', 'ops', 'supergroup', 'Whose members may do everything.'],
+  ['dfs.namenode.handler.count', '64', '10', 'Number of concurrent calls.'],
+  ['dfs.permissions.superusergroup', 'ops', 'supergroup', 'The group of superusers.'],
   ['fs.trash.interval', '4320', '0', 'Minutes that deleted files stay in the trash.'],
 ].map(([name, value, usual, meaning]) => ({
   name: name as string,

@@ -54,6 +54,8 @@ export function mockDetails(datanode: Datanode | undefined, nowMs: number): Node
     memoryBytes: 2.1e9,
     openFiles: 612,
     term: datanode ? null : 7,
+    restarts: datanode ? null : 2,
+    readsServed: datanode ? null : 21_408_331_907,
     disks: datanode?.volumes?.map((volume, index) => ({ ...volume, path: `/data/${index + 1}/rfs` })) ?? [],
   };
 }

@@ -25,7 +25,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     tolerance: { text: 'Failures that the cluster can tolerate now: 1 namenode, 1 datanode, 1 rack.' },
     healing:
       toCopy === 0 ? null : { remainingBytes: toCopy * 2 ** 27, bytesPerSecond: 5 * 2 ** 27, remainingMs: 240_000 },
-    namenodes: ['namenode1', 'namenode2', 'namenode3'].map(member),
+    namenodes: ['namenode1', 'namenode2', 'namenode3'].map((name, index) => member(name, index, nowMs)),
     capacity: {
       totalBytes: sum('capacityBytes'),
       usedBytes: sum('usedBytes'),
@@ -80,7 +80,7 @@ function stateOf(nodes: readonly Datanode[], dead: Datanode | undefined, toCopy:
     text: 'Start the datanode with its original data directories.',
     commands: ['rfs datanode'],
   };
-  const healing = `Re-replication has ${(toCopy / 8).toFixed(2)} GB left to copy, which will take about 4 minutes.`;
+  const healing = `Re-replication has ${(toCopy / 8).toFixed(1)} GiB left to copy, which will take about 4 minutes.`;
   return {
     level: 'warning',
     text: `${safe.text} ${missing} ${healing}`,
@@ -93,7 +93,7 @@ function stateOf(nodes: readonly Datanode[], dead: Datanode | undefined, toCopy:
   };
 }
 
-function member(name: string, index: number): Namenode {
+function member(name: string, index: number, nowMs: number): Namenode {
   return {
     id: index + 1,
     name,
@@ -106,7 +106,7 @@ function member(name: string, index: number): Namenode {
     lag: index === 2 ? 12 : 0,
     fetchedPercent: null,
     condition: 'healthy',
-    verifiedMs: null,
+    verifiedMs: nowMs - (3 + 5 * index) * HOUR_MS,
   };
 }
 

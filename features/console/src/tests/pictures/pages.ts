@@ -6,6 +6,7 @@ export const PAGES = {
   query: '/query',
   changes: '/changes',
   's3-keys': '/s3-keys',
+  namenodes: '/namenodes',
   datanodes: '/datanodes',
   federation: '/federation',
   problems: '/problems',

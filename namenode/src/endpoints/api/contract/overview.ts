@@ -20,7 +20,7 @@ const request = Type.Object({
 
 const nextStep = Type.Object({
   text,
-  page: orNull(oneOf(['datanodes', 'problems', 'admin', 'space', 'federation'])),
+  page: orNull(oneOf(['datanodes', 'problems', 'namenodes', 'space', 'federation'])),
   request: orNull(request),
 });
 export type NextStep = Static<typeof nextStep>;
@@ -68,7 +68,7 @@ export const overview = Type.Object({
   capacity: Type.Object({ totalBytes: count, usedBytes: count, remainingBytes: count, otherBytes: count }),
   /** The deleted files that can be undeleted. Their space counts as used. They are purged early while space is low. */
   deleted: Type.Object({ retentionMs: count, spaceBytes: count, isSpaceLow: flag }),
-  /** Null while there are too few samples. `fullInMs` is null unless the used space grows. */
+  /** Null while the history is too short. `fullInMs` is null unless the used space grows. */
   forecast: orNull(Type.Object({ bytesPerDay: number, basisMs: count, fullInMs: orNull(number) })),
   /** The space saved by compression and deduplication. */
   saved: Type.Object({ compressionBytes: count, dedupBytes: count }),

@@ -8,7 +8,7 @@ import { RANK } from './sentences.js';
 const CAUSES: Readonly<Record<BlockCause, readonly [Level, string, Advice?]>> = {
   'datanode-dead': ['warning', 'A datanode is dead.'],
   'volumes-failed': ['warning', 'A disk has failed.', { text: 'Mount it again, or restore the files.', commands: [] }],
-  leaving: ['healing', 'A datanode is being drained.'],
+  leaving: ['healing', 'A datanode is decommissioning or entering maintenance.'],
   'blocks-missing': [
     'danger',
     'Blocks have no replica on any known datanode.',

@@ -149,7 +149,7 @@ test('the overview shows since when a datanode is dead, and the remaining time o
   assert.equal(
     state.text,
     `All data is safe. The datanode ${name} has been dead since 2026-11-21 11:20 UTC. ` +
-      'Re-replication has 3 GB left to copy, which will take about 3 minutes.',
+      'Re-replication has 3.0 GiB left to copy, which will take about 3 minutes.',
   );
   assert.equal(state.sentences[1]?.sinceMs, NOW - 3_600_000);
   assert.deepEqual(state.next, { text: 'See the datanodes', page: 'datanodes', request: null });
@@ -157,7 +157,7 @@ test('the overview shows since when a datanode is dead, and the remaining time o
   const early = stateOf({
     stats: { lowRedundancyBlocks: 1204, pendingReconstructionBlocks: 8, repairRemainingBytes: 2048 },
   });
-  assert.equal(early.text, 'All data is safe. Re-replication has 2 KB left to copy.');
+  assert.equal(early.text, 'All data is safe. Re-replication has 2.0 KiB left to copy.');
   // A datanode that was told to leave does not count as missing.
   assert.equal(stateOf({ datanodes: [DATANODE, { ...missing, adminState: 'DECOMMISSIONED' }] }).level, 'ok');
 });
@@ -234,10 +234,18 @@ test('the overview reports a lost quorum and names the missing members', () => {
   );
 });
 
-test('a capacity forecast warns only if exhaustion is near, and not much further ahead than the observed history', () => {
-  const levelOf = (basisDays: number, days: number) =>
-    stateOf({ forecast: { bytesPerDay: 1, basisMs: basisDays * 86_400_000, fullInMs: days * 86_400_000 } }).level;
-  assert.deepEqual([levelOf(7, 3), levelOf(7, 30), levelOf(0.1, 3)], ['warning', 'ok', 'ok']);
+test('a forecast is a warning only if the cluster will be full within a week', () => {
+  const levelOf = (days: number) =>
+    stateOf({ forecast: { bytesPerDay: 1, basisMs: 7 * 86_400_000, fullInMs: days * 86_400_000 } }).level;
+  assert.deepEqual([levelOf(3), levelOf(30)], ['warning', 'ok']);
+});
+
+test('the lag of a member that has never responded to this leader is unknown', () => {
+  const members = [member(1, true), member(2, false), { ...member(3, false), matchIndex: 0 }];
+  assert.deepEqual(
+    overviewWith({ group: { members } }).namenodes.map(({ lag }) => lag),
+    [10, 10, null],
+  );
 });
 
 test('a dead datanode counts as one root cause, however many findings and affected files result from it', () => {
@@ -292,7 +300,7 @@ test('a datanode that others call slow is reported', () => {
   const slow = { ...DATANODE, xferPort: 2, slowReports: [{ reporter: '127.0.0.1:9867', ...times }] };
   const { sentences } = stateOf({ datanodes: [DATANODE, slow, { ...slow, alive: false }] });
   const { text } = sentences.find(({ kind }) => kind === 'datanode-slow')!;
-  assert.equal(text, 'localhost:2 takes data far more slowly than other datanodes.');
+  assert.equal(text, 'localhost:2 receives data far more slowly than other datanodes.');
   const [shown] = datanodesOf({ ...SNAPSHOT, datanodes: [slow] }).datanodes;
   assert.equal(shown?.slow, 'Its peers wait 75 ms per packet; 1 ms is typical.');
 });

@@ -126,7 +126,9 @@ function memberOf(
     self,
     rpc: member.rpc,
     url: `${scheme}://${member.http}`,
-    lag: matchIndex === undefined ? null : Math.max(0, group.lastIndex - matchIndex),
+    // A new leader has the match index 0 for a member until that member responds.
+    lag:
+      matchIndex === undefined || (matchIndex === 0 && !reachable) ? null : Math.max(0, group.lastIndex - matchIndex),
     fetchedPercent: self ? (group.fetchedPercent ?? null) : null,
     condition: integrity === undefined ? null : conditionName(integrity.condition),
     verifiedMs: integrity?.verifiedMs ?? null,

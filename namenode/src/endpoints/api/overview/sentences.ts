@@ -1,7 +1,6 @@
 import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
-import { binaryPrefix } from '@rfs/base/java-text';
-import { approximateDuration, counted } from '@rfs/base/text';
+import { approximateDuration, counted, formatBytes } from '@rfs/base/text';
 import { isUndisputed } from '../../../consensus/integrity/index.js';
 import type { Neighbours } from '../../../federation/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
@@ -39,12 +38,8 @@ export interface Finding extends Sentence {
 const NEARLY_FULL = 0.1;
 const FULL = 0.02;
 
-/**
- * A forecast is reported if the time until the cluster is full is below this limit, and below a multiple of the
- * observed period.
- */
+/** A forecast becomes a warning if the cluster will be full within this time. */
 const FULL_SOON_MS = 7 * 86_400_000;
-const EXTRAPOLATION = 4;
 
 /** A follower may be this many entries behind before it is reported. */
 const BEHIND = 100_000;
@@ -206,7 +201,7 @@ function otherNameservices({ neighbours }: Condition): Finding[] {
 function leadership({ group }: Condition): Finding[] {
   if (group.leading) return [];
   if (group.clusterId === '') {
-    const next = openPage('See which namenodes are running', 'admin');
+    const next = openPage('See which namenodes are running', 'namenodes');
     return [finding('no-group', 'danger', 'This namenode does not belong to a file system yet.', next)];
   }
   const absent = absentVoters(group);
@@ -215,7 +210,7 @@ function leadership({ group }: Condition): Finding[] {
     ? `The quorum is lost: ${absent.length} of ${voters} voting members ${absent.length === 1 ? 'does' : 'do'} not respond (${named(absent)}). Client requests are blocked.`
     : 'There is no active namenode. Client requests are blocked until one is elected, which requires a majority of ' +
       'the namenodes and journal nodes.';
-  return [finding('no-leader', 'danger', text, openPage('See which members are running', 'admin'))];
+  return [finding('no-leader', 'danger', text, openPage('See which members are running', 'namenodes'))];
 }
 
 function absentVoters({ members, self }: Condition['group']): string[] {
@@ -238,7 +233,7 @@ function memberIntegrity({ group }: Condition): Finding[] {
       'member-integrity',
       isDanger ? 'danger' : 'warning',
       text,
-      openPage('See the namenodes', 'admin'),
+      openPage('See the namenodes', 'namenodes'),
     );
     return { ...found, advice: { text: steps.join(' '), commands: ['rfs haadmin -status'] } };
   });
@@ -247,7 +242,7 @@ function memberIntegrity({ group }: Condition): Finding[] {
 function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
   if (fault === undefined) return [];
   const text = `The namenode ${hostAndPort} is unhealthy: ${fault}.`;
-  return [finding('namenode-unhealthy', 'danger', text, openPage('See the namenodes', 'admin'))];
+  return [finding('namenode-unhealthy', 'danger', text, openPage('See the namenodes', 'namenodes'))];
 }
 
 function otherFaults({ group: { members, self }, faultOf }: Condition): Finding[] {
@@ -257,7 +252,7 @@ function otherFaults({ group: { members, self }, faultOf }: Condition): Finding[
   );
   const faults = running.flatMap(({ member }) => faultOf(member.name) ?? []);
   if (faults.length === 0) return [];
-  return [finding('member-unhealthy', 'warning', faults.join(' '), openPage('See the namenodes', 'admin'))];
+  return [finding('member-unhealthy', 'warning', faults.join(' '), openPage('See the namenodes', 'namenodes'))];
 }
 
 function nameDirectories({ snapshot: { nameDirs, hostAndPort } }: Condition): Finding[] {
@@ -332,7 +327,7 @@ function trial({ snapshot: { trial } }: Condition): Finding[] {
   if (trial === undefined) return [];
   const text =
     'The migration has been in its trial period since {since}, and can be rolled back to Apache HDFS. The ' +
-    `datanodes keep deleted replicas, about ${binaryPrefix(trial.heldBytes, 'B', 2)} so far.`;
+    `datanodes keep deleted replicas, about ${formatBytes(trial.heldBytes)} so far.`;
   return [finding('trial', 'warning', text, null, trial.startedMs)];
 }
 
@@ -375,13 +370,13 @@ function members({ group, trends }: Condition): Finding[] {
     const [does, has, them] = unreachable.length === 1 ? ['does', 'has', 'it'] : ['do', 'have', 'them'];
     const how = since.length === 0 ? `${does} not respond` : `${has} not responded since {since}`;
     const text = `${names} ${how}. Start ${them} again.`;
-    const next = openPage('See the namenodes', 'admin');
+    const next = openPage('See the namenodes', 'namenodes');
     found.push(finding('member-missing', 'warning', text, next, since.length === 0 ? undefined : minOf(since)));
   }
   for (const { member, reachable, matchIndex } of others) {
     const lag = group.lastIndex - (matchIndex ?? 0);
     if (matchIndex === undefined || reachable !== true || lag < BEHIND) continue;
-    const text = `${member.name} is ${counted(lag, 'change')} behind and is catching up.`;
+    const text = `${member.name} is ${counted(lag, 'log entry', 'log entries')} behind and is catching up.`;
     found.push(finding('member-behind', 'healing', text));
   }
   if (group.members.length === 2)
@@ -396,7 +391,7 @@ function upgrade({ group: { nextVersion } }: Condition): Finding[] {
   if (nextVersion === undefined || nextVersion.waitsFor.length === 0) return [];
   const names = named(nextVersion.waitsFor);
   const text = `The upgrade is not finished. Install the new release on all members: log version ${nextVersion.version} is waiting for ${names}.`;
-  return [finding('upgrade-unfinished', 'warning', text, openPage('See the namenodes', 'admin'))];
+  return [finding('upgrade-unfinished', 'warning', text, openPage('See the namenodes', 'namenodes'))];
 }
 
 function datanodes({ snapshot }: Condition): Finding[] {
@@ -430,7 +425,7 @@ function slowDatanodes({ snapshot }: Condition): Finding[] {
   const slow = snapshot.datanodes.filter(({ alive, slowReports }) => alive && slowReports.length > 0);
   if (slow.length === 0) return [];
   const names = named(slow.map(datanodeLabel));
-  const text = `${names} ${slow.length === 1 ? 'takes' : 'take'} data far more slowly than other datanodes.`;
+  const text = `${names} ${slow.length === 1 ? 'receives' : 'receive'} data far more slowly than other datanodes.`;
   return [finding('datanode-slow', 'warning', text, openPage('See the latencies', 'datanodes'))];
 }
 
@@ -475,7 +470,7 @@ function space({ snapshot: { stats, datanodes }, forecast }: Condition): Finding
 
 function fullSoon(forecast: Condition['forecast']): Finding[] {
   if (forecast === null || forecast.fullInMs === null) return [];
-  if (forecast.fullInMs >= Math.min(FULL_SOON_MS, EXTRAPOLATION * forecast.basisMs)) return [];
+  if (forecast.fullInMs >= FULL_SOON_MS) return [];
   const text = `At the current growth rate, the datanodes will be full in ${approximateDuration(forecast.fullInMs)}.`;
   return [finding('full-soon', 'warning', text, openPage('See the space usage', 'space'))];
 }
@@ -522,7 +517,7 @@ function healing({ snapshot, replication }: Condition): Finding[] {
     const text = `${blocks} ${lacking === 1 ? 'is' : 'are'} waiting for re-replication.`;
     return [finding('waiting', 'healing', text, openPage('See why', 'problems'))];
   }
-  const size = binaryPrefix(progress.remainingBytes, 'B', 2);
+  const size = formatBytes(progress.remainingBytes);
   const time = progress.remainingMs === null ? '' : `, which will take ${approximateDuration(progress.remainingMs)}`;
   return [finding('healing', 'healing', `Re-replication has ${size} left to copy${time}.`)];
 }
@@ -531,6 +526,6 @@ function leaving({ snapshot }: Condition): Finding[] {
   const nodes = snapshot.datanodes.filter(({ leaving }) => leaving !== undefined);
   if (nodes.length === 0) return [];
   const blocks = nodes.reduce((sum, node) => sum + (node.leaving?.blocks ?? 0), 0);
-  const text = `${countedFirst(nodes.length, 'datanode is', 'datanodes are')} being drained: ${counted(blocks, 'block')} left.`;
+  const text = `${countedFirst(nodes.length, 'datanode is', 'datanodes are')} decommissioning or entering maintenance: ${counted(blocks, 'block')} left to re-replicate.`;
   return [finding('leaving', 'healing', text, openPage('See the progress', 'datanodes'))];
 }

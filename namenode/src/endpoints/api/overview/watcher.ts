@@ -1,5 +1,5 @@
 import { crc32c } from '@rfs/base/checksum';
-import { type Activity, type Growth, growthOf, NORMAL, subjectOf } from '../../../admin/index.js';
+import { type Activity, forecastCapacity, type Growth, growthOf, NORMAL, subjectOf } from '../../../admin/index.js';
 import type { FederationView } from '../../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { NamenodeSnapshot, NamenodeView } from '../../http/index.js';
@@ -21,7 +21,6 @@ export interface WatcherOptions {
   readonly isResponsive: (address: string) => Promise<boolean>;
 }
 
-const DAY_MS = 86_400_000;
 const GROWTH_EVERY_MS = 60_000;
 
 /** Collects the state of the cluster, as this namenode knows it. */
@@ -106,8 +105,7 @@ export class Watcher {
     }
     const { found } = this.growth;
     if (found === undefined || stats.capacityBytes === 0) return null;
-    const fullInMs = found.bytesPerDay > 0 ? Math.round((DAY_MS * stats.remainingBytes) / found.bytesPerDay) : null;
-    return { ...found, fullInMs };
+    return forecastCapacity(found, stats.remainingBytes) ?? null;
   }
 }
 

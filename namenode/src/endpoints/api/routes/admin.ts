@@ -122,7 +122,7 @@ function fewerVoters({ namenodes }: Overview, remove: string): string[] {
 
 const NEW_MEMBER = {
   steps: [
-    'Copy the configuration of the others to the new machine, and add a name for the new namenode to it.',
+    'Copy the configuration of an existing namenode to the new machine, and add a name for the new namenode to it.',
     "Copy the cluster secret into the new namenode's empty name directory.",
     'Start the new namenode. It joins the group automatically, and becomes a voter once it has caught up.',
   ],

@@ -73,7 +73,10 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
         lastIndex: own?.lastIndex,
         committedIndex: own?.committedIndex,
         appliedIndex: own?.appliedIndex,
-        lag: matched === undefined ? undefined : Math.max(0, group.lastIndex - matched),
+        lag:
+          matched === undefined || (matched === 0 && !listed.reachable)
+            ? undefined
+            : Math.max(0, group.lastIndex - matched),
         fetchedPercent: own?.fetchedPercent,
         conflict: own?.conflict,
         integrity: integrity && { ...integrity, condition: conditionName(integrity.condition) },

@@ -92,7 +92,7 @@ function Schema({ metadata }: { readonly metadata: FileMetaData }) {
     sizeText(column.uncompressedBytes),
     column.codec,
   ]);
-  const heads = ['Column', 'Type', 'Nulls', 'Smallest', 'Largest', 'Size', 'Uncompressed', 'Codec'];
+  const heads = ['Column', 'Type', 'Nulls', 'Min', 'Max', 'Size', 'Uncompressed', 'Codec'];
   return (
     <Section title="Columns" summary={countText(columns.length)} open>
       <DataTable label="Columns" columns={heads} rows={rows} />

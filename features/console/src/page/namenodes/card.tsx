@@ -1,0 +1,85 @@
+import { useRef } from 'preact/hooks';
+import { getJson, type Namenode, type NodeDetails, type Overview, user } from '../api/index.js';
+import {
+  counted,
+  countText,
+  durationText,
+  isUnhealthy,
+  nodePage,
+  roleText,
+  shortCount,
+  timeText,
+  useAnswer,
+  useTicks,
+} from '../parts/index.js';
+import { FollowerActions } from './actions.jsx';
+import { readRate } from './read-rate.js';
+
+const READ_EVERY_MS = 5000;
+
+/** One member of the Raft group: what the leader knows about it, and what its own metrics report. */
+export function MemberCard({ member, now }: { readonly member: Namenode; readonly now: Overview }) {
+  const { name, role, state, rpc, condition } = member;
+  const { value: details, failure } = useDetails(name);
+  const leader = now.namenodes.find((each) => each.name === now.leader);
+  const problem = failure ?? details?.failure;
+  const facts = {
+    Condition: isUnhealthy(member) ? <strong class="level-danger">{condition}</strong> : condition,
+    'Raft term': ifKnown(details?.term, countText),
+    Lag: lagText(member),
+    // The condition and the time of the scrub come in the same report.
+    'Last verified': condition === null ? undefined : (ifKnown(member.verifiedMs, timeText) ?? 'never'),
+    Uptime: details && ifKnown(details.startedMs, (ms) => durationText(details.atMs - ms)),
+    Restarts: ifKnown(details?.restarts, countText),
+    ...(role === 'namenode' && {
+      'Reads served': ifKnown(details?.readsServed, countText),
+      'Read rate': ifKnown(details?.readsServed, () => ifKnown(details?.rate, rateText) ?? 'measuring…'),
+    }),
+    Version: details?.release,
+    'RPC address': rpc,
+  };
+  return (
+    <article class={member === leader ? 'member leader' : 'member'} aria-label={name}>
+      <header>
+        <h2>
+          <a href={nodePage(name)}>{name}</a>
+        </h2>
+        <span class={state === 'unreachable' ? 'level-danger' : undefined}>{roleText(member, now.leader)}</span>
+      </header>
+      <dl>
+        {Object.entries(facts).map(([label, value]) => (
+          <div key={label}>
+            <dt>{label}</dt>
+            <dd>{value ?? <span class="muted">unknown</span>}</dd>
+          </div>
+        ))}
+      </dl>
+      {problem && state !== 'unreachable' && <p class="muted">Metrics are unavailable. {problem}</p>}
+      {leader !== undefined && member !== leader && <FollowerActions member={member} leader={leader} />}
+    </article>
+  );
+}
+
+function useDetails(name: string) {
+  const previous = useRef<NodeDetails | undefined>(undefined);
+  const read = async () => {
+    const before = previous.current;
+    const details = await getJson<NodeDetails>(`/node?${new URLSearchParams({ name })}`);
+    previous.current = details;
+    return { ...details, rate: readRate(before, details) };
+  };
+  return useAnswer(read, [user.value, useTicks(READ_EVERY_MS)]);
+}
+
+function ifKnown(value: number | null | undefined, format: (value: number) => string): string | undefined {
+  return typeof value === 'number' ? format(value) : undefined;
+}
+
+function lagText({ lag, fetchedPercent }: Namenode): string | undefined {
+  if (fetchedPercent !== null) return `fetching a snapshot, ${fetchedPercent} %`;
+  return ifKnown(lag, (entries) => counted(entries, 'entry', 'entries'));
+}
+
+function rateText(perSecond: number): string {
+  return `${shortCount(perSecond)} ops/s`;
+}

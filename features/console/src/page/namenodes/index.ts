@@ -1,0 +1,3 @@
+import { later } from '../parts/index.js';
+
+export const NamenodesPage = later(async () => (await import('./page.jsx')).NamenodesPage);
