@@ -1,4 +1,5 @@
 import type { Agent } from 'node:http';
+import { userInfo } from 'node:os';
 import type { Clock } from '@rfs/base/env';
 import { httpRequest } from '@rfs/base/network';
 
@@ -137,6 +138,8 @@ async function readBean<Bean>(port: WebPort, name: string): Promise<Bean | undef
 function readJson<Answer>({ address, agent }: WebPort, path: string): Promise<Answer | undefined> {
   return new Promise((resolve) => {
     const url = new URL(`${agent ? 'https' : 'http'}://${address}${path}`);
+    // /jmx may be restricted to administrators, and the user who runs the namenodes is one.
+    if (agent === undefined) url.searchParams.set('user.name', userInfo().username);
     const request = httpRequest(url, { agent, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
     request.once('response', (response) => {
       let body = '';

@@ -13,7 +13,7 @@ const NODE_READ_EVERY_MS = 10_000;
 export function ClusterCharts() {
   const [range, setRange] = useState<Range>('hour');
   const nameservice = overview.value?.nameservice;
-  const title = nameservice ? `${nameservice} over time` : undefined;
+  const title = nameservice ? `Metrics of ${nameservice}` : undefined;
   return (
     <OverTime
       title={title}
@@ -44,7 +44,7 @@ interface OverTimeProps {
   readonly choose: (range: Range) => void;
 }
 
-function OverTime({ title = 'Over time', data, ranges, range, choose }: OverTimeProps) {
+function OverTime({ title = 'Metrics', data, ranges, range, choose }: OverTimeProps) {
   return (
     <section class="charts" aria-labelledby="charts-title">
       <header>

@@ -22,8 +22,7 @@ export function BalanceSection() {
       <h2 id="balance-title">Balancer</h2>
       {spread !== null && (
         <p>
-          DFS usage is between {percent(spread.min)} and {percent(spread.max)} of a datanode's capacity. The median is{' '}
-          {percent(spread.median)}.
+          DFS usage per datanode: min {percent(spread.min)}, median {percent(spread.median)}, max {percent(spread.max)}.
         </p>
       )}
       {running ? <p role="status">{progressText(value)}</p> : result !== null && <p class="muted">{result}</p>}

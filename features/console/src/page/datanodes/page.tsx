@@ -10,6 +10,7 @@ import { NodeTable } from './table.jsx';
 const READ_EVERY_MS = 5000;
 /** The minimum number of datanodes for which the rack map is shown. */
 const MAP_FROM = 8;
+const ADMIN_STATES = ['decommissioning', 'decommissioned', 'entering-maintenance', 'in-maintenance'] as const;
 
 /** The datanodes page: usage, load, health and admin actions. */
 export function DatanodesPage() {
@@ -78,8 +79,9 @@ function summaryOf(nodes: readonly Datanode[]): string {
   const others = [
     [count('dead'), 'dead'],
     [count('slow'), 'unhealthy'],
-    [count('leaving'), 'leaving service'],
-    [count('away'), 'out of service'],
+    ...ADMIN_STATES.map(
+      (state) => [nodes.filter(({ admin }) => admin === state).length, state.replace('-', ' ')] as const,
+    ),
   ] as const;
   const told = others.filter(([number]) => number > 0).map(([number, text]) => `${number} ${text}`);
   return nodes.length === 0 ? 'none registered' : [counted(nodes.length, 'datanode'), ...told].join(', ');

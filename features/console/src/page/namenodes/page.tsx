@@ -1,5 +1,5 @@
-import { type Federation, getJson, overview } from '../api/index.js';
-import { counted, raftGroupSummary, useAnswer, useTicks } from '../parts/index.js';
+import { type Federation, getJson, outdated, overview } from '../api/index.js';
+import { counted, raftGroupSummary, timeText, useAnswer, useTicks } from '../parts/index.js';
 import { AddNamenodeSection, namenodesPageUrl } from './actions.jsx';
 import { MemberCard } from './card.jsx';
 
@@ -18,6 +18,7 @@ export function NamenodesPage() {
         </p>
       </header>
       {now.nameservice !== null && <OtherNameservices own={now.nameservice} />}
+      {outdated.value && <p class="failure">These values are from {timeText(now.atMs)}, and may be out of date.</p>}
       <div class="members">
         {now.namenodes.map((member) => (
           <MemberCard key={member.id} member={member} now={now} />

@@ -45,6 +45,11 @@ function Numbers({ now }: { readonly now: Overview }) {
         <h3>Capacity</h3>
         <strong>{sizeText(capacity.remainingBytes)}</strong> free of {sizeText(capacity.totalBytes)}
         <SpaceShares {...capacity} deletedBytes={deleted.spaceBytes} />
+        {saved.compressionBytes + saved.dedupBytes > 0 && (
+          <p class="muted">
+            Compression saves {sizeText(saved.compressionBytes)}, and deduplication {sizeText(saved.dedupBytes)}.
+          </p>
+        )}
         {capacity.totalBytes > 0 && <p class="muted">{forecastText(forecast)}</p>}
       </a>
       <NamenodesFigure now={now} />
@@ -61,14 +66,13 @@ function Numbers({ now }: { readonly now: Overview }) {
       <Figure name="Blocks" href="/problems" value={countText(counts.blocks)}>
         {blocksText(counts, blocksKnown, healing !== null)}
       </Figure>
-      <Figure name="Open files" href="/changes" value={countText(counts.openFiles)}>
+      <Figure
+        name={now.nameservice === null ? 'Open files' : `Open files in ${now.nameservice}`}
+        href="/changes"
+        value={countText(counts.openFiles)}
+      >
         {counted(counts.writers, 'lease holder')}
       </Figure>
-      {saved.compressionBytes + saved.dedupBytes > 0 && (
-        <Figure name="Space saved" href="/space/" value={sizeText(saved.compressionBytes + saved.dedupBytes)}>
-          {sizeText(saved.compressionBytes)} by compression, {sizeText(saved.dedupBytes)} by deduplication
-        </Figure>
-      )}
       {backups && (
         <Figure name="Last backup" href="/admin" value={backups.ageMs === null ? 'none' : durationText(backups.ageMs)}>
           {backups.ageMs !== null && 'ago, '}in {backups.directory}

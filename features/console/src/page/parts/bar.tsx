@@ -1,5 +1,5 @@
 interface BarProps {
-  /** 0 to 1. */
+  /** Above 1 if a quota or limit is exceeded. */
   readonly share: number;
   readonly label?: string;
   /** True if the bar shows a share of a total, so that a high value is not a warning. */
@@ -8,11 +8,12 @@ interface BarProps {
 
 /** A usage bar, which turns orange when nearly full. */
 export function Bar({ share, label, part = false }: BarProps) {
-  const percent = Math.round(100 * Math.min(1, Math.max(0, share)));
+  // A quota of zero gives no finite share.
+  const percent = Math.round(100 * (Number.isFinite(share) ? Math.max(0, share) : Number(share > 0)));
   return (
     <span class={percent >= 90 && !part ? 'bar full' : 'bar'} title={label}>
       <span>
-        <i style={{ width: `${percent}%` }} />
+        <i style={{ width: `${Math.min(100, percent)}%` }} />
       </span>
       <b>{percent} %</b>
     </span>

@@ -46,7 +46,7 @@ export const datanodeGrowthTests: BrowserTests = [
       stage.joined.push(new DaemonProcess('datanode', words));
       await page.getByText('4 datanodes').waitFor();
       await leaving.getByText('decommissioned').waitFor();
-      await page.getByText('4 datanodes, 1 out of service').waitFor();
+      await page.getByText('4 datanodes, 1 decommissioned').waitFor();
       assert.equal(await page.getByText('left to re-replicate').count(), 0);
     },
   ],

@@ -66,7 +66,11 @@ function sendFile(response: ServerResponse, path: string): void {
 function sendEvents(response: ServerResponse, nodes: readonly Datanode[], nowMs: number): void {
   const overview = mockOverview(nodes, nowMs);
   response.writeHead(200, { 'Content-Type': 'text/event-stream' });
-  response.write(`event: overview\ndata: ${JSON.stringify(overview)}\n\n`);
+  const send = () => response.write(`event: overview\ndata: ${JSON.stringify(overview)}\n\n`);
+  send();
+  // A page that gets no updates shows the state as unknown.
+  const timer = setInterval(send, 2000);
+  response.once('close', () => clearInterval(timer));
   response.write(`event: sample\ndata: ${JSON.stringify(sampleAt(nowMs, overview))}\n\n`);
 }
 

@@ -526,6 +526,6 @@ function leaving({ snapshot }: Condition): Finding[] {
   const nodes = snapshot.datanodes.filter(({ leaving }) => leaving !== undefined);
   if (nodes.length === 0) return [];
   const blocks = nodes.reduce((sum, node) => sum + (node.leaving?.blocks ?? 0), 0);
-  const text = `${countedFirst(nodes.length, 'datanode is', 'datanodes are')} decommissioning or entering maintenance: ${counted(blocks, 'block')} left to re-replicate.`;
+  const text = `${countedFirst(nodes.length, 'datanode is', 'datanodes are')} decommissioning or entering maintenance: ${counted(blocks, 'block')} left.`;
   return [finding('leaving', 'healing', text, openPage('See the progress', 'datanodes'))];
 }
