@@ -21,7 +21,7 @@ test('the console shows what was deleted and by whom, and undeletes it under ano
   await stage.hdfs('DELETE', '/sales/2026', 'DELETE&recursive=true');
   await stage.put('/sales/2026/part-1', 'new');
   await stage.open('/');
-  await page.getByText(/ deleted$/).waitFor();
+  await page.getByText(/ retained for undelete$/).waitFor();
   await stage.open('/files/sales');
   await page.getByRole('button', { name: 'Details' }).click();
   await page.getByText(/^Deleted by /).waitFor();
