@@ -145,10 +145,11 @@ from_maven() {
   echo "${found#:}"
 }
 
-# with_dependencies GROUP:NAME:VERSION...: fetches jars and all that they need, and prints their class path
+# with_dependencies GROUP:NAME:VERSION...: fetches jars and all that they need, and prints their class path.
+# WITHOUT_GROUPS is a list of groups to leave out.
 with_dependencies() {
   local directory each group name version
-  directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/libraries/$(digest <<< "$*" | cut -c1-16)
+  directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/libraries/$(digest <<< "$*${WITHOUT_GROUPS:-}" | cut -c1-16)
   if [ ! -e "$directory/complete" ]; then
     mkdir -p "$directory"
     {
@@ -157,7 +158,8 @@ with_dependencies() {
         IFS=: read -r group name version <<< "$each"
         echo "<dependency><groupId>$group</groupId><artifactId>$name</artifactId><version>$version</version><exclusions>"
         # Maven Central has neither the tools.jar of Java 8, which Hadoop 2 asks for, nor Restlet, which Solr asks for.
-        printf '<exclusion><groupId>%s</groupId><artifactId>*</artifactId></exclusion>\n' jdk.tools org.restlet.jee
+        # shellcheck disable=SC2086 # a list of groups
+        printf '<exclusion><groupId>%s</groupId><artifactId>*</artifactId></exclusion>\n' jdk.tools org.restlet.jee ${WITHOUT_GROUPS:-}
         echo '</exclusions></dependency>'
       done
       echo '</dependencies></project>'
@@ -166,6 +168,18 @@ with_dependencies() {
     touch "$directory/complete"
   fi
   echo "$directory/*"
+}
+
+# archive_from_maven GROUP:NAME:VERSION:tar.gz[:CLASSIFIER]: fetches and unpacks a distribution, and prints its directory
+archive_from_maven() {
+  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/archives/${1//:/-}
+  if [ ! -e "$directory/complete" ]; then
+    maven dependency:copy -Dartifact="$1" -DoutputDirectory="$directory" || return 1
+    tar -xf "$directory"/*.tar.gz -C "$directory" --strip-components 1 || return 1
+    rm "$directory"/*.tar.gz
+    touch "$directory/complete"
+  fi
+  echo "$directory"
 }
 
 # hadoop_client VERSION|presto|trino: the class path of that version of Hadoop's client, or of the copy in that engine
@@ -190,6 +204,14 @@ from_npm() {
   echo "$directory"
 }
 
+# from_conda NAME PACKAGE...: installs packages of conda-forge once, and prints the directory of their programs
+from_conda() {
+  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$1
+  need micromamba
+  [ -d "$directory/bin" ] || micromamba create -q -y -p "$directory" -c conda-forge "${@:2}" >&2
+  echo "$directory/bin"
+}
+
 # node_binary VERSION: fetches the newest Node.js of a version such as 22, and prints the path of its program
 node_binary() {
   local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/node/$1 package
@@ -204,6 +226,16 @@ hadoop_xml() {
   echo '<configuration>'
   for each in "$@"; do echo "<property><name>${each%%=*}</name><value>${each#*=}</value></property>"; done
   echo '</configuration>'
+}
+
+# code_of PAGE LANGUAGE [HEADING]: prints the fenced code in that language of a Markdown page, or of one of its sections.
+# PAGE is relative to the project. Fails if there is no such code.
+code_of() {
+  awk -v language="$2" -v heading="${3:-}" '
+    /^```/ { fenced = !fenced; wanted = $0 == "```" language && (heading == "" || heading == section); next }
+    !fenced && sub(/^#+ /, "") { section = $0 }
+    wanted { print; found = 1 }
+    END { exit !found }' "$project/$1" || wrong "$1 has no $2 code${3:+ below \"$3\"}"
 }
 
 # free_port: a free port of 127.0.0.1, a different one each time. It is below the range for outgoing connections, so

@@ -30,11 +30,3 @@ signed_curl() {
 
 python_with_boto3() { "$clients/venv.sh" boto3 boto3==1.45.8; }
 python_with_tables() { "$clients/venv.sh" s3-tables pyarrow==27.0.0 deltalake==1.7.0 'pyiceberg[sql-sqlite]==0.12.0'; }
-
-# from_conda NAME PACKAGE...: installs packages of conda-forge once, and prints the directory of their programs
-from_conda() {
-  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$1
-  need micromamba
-  [ -d "$directory/bin" ] || micromamba create -q -y -p "$directory" -c conda-forge "${@:2}" >&2
-  echo "$directory/bin"
-}
