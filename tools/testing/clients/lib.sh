@@ -238,12 +238,14 @@ code_of() {
     END { exit !found }' "$project/$1" || wrong "$1 has no $2 code${3:+ below \"$3\"}"
 }
 
+# is_listening PORT: succeeds if that port of 127.0.0.1 accepts a connection
+is_listening() { (exec 3<> "/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
+
 # free_port: a free port of 127.0.0.1, a different one each time. It is below the range for outgoing connections, so
 # that none takes it before the daemon listens. The next port stays free for the members of a namenode's group.
 free_port() {
   local port; port=$(($(cat "$work/port" 2>/dev/null || echo $((10000 + RANDOM % 9000))) + 2))
-  taken() { (exec 3<> "/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
-  while taken "$port" || taken $((port + 1)); do port=$((port + 2)); done
+  while is_listening "$port" || is_listening $((port + 1)); do port=$((port + 2)); done
   echo $port | tee "$work/port"
 }
 
