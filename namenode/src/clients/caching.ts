@@ -17,6 +17,7 @@ import {
   type Caller,
   CommandKind,
   type CommandMessage,
+  type CommandResult,
   cacheDirectives,
   cachePools,
   checkSuperuser,
@@ -58,7 +59,7 @@ function change<M extends ClientMethod, K extends CommandKind>(declared: CacheCh
   return (deps, request, context, caller, sink) => {
     const refusal = refusalOf(declared, request, deps, caller, context);
     if (refusal !== undefined) return sink.fail(refusal);
-    const respond = (result: never): ResponseOf<M> => {
+    const respond = (result: CommandResult<K>): ResponseOf<M> => {
       deps.cacheMonitor.changed();
       return declared.respond(result);
     };
@@ -247,7 +248,7 @@ export const caching = {
       what: () => 'Cannot add cache directive',
       facts: demandOf,
       command: directiveCommand,
-      respond: (id: number) => ({ id }),
+      respond: (id) => ({ id }),
     }),
   },
   modifyCacheDirective: {

@@ -1,6 +1,6 @@
 import type { Failure } from '@rfs/base/failure';
 import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import type { Caller, CommandKind, CommandMessage } from '../namespace/index.js';
+import type { Caller, CommandKind, CommandMessage, CommandResult } from '../namespace/index.js';
 import { type Proposer, ReplyingSink } from '../runtime/index.js';
 import type { Handler, StartupCheck } from './call.js';
 
@@ -20,7 +20,7 @@ export interface SimpleChange<M extends ClientMethod, K extends CommandKind, Dep
   /** Refuses a call for reasons that need no log entry. */
   readonly check?: (request: RequestOf<M>, deps: Deps, caller: Caller, context: CallContext) => Failure | undefined;
   readonly command: (request: RequestOf<M>, deps: Deps, context: CallContext) => CommandMessage<K>;
-  readonly respond: (result: never) => ResponseOf<M>;
+  readonly respond: (result: CommandResult<K>) => ResponseOf<M>;
 }
 
 const NOTHING = {};

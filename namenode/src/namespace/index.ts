@@ -103,7 +103,7 @@ export type { AllocatedBlock } from './ops/files/add-block.js';
 export type { AppendedFile } from './ops/files/append.js';
 export type { StampedBlock } from './ops/files/pipeline.js';
 export type { Published } from './ops/files/publish.js';
-export { type CommandMessage, checkRanges } from './ops/index.js';
+export { type CommandMessage, type CommandResult, checkRanges } from './ops/index.js';
 export { MAX_UPDATED_STORAGES } from './ops/known-storages.js';
 export type { IssuedToken } from './ops/tokens.js';
 export { MAX_PURGED_ENTRIES } from './ops/tree/undelete.js';

@@ -11,6 +11,7 @@ import {
   CommandEncoder,
   type CommandKind,
   type CommandMessage,
+  type CommandResult,
   checkRanges,
   checkSince,
   type Decision,
@@ -57,6 +58,11 @@ function attemptOf({ retryCount, resendCount = 0 }: CallContext): number | undef
   return Math.max(0, retryCount) * (MAX_RESENDS + 1) + Math.min(resendCount, MAX_RESENDS);
 }
 
+/** The log carries bytes and knows no result types. It gives each sink the result of the entry that was proposed with it. */
+function untyped<Result>(sink: ProposalSink<Result>): ProposalSink {
+  return sink as ProposalSink;
+}
+
 /**
  * Turns calls into commands and proposes them to the log. A command contains everything that cannot be derived from the
  * log.
@@ -91,8 +97,9 @@ export class Proposer {
     message: CommandMessage<K>,
     caller: Caller,
     context: CallContext,
-    callSink: ProposalSink,
+    resultSink: ProposalSink<CommandResult<K>>,
   ): void {
+    const callSink = untyped(resultSink);
     const remembered = hasCallId(context);
     const attempt = remembered ? attemptOf(context) : undefined;
     const sink = attempt === undefined ? callSink : this.withRetryCache(callSink, kind, context);
@@ -159,7 +166,7 @@ export class Proposer {
   }
 
   /** Proposes a change that the filesystem makes by itself: an expired lease, a purge or a block recovery. */
-  proposeInternal<K extends CommandKind>(kind: K, message: CommandMessage<K>, sink: ProposalSink): void {
+  proposeInternal<K extends CommandKind>(kind: K, message: CommandMessage<K>, sink: ProposalSink<CommandResult<K>>): void {
     const refusal = this.refusalFor(kind, message);
     if (refusal !== undefined) {
       sink.refused(refusal);
@@ -175,23 +182,23 @@ export class Proposer {
       clientMachine: '',
       attempt: undefined,
     };
-    this.log.propose(this.encoder.encode(kind, header, message), sink);
+    this.log.propose(this.encoder.encode(kind, header, message), untyped(sink));
   }
 }
 
 /** Turns the result of a command into the response for the call that requested it. */
-export class ReplyingSink<Response> implements ProposalSink {
+export class ReplyingSink<Result, Response> implements ProposalSink<Result> {
   private readonly sink: ReplySink<Response>;
-  private readonly respond: (result: never) => Response;
+  private readonly respond: (result: Result) => Response;
 
-  constructor(sink: ReplySink<Response>, respond: (result: never) => Response) {
+  constructor(sink: ReplySink<Response>, respond: (result: Result) => NoInfer<Response>) {
     this.sink = sink;
     this.respond = respond;
   }
 
-  applied(result: unknown, _index: LogIndex): void {
+  applied(result: Result | Failure, _index: LogIndex): void {
     if (isFailure(result)) this.sink.fail(result);
-    else this.sink.reply(this.respond(result as never));
+    else this.sink.reply(this.respond(result));
   }
 
   refused(failure: Failure): void {

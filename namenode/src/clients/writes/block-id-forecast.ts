@@ -29,7 +29,7 @@ export class BlockIdForecast {
   }
 
   /** Counts an allocation until the returned sink gets its outcome, which is forwarded to `sink`. */
-  track(sink: ProposalSink): ProposalSink {
+  track<Result>(sink: ProposalSink<Result>): ProposalSink<Result> {
     this.proposed++;
     return {
       applied: (result, index) => {

@@ -33,9 +33,12 @@ export interface Applier {
 }
 
 /** Receives the result of a proposal, exactly once. */
-export interface ProposalSink {
-  /** The entry was applied at `index`. `result` is the state machine's result, which may itself be a refusal. */
-  applied(result: unknown, index: LogIndex): void;
+export interface ProposalSink<Result = unknown> {
+  /**
+   * The entry was applied at `index`. `result` is the state machine's result, which may itself be a refusal. This is a
+   * property because the compiler would let a method accept only some of the possible results.
+   */
+  readonly applied: (result: Result | Failure, index: LogIndex) => void;
   /**
    * The proposal is not known to be applied: it was refused at once, or leadership or the journal was lost while it
    * waited. It may still be applied, so a caller that repeats it relies on the retry cache.

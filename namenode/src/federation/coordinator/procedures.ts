@@ -146,7 +146,7 @@ export class Procedure {
     refuseUnconfirmedTable(this.deps);
     orThrow(
       yield* wait<Failure | true>((done) => {
-        const outcome = new ReplyingSink<true>({ reply: done, fail: done }, () => true);
+        const outcome = new ReplyingSink<unknown, true>({ reply: done, fail: done }, () => true);
         if (client === undefined) proposer.proposeInternal(CommandKind.DECIDE, command, outcome);
         else {
           const { kind: standsFor, caller, context } = client;

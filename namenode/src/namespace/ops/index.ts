@@ -97,6 +97,9 @@ const commands = {
 export type CommandMessage<K extends CommandKind> = MessageOf<(typeof commands)[K]['codec']>;
 type MessageOf<C> = C extends Codec<infer Message> ? Message : never;
 
+/** What applying a kind of command returns, unless the command is refused. */
+export type CommandResult<K extends CommandKind> = Exclude<ReturnType<(typeof commands)[K]['apply']>, Refusal>;
+
 /** Throws NewerRelease for a kind that this release does not have. */
 export function commandOf(kind: CommandKind): Command {
   const command = commands[kind] as Command | undefined;
