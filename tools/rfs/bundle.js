@@ -15,7 +15,7 @@ const common = {
   bundle: true,
   platform: 'node',
   target: 'node20',
-  // These packages find their native binaries by their own location.
+  // These packages find their native binaries by their own location, or are large and rarely needed.
   external: JSON.parse(readFileSync(join(import.meta.dirname, 'external.json'), 'utf8')),
   metafile: true,
   absWorkingDir: ROOT,

@@ -1,8 +1,8 @@
 import { isAbsolute } from 'node:path';
 
 /**
- * The `require` of the running file, for packages with native code. Bundlers cannot bundle those, so they must not recognize the
- * call: it has no import of `node:module`.
+ * The `require` of the running file, for packages that stay outside bundles, such as those with native code. Bundlers must
+ * not recognize the call: it has no import of `node:module`.
  */
 export function ownRequire(): NodeJS.Require {
   // In a CommonJS bundle, `import.meta.url` is undefined (esbuild) or names the source on the build machine (webpack).

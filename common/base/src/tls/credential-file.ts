@@ -2,13 +2,14 @@
 import { createDecipheriv, createHash, hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ByteReader } from '../bytes/index.js';
-import { memberOf, valuesOf } from './der.js';
 import { readJavaObject, readUtf } from './java-object.js';
-import { DATE_BYTES, keystoreDigest, SHA1_BYTES } from './jks.js';
+import { DATE_BYTES, keystoreDigest } from './jks.js';
+import { loadForge } from './keystore-packages.js';
 
 /** The magic number and the version. */
 const HEADER = Buffer.from('cececece00000002', 'hex');
 const SECRET_KEY = 3;
+const SHA1_BYTES = 20;
 const MD5_BYTES = 16;
 /** Java's own limit. */
 const MAX_ROUNDS = 5_000_000;
@@ -41,9 +42,7 @@ export function readCredential(provider: string, alias: string, password: string
 /** Decrypts a SealedObject. Each half of the salt is hashed into one half of the key and the IV. */
 function unseal({ sealAlg, encodedParams, encryptedContent }: Record<string, unknown>, password: string): Uint8Array {
   if (sealAlg !== 'PBEWithMD5AndTripleDES') throw new Error(`its encryption ${sealAlg} is not supported`);
-  const [parameters] = valuesOf(encodedParams as Buffer);
-  const [salt, count] = [memberOf(parameters, 0).bytes, memberOf(parameters, 1).bytes];
-  const rounds = count.readUIntBE(0, count.length);
+  const { salt, rounds } = pbeParameters(encodedParams as Buffer);
   if (rounds > MAX_ROUNDS) throw new Error(`its encryption has more than ${MAX_ROUNDS} rounds`);
   const secret = Buffer.from(password);
   const derived = Buffer.alloc(2 * MD5_BYTES);
@@ -57,4 +56,13 @@ function unseal({ sealAlg, encodedParams, encryptedContent }: Record<string, unk
   }
   const cipher = createDecipheriv('des-ede3-cbc', derived.subarray(0, 24), derived.subarray(24));
   return Buffer.from(cipher.update(encryptedContent as Buffer, undefined, 'hex') + cipher.final('hex'), 'hex');
+}
+
+/** Decodes PBEParameter (RFC 8018, A.3). */
+function pbeParameters(der: Buffer): { readonly salt: Buffer; readonly rounds: number } {
+  const { asn1 } = loadForge();
+  const { value: fields } = asn1.fromDer(der.toString('latin1'));
+  const [salt, count] = Array.isArray(fields) ? fields.map(({ value }) => value) : [];
+  if (typeof salt !== 'string' || typeof count !== 'string') throw new Error('its encryption has unknown parameters');
+  return { salt: Buffer.from(salt, 'latin1'), rounds: asn1.derToInteger(count) };
 }

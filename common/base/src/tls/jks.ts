@@ -1,29 +1,22 @@
 // Java's own format for keystores (sun.security.provider.JavaKeyStore), which is Hadoop's default.
-import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
-import { ByteReader, ByteWriter } from '../bytes/index.js';
-import { memberOf, valuesOf } from './der.js';
+import { createHash, X509Certificate } from 'node:crypto';
+import type { Certificate } from 'jks-js';
+import { ByteWriter } from '../bytes/index.js';
+import { loadJks } from './keystore-packages.js';
 
 const MAGIC = 0xfeedfeed;
 const VERSION = 2;
-const PRIVATE_KEY = 1;
 const TRUSTED_CERTIFICATE = 2;
 export const DATE_BYTES = 8;
-export const SHA1_BYTES = 20;
 /** Java's default password. A trust store contains nothing secret and can be read without it. */
 const TRUST_STORE_PASSWORD = 'changeit';
-
-/** A trusted certificate, or an encrypted key with its chain. Certificates are PEM. */
-interface Entry {
-  readonly key: Buffer | undefined;
-  readonly certificates: readonly string[];
-}
 
 /** True when a file begins like JKS. */
 export function isJks(file: Buffer): boolean {
   return file.length >= 4 && file.readUInt32BE() === MAGIC;
 }
 
-/** A JKS file that trusts one certificate. Hadoop's clients cannot read PEM. */
+/** A JKS file that trusts one certificate. Hadoop's clients cannot read PEM, and jks-js cannot write. */
 export function jksTrustStore(der: Uint8Array): Uint8Array {
   const writer = new ByteWriter(1024);
   const writeUtf = (text: string): void => {
@@ -42,57 +35,44 @@ export function jksTrustStore(der: Uint8Array): Uint8Array {
 
 /** The digest at the end of a JKS or JCEKS file. */
 export function keystoreDigest(content: Uint8Array, password: string): Buffer {
-  return hashOf(password).update('Mighty Aphrodite').update(content).digest();
+  const utf16 = Buffer.from(password, 'utf16le').swap16();
+  return createHash('sha1').update(utf16).update('Mighty Aphrodite').update(content).digest();
 }
 
-/** All certificates of a JKS file, as PEM. Throws when it is damaged. */
-export function certificatesInJks(file: Buffer): string[] {
-  return entriesOf(file).flatMap(({ certificates }) => certificates);
+/**
+ * All certificates of a JKS file, as PEM. Throws when it is damaged or the password is wrong.
+ * @param password if empty, the digest of the file is not verified, as in Java without a password
+ */
+export function certificatesInJks(file: Buffer, password: string): string[] {
+  const entries = loadJks().parseJks(file, password);
+  return entries.flatMap((entry) => ('chain' in entry ? entry.chain : [entry.cert])).map(toPem);
 }
 
-/** The only key of a JKS file and its chain, as PEM. Throws an Error that says what is wrong. */
-export function keyInJks(file: Buffer, password: string): { readonly cert: string; readonly key: string } {
-  const keys = entriesOf(file).filter(({ key }) => key !== undefined);
+/**
+ * The only key of a JKS file and its chain, as PEM. Throws an Error that says what is wrong.
+ * @param storePassword as for {@link certificatesInJks}
+ */
+export function keyInJks(
+  file: Buffer,
+  storePassword: string,
+  keyPassword: string,
+): { readonly cert: string; readonly key: string } {
+  const { parseJks, decrypt } = loadJks();
+  const keys = parseJks(file, storePassword).filter((entry) => 'chain' in entry);
   const [entry] = keys;
-  if (entry?.key === undefined || keys.length > 1) throw new Error(`it has ${keys.length} keys instead of one`);
-  const key = createPrivateKey({ key: decrypt(entry.key, password), format: 'der', type: 'pkcs8' });
-  return { cert: entry.certificates.join(''), key: String(key.export({ format: 'pem', type: 'pkcs8' })) };
-}
-
-function entriesOf(file: Buffer): Entry[] {
-  const reader = new ByteReader(file, 4);
-  if (reader.uint32() !== VERSION) throw new Error('its version of JKS is unknown');
-  const skipUtf = (): void => reader.skip(reader.uint8() * 256 + reader.uint8());
-  const readBytes = (): Buffer => Buffer.from(reader.bytesCopy(reader.uint32()));
-  const entries: Entry[] = [];
-  for (let left = reader.uint32(); left > 0; left--) {
-    const type = reader.uint32();
-    skipUtf();
-    reader.skip(DATE_BYTES);
-    const key = type === PRIVATE_KEY ? readBytes() : undefined;
-    const certificates: string[] = [];
-    for (let links = key === undefined ? 1 : reader.uint32(); links > 0; links--) {
-      skipUtf();
-      certificates.push(String(new X509Certificate(readBytes())));
-    }
-    entries.push({ key, certificates });
+  if (entry === undefined || keys.length > 1) throw new Error(`it has ${keys.length} keys instead of one`);
+  const cert = entry.chain.map(toPem).join('');
+  // jks-js cannot decode an EdDSA key, and turns an RSA-PSS key into a plain RSA key that does not match its certificate.
+  const type = new X509Certificate(cert).publicKey.asymmetricKeyType;
+  if (type !== 'rsa' && type !== 'ec')
+    throw new Error(`its key has the type ${type}. Convert the keystore to PKCS12 (keytool -importkeystore)`);
+  try {
+    return { cert, key: decrypt(entry.protectedPrivateKey, keyPassword) };
+  } catch (cause) {
+    throw new Error('the password of its key is wrong, or the key is damaged', { cause });
   }
-  return entries;
 }
 
-/** KeyProtector.recover. The bytes are a salt, the key under a stream of hashes, and a hash of the key. */
-function decrypt(info: Buffer, password: string): Buffer {
-  const { bytes } = memberOf(valuesOf(info)[0], 1);
-  let stream = bytes.subarray(0, SHA1_BYTES);
-  const key = Buffer.from(bytes.subarray(SHA1_BYTES, -SHA1_BYTES));
-  for (let at = 0; at < key.length; at++) {
-    if (at % SHA1_BYTES === 0) stream = hashOf(password).update(stream).digest();
-    key[at] = key.readUInt8(at) ^ stream.readUInt8(at % SHA1_BYTES);
-  }
-  if (hashOf(password).update(key).digest().equals(bytes.subarray(-SHA1_BYTES))) return key;
-  throw new Error('the password of its key is wrong');
-}
-
-function hashOf(password: string) {
-  return createHash('sha1').update(Buffer.from(password, 'utf16le').swap16());
+function toPem({ value }: Certificate): string {
+  return String(new X509Certificate(value));
 }

@@ -1,26 +1,24 @@
 import { ByteWriter } from '@rfs/base/bytes';
+import { MetadataVersion } from 'apache-arrow/enum';
+import { FileBlock, Footer } from 'apache-arrow/ipc/metadata/file';
+import { BufferRegion, FieldNode, Message, RecordBatch } from 'apache-arrow/ipc/metadata/message';
+import { Field, Schema } from 'apache-arrow/schema';
+import { Bool, type DataType, Int32, Int64, TimestampMillisecond, Utf8 } from 'apache-arrow/type';
 import { packBits } from '../parquet/packing.js';
 import { COLUMNAR_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 import { type Column, type ColumnKind, NO_WORD, NumberColumn, TextColumn, type WordColumn } from './column.js';
-import { encodeFlat, type Flat, int8, int16, int32, int64 } from './flatbuffer.js';
 
 const MAGIC = 'ARROW1';
-/** MetadataVersion.V5 */
-const VERSION = int16(4);
-/** The kinds of messages. */
-const SCHEMA = 1;
-const RECORDS = 3;
 /** The marks before each message, and before the end of the messages. */
 const CONTINUES = 0xffffffff;
 
-/** The number of each type in Arrow's union of types, and its properties. */
-const TYPES: Readonly<Record<ColumnKind, readonly [type: number, Flat]>> = {
-  text: [5, { table: [] }],
-  word: [5, { table: [] }],
-  integer: [2, { table: [int32(32), int8(1)] }],
-  long: [2, { table: [int32(64), int8(1)] }],
-  time: [10, { table: [int16(1), { text: 'UTC' }] }],
-  flag: [6, { table: [] }],
+const TYPES: Readonly<Record<ColumnKind, DataType>> = {
+  text: new Utf8(),
+  word: new Utf8(),
+  integer: new Int32(),
+  long: new Int64(),
+  time: new TimestampMillisecond('UTC'),
+  flag: new Bool(),
 };
 
 /**
@@ -33,14 +31,13 @@ export class ArrowWriter implements TableWriter {
   private readonly out = new ByteWriter(1 << 20);
   private readonly body = new ByteWriter(1 << 20);
   private writtenBytes = 0;
-  /** For each record batch: the position, the length of the metadata, and the length of the data. */
-  private readonly blocks: number[] = [];
+  private readonly blocks: FileBlock[] = [];
 
   constructor(columns: readonly Column[]) {
     this.columns = columns;
     this.out.utf8(MAGIC);
     pad(this.out);
-    this.message(SCHEMA, schemaOf(columns, {}), 0);
+    this.message(schemaOf(columns, {}), 0);
   }
 
   group(): Uint8Array {
@@ -53,8 +50,7 @@ export class ArrowWriter implements TableWriter {
     const { out, blocks } = this;
     out.fixed32(CONTINUES);
     out.fixed32(0);
-    const none: Flat = { structs: [], size: 3 };
-    const footer = encodeFlat({ table: [VERSION, schemaOf(this.columns, facts), none, { structs: blocks, size: 3 }] });
+    const footer = Footer.encode(new Footer(schemaOf(this.columns, facts), MetadataVersion.V5, blocks));
     out.bytes(footer);
     out.fixed32(footer.length);
     out.utf8(MAGIC);
@@ -69,19 +65,19 @@ export class ArrowWriter implements TableWriter {
 
   private records(rows: number): void {
     const { body, out } = this;
-    const nodes: number[] = [];
-    const buffers: number[] = [];
+    const nodes: FieldNode[] = [];
+    const buffers: BufferRegion[] = [];
     body.reset();
     const write = (write: () => void): void => {
       const start = body.offset;
       write();
-      buffers.push(start, body.offset - start);
+      buffers.push(new BufferRegion(start, body.offset - start));
       pad(body);
     };
     for (const column of this.columns) {
       const present = presenceOf(column);
       const nulls = present === undefined ? 0 : present.reduce((sum, bit) => sum - bit, rows);
-      nodes.push(rows, nulls);
+      nodes.push(new FieldNode(rows, nulls));
       write(() => {
         if (present !== undefined && nulls > 0) packBits(body, present, 0, rows, 1);
       });
@@ -92,29 +88,27 @@ export class ArrowWriter implements TableWriter {
       }
     }
     const at = this.writtenBytes + out.offset;
-    const header: Flat = { table: [int64(rows), { structs: nodes, size: 2 }, { structs: buffers, size: 2 }] };
-    const headerBytes = this.message(RECORDS, header, body.offset);
+    const headerBytes = this.message(new RecordBatch(rows, nodes, buffers, null), body.offset);
     out.bytes(body.written());
-    this.blocks.push(at, headerBytes, body.offset);
+    this.blocks.push(new FileBlock(headerBytes, body.offset, at));
   }
 
   /** Writes the metadata of a message. Returns its length. */
-  private message(kind: number, header: Flat, bodyBytes: number): number {
-    const bytes = encodeFlat({ table: [VERSION, int8(kind), header, int64(bodyBytes)] });
-    this.out.fixed32(CONTINUES);
-    this.out.fixed32(bytes.length);
-    this.out.bytes(bytes);
-    return bytes.length + 8;
+  private message(header: Schema | RecordBatch, bodyBytes: number): number {
+    const { out } = this;
+    const start = out.offset;
+    const bytes = Message.encode(Message.from(header, bodyBytes));
+    out.fixed32(CONTINUES);
+    out.fixed32(Math.ceil(bytes.length / 8) * 8);
+    out.bytes(bytes);
+    pad(out);
+    return out.offset - start;
   }
 }
 
-function schemaOf(columns: readonly Column[], facts: Readonly<Record<string, string>>): Flat {
-  const fields = columns.map(({ facts: { name, kind, optional } }): Flat => {
-    const [type, properties] = TYPES[kind];
-    return { table: [{ text: name }, int8(optional ? 1 : 0), int8(type), properties, undefined, { vector: [] }] };
-  });
-  const pairs = Object.entries(facts).map(([key, value]): Flat => ({ table: [{ text: key }, { text: value }] }));
-  return { table: [int16(0), { vector: fields }, { vector: pairs }] };
+function schemaOf(columns: readonly Column[], facts: Readonly<Record<string, string>>): Schema {
+  const fields = columns.map(({ facts: { name, kind, optional } }) => new Field(name, TYPES[kind], optional));
+  return new Schema(fields, new Map(Object.entries(facts)));
 }
 
 /** For each row, 1 if it has a value. Undefined for columns in which all rows have one. */
