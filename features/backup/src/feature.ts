@@ -6,11 +6,13 @@ export const backup: Feature = {
   commands: {
     backup: {
       group: 'admin',
+      stability: 'stable',
       summary: 'back up the namespace of a running cluster, or verify a backup',
       load: async () => (await import('./command/backup.js')).backup,
     },
     restore: {
       group: 'admin',
+      stability: 'stable',
       summary: 'restore a stopped namenode from a backup, or recover it after the loss of quorum',
       load: async () => (await import('./command/restore.js')).restore,
     },

@@ -6,6 +6,7 @@ export const metadata: Feature = {
   commands: {
     meta: {
       group: 'client',
+      stability: 'beta',
       summary: 'export namespace metadata as a table, or query it with SQL',
       load: async () => (await import('./command/index.js')).meta,
     },

@@ -5,6 +5,7 @@ export const migration: Feature = {
   commands: {
     adopt: {
       group: 'admin',
+      stability: 'beta',
       summary: 'migrate from Apache HDFS: check, prepare, finalize',
       load: async () => (await import('./command/index.js')).adopt,
     },

@@ -5,6 +5,7 @@ export const mirror: Feature = {
   commands: {
     mirror: {
       group: 'admin',
+      stability: 'beta',
       summary: 'replicate a directory to another cluster: verify, promote, fail back',
       load: async () => (await import('./command/index.js')).mirror,
     },

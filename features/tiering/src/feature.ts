@@ -6,21 +6,25 @@ export const tiering: Feature = {
   commands: {
     storagepolicies: {
       group: 'admin',
+      stability: 'stable',
       summary: 'manage storage policies and tiering rules',
       load: async () => (await import('./commands/storagepolicies.js')).storagepolicies,
     },
     lifecycle: {
       group: 'admin',
+      stability: 'beta',
       summary: 'manage the rules that expire old files and incomplete uploads',
       load: async () => (await import('./commands/lifecycle.js')).lifecycle,
     },
     mover: {
       group: 'daemon',
+      stability: 'stable',
       summary: 'move replicas to the storage types that their policies require',
       load: async () => (await import('./commands/mover.js')).mover,
     },
     storage: {
       group: 'admin',
+      stability: 'beta',
       summary: 'manage compression and deduplication, and show the space saved',
       load: async () => (await import('./commands/storage.js')).storage,
     },

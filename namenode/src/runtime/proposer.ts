@@ -166,7 +166,11 @@ export class Proposer {
   }
 
   /** Proposes a change that the filesystem makes by itself: an expired lease, a purge or a block recovery. */
-  proposeInternal<K extends CommandKind>(kind: K, message: CommandMessage<K>, sink: ProposalSink<CommandResult<K>>): void {
+  proposeInternal<K extends CommandKind>(
+    kind: K,
+    message: CommandMessage<K>,
+    sink: ProposalSink<CommandResult<K>>,
+  ): void {
     const refusal = this.refusalFor(kind, message);
     if (refusal !== undefined) {
       sink.refused(refusal);

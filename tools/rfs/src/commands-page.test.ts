@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { COMMANDS } from './program/index.js';
+import { COMMANDS, summaryWithStability } from './program/index.js';
 
 const PAGE = new URL('../../../docs/reference/commands.md', import.meta.url);
 
@@ -52,10 +52,10 @@ const GUIDES: Readonly<Record<string, readonly string[]>> = {
 };
 
 test('docs/reference/commands.md lists every command', () => {
-  const rows = Object.entries(COMMANDS).map(([name, { summary }]) => {
+  const rows = Object.entries(COMMANDS).map(([name, entry]) => {
     const guide = Object.entries(GUIDES).find(([, names]) => names.includes(name))?.[0];
     const command = `\`rfs ${name}\``;
-    return `| ${guide === undefined ? command : `[${command}](../${guide})`} | ${summary} |\n`;
+    return `| ${guide === undefined ? command : `[${command}](../${guide})`} | ${summaryWithStability(entry)} |\n`;
   });
   const page = HEAD + rows.join('') + FOOT;
   if (process.env.UPDATE === '1') writeFileSync(PAGE, page);

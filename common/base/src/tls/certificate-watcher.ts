@@ -83,7 +83,10 @@ export class CertificateWatcher {
     const parts = Object.fromEntries(Object.keys(this.files).map((part, i) => [part, contents[i]]));
     const empty = contents.findIndex(({ length }) => length === 0);
     if (empty >= 0) throw new Error(`${Object.values(this.files)[empty]} is empty`);
-    const usable = parts.pfx !== undefined && isJks(parts.pfx) ? keyInJks(parts.pfx, this.passphrase ?? '', this.keyPassphrase) : parts;
+    const usable =
+      parts.pfx !== undefined && isJks(parts.pfx)
+        ? keyInJks(parts.pfx, this.passphrase ?? '', this.keyPassphrase)
+        : parts;
     const options = this.passphrase === undefined ? usable : { ...usable, passphrase: this.passphrase };
     const context = createSecureContext(options);
     this.options = options;

@@ -1,9 +1,13 @@
-import { X509Certificate } from 'node:crypto';
+import { hash, X509Certificate } from 'node:crypto';
+import { LruCache } from '../collections/index.js';
 import { certificatesInJks, isJks } from './jks.js';
 import { loadForge } from './keystore-packages.js';
 
 /** The DER tag with which a PKCS12 file begins. */
 const SEQUENCE = 0x30;
+
+/** PERF: the key derivation of PKCS12 takes tenths of a second, and the KMS client of each user reads the trust store. */
+const decoded = new LruCache<string, string[]>(4);
 
 /**
  * The certificates in a trust store, as PEM. It may be PEM, JKS or PKCS12. Throws an Error that says what to do.
@@ -27,6 +31,13 @@ export function certificatesInPem(text: string): string[] {
 }
 
 function certificatesInPkcs12(file: Buffer, password: string): string[] {
+  const key = hash('sha256', file) + password;
+  const certificates = decoded.get(key) ?? decodePkcs12(file, password);
+  decoded.set(key, certificates);
+  return [...certificates];
+}
+
+function decodePkcs12(file: Buffer, password: string): string[] {
   const { asn1, pkcs12, pki } = loadForge();
   const { safeContents } = pkcs12.pkcs12FromAsn1(asn1.fromDer(file.toString('latin1')), password);
   const bags = safeContents.flatMap(({ safeBags }) => safeBags).filter(({ type }) => type === pki.oids.certBag);

@@ -78,7 +78,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-setRule': {
     usage: '-path <directory> -after <time> [-policy <policy>] [-ecPolicy <policy>]',
-    help: 'Sets a tiering rule: files that have not been modified for a period, such as 30d, get these policies and are moved.',
+    help: 'Sets a tiering rule (beta): files that have not been modified for a period, such as 30d, get these policies and are moved.',
     parse(words) {
       const word = requiredPath(words);
       const rule = ruleFrom(words);
@@ -93,7 +93,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-getRule': {
     usage: '-path <path>',
-    help: 'Shows the tiering rule that applies to a path: that of the nearest directory with a rule.',
+    help: 'Shows the tiering rule that applies to a path (beta): that of the nearest directory with a rule.',
     parse(words) {
       const word = requiredPath(words);
       return (admin) => getRule(admin, word);
@@ -101,7 +101,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   '-unsetRule': {
     usage: '-path <directory>',
-    help: 'Removes the tiering rule of a directory. Files keep their current policies.',
+    help: 'Removes the tiering rule of a directory (beta). Files keep their current policies.',
     parse(words) {
       const word = requiredPath(words);
       return async (admin) => {

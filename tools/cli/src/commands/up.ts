@@ -83,10 +83,14 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
     .option('datanodes', { type: 'number', default: 1, describe: 'Number of datanodes' })
     .option('store', {
       type: 'string',
-      describe: 'Store the namespace at this postgres:// or (experimental) tikv:// URL; required at every start',
+      describe: 'Store the namespace at this postgres:// (beta) or tikv:// (experimental) URL; required at every start',
     })
     .option('hosts', { type: 'boolean', default: false, describe: 'Give each datanode its own loopback address' })
-    .option('flight', { type: 'boolean', default: true, describe: 'Serve Arrow Flight; disable with --no-flight' })
+    .option('flight', {
+      type: 'boolean',
+      default: true,
+      describe: 'Serve Arrow Flight (beta); disable with --no-flight',
+    })
     .option('secure', {
       type: 'boolean',
       default: false,

@@ -40,6 +40,8 @@ export async function helpOf(
 export interface CommandEntry {
   /** The section of `rfs --help` that lists the command. A command that `hdfs` also has is in the same section. */
   readonly group: 'admin' | 'client' | 'daemon';
+  /** The level in docs/reference/stability.md. The help shows it unless it is `stable`. */
+  readonly stability: 'stable' | 'beta' | 'experimental';
   readonly summary: string;
   readonly load: () => Promise<Command>;
 }

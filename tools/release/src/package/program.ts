@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { helpOf } from '@rfs/cli/contract';
-import { COMMANDS, FEATURES } from '@rfs/main/program';
+import { COMMANDS, FEATURES, summaryWithStability } from '@rfs/main/program';
 import { ROOT, readManifest, readText, run } from '../project.js';
 import { locked } from '../third-party/index.js';
 import { ADDON_DIRECTORY } from './addons.js';
@@ -97,11 +97,11 @@ async function manualPages(): Promise<Page[]> {
       seeAlso: Object.keys(COMMANDS).map((name) => pageName(`rfs ${name}`)),
     },
   ];
-  for (const [name, { summary, load }] of Object.entries(COMMANDS)) {
+  for (const [name, entry] of Object.entries(COMMANDS)) {
     // Hadoop's shell describes its verbs only with -help, and writes to the standard output itself.
     const isShell = name === 'fs' || name === 'dfs';
-    const text = isShell ? rfs(name, '-help') : await helpOf((await load()).run, MANUAL_COLUMNS, FEATURES);
-    pages.push({ command: `rfs ${name}`, summary, text, seeAlso: ['rfs'] });
+    const text = isShell ? rfs(name, '-help') : await helpOf((await entry.load()).run, MANUAL_COLUMNS, FEATURES);
+    pages.push({ command: `rfs ${name}`, summary: summaryWithStability(entry), text, seeAlso: ['rfs'] });
   }
   return pages;
 }

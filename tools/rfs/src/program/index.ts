@@ -14,11 +14,18 @@ const SECTIONS: Readonly<Record<CommandEntry['group'], string>> = {
   daemon: 'Daemon Commands',
 };
 
+const HELP_WORDS = ['help', '--help', '-h', '-help'];
+
+/** The summary of a command, followed by its stability level unless it is stable. */
+export function summaryWithStability({ summary, stability }: CommandEntry): string {
+  return stability === 'stable' ? summary : `${summary} (${stability})`;
+}
+
 /** Finds the command and loads only its code, so that a daemon's start does not have to load the other commands. */
 export async function dispatch(words: readonly string[], outside: Omit<CommandContext, 'features'>): Promise<number> {
   const [name, ...args] = words;
   const { terminal } = outside;
-  if (name === undefined || ['help', '--help', '-h', '-help'].includes(name)) {
+  if (name === undefined || HELP_WORDS.includes(name)) {
     terminal.out(overview());
     return 0;
   }
@@ -32,7 +39,11 @@ export async function dispatch(words: readonly string[], outside: Omit<CommandCo
   }
   const command = await entry.load();
   try {
-    return await command.run(args, { ...outside, features: FEATURES });
+    const code = await command.run(args, { ...outside, features: FEATURES });
+    const isHelp = args.includes('--help') || HELP_WORDS.includes(args[0] ?? '');
+    if (code === 0 && isHelp && entry.stability !== 'stable')
+      terminal.out(`\nStability: ${entry.stability}. See docs/reference/stability.md.\n`);
+    return code;
   } catch (error) {
     // Loaded only now, so that commands without settings start faster.
     const { refuse } = await import('@rfs/cli/options');
@@ -46,7 +57,7 @@ function overview(): string {
   const width = maxOf(names.map((name) => name.length));
   const sections = Object.entries(SECTIONS).map(([group, heading]) => {
     const members = names.filter((name) => COMMANDS[name]!.group === group);
-    return `${heading}:\n${members.map((name) => `  ${name.padEnd(width)}  ${COMMANDS[name]!.summary}\n`).join('')}`;
+    return `${heading}:\n${members.map((name) => `  ${name.padEnd(width)}  ${summaryWithStability(COMMANDS[name]!)}\n`).join('')}`;
   });
   return `Usage: rfs COMMAND [OPTIONS]
 
@@ -54,5 +65,6 @@ rfs is a distributed file system that is compatible with Apache HDFS.
 
 ${sections.join('\n')}
 Daemons run in the foreground. Run "rfs COMMAND --help" for the options of a command.
+A command marked as beta may change in a minor release (docs/reference/stability.md).
 `;
 }

@@ -6,7 +6,7 @@ export const flightOptions = {
   flightAddress: optional({
     key: 'rfs.flight.address',
     type: address(),
-    help: 'Address for Arrow Flight, such as 127.0.0.1:8815. If unset, this daemon does not serve Flight.',
+    help: 'Address for Arrow Flight (beta), such as 127.0.0.1:8815. If unset, this daemon does not serve Flight.',
     scoped: true,
   }),
   flightWorkers: option({

@@ -50,7 +50,7 @@ export class ArrowWriter implements TableWriter {
     const { out, blocks } = this;
     out.fixed32(CONTINUES);
     out.fixed32(0);
-    const footer = Footer.encode(new Footer(schemaOf(this.columns, facts), MetadataVersion.V5, blocks));
+    const footer = Footer.encode(new Footer(schemaOf(this.columns, facts), MetadataVersion.V5, blocks, []));
     out.bytes(footer);
     out.fixed32(footer.length);
     out.utf8(MAGIC);

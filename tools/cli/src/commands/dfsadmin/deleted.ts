@@ -3,7 +3,7 @@ import { type Subcommand, show } from './subcommand.js';
 
 export const listDeleted: Subcommand = {
   usage: '-listDeleted <path>',
-  help: 'Lists the deleted entries at or below a path that can be undeleted, newest first. The path need not exist.',
+  help: 'Lists the deleted entries at or below a path that can be undeleted, newest first (beta). The path need not exist.',
   arity: [1, 1],
   async run([word], admin, terminal, json) {
     const { calls, path } = admin.at(word as string);
@@ -19,7 +19,7 @@ export const listDeleted: Subcommand = {
 
 export const purgeDeleted: Subcommand = {
   usage: '-purgeDeleted <path>',
-  help: 'Permanently removes the deleted entries at or below a path and frees their space. They can no longer be undeleted.',
+  help: 'Permanently removes the deleted entries at or below a path and frees their space (beta). They can no longer be undeleted.',
   arity: [1, 1],
   async run([word], admin, terminal, json) {
     const { calls, path } = admin.at(word as string);

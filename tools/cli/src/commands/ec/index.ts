@@ -105,7 +105,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   '-convert': {
     usage: '-path <path> -policy <policy>|-replicate [-readersClosed] [-ignoreRacks]',
     help:
-      'Converts the closed files at and below a path in place. Requires superuser privileges. It is safe to ' +
+      'Converts the closed files at and below a path in place (beta). Requires superuser privileges. It is safe to ' +
       'interrupt with Ctrl-C. -readersClosed asserts that no client has the files open. -ignoreRacks accepts that ' +
       'the files may no longer survive the loss of a rack.',
     unwrapped: ['HadoopIllegalArgumentException'],

@@ -13,7 +13,7 @@ export const undeleteInfo: CommandInfo = {
   name: 'undelete',
   usage: '[-list | -id <id> | -since <time>] <path> ...',
   help:
-    'Restores the entry that was last deleted or replaced at a path. Requires rfs.delete.retention. Never ' +
+    'Restores the entry that was last deleted or replaced at a path (beta). Requires rfs.delete.retention. Never ' +
     'overwrites.\n' +
     '  -list  Lists the entries deleted from a directory, and who deleted them.\n' +
     '  -id  Restores this entry of the list, optionally to a different path.\n' +
