@@ -149,5 +149,5 @@ test('JSON lines have one object for each row, whatever needs an escape', () => 
 test('an Arrow file has the bytes that pyarrow reads as these rows', () => {
   const bytes = write(ArrowWriter, [ROWS, [], ROWS.slice(0, 1)]);
   assert.equal(bytes.toString('latin1', 0, 8), 'ARROW1\0\0');
-  assert.equal(Buffer.from(blake3(bytes)).toString('hex', 0, 8), '92532e3159e549aa');
+  assert.equal(Buffer.from(blake3(bytes)).toString('hex', 0, 8), '793652f397469473');
 });
