@@ -1,5 +1,5 @@
 import { dsvFormat } from 'd3-dsv';
-import { DataTable, useAnswer } from '../parts/index.js';
+import { counted, DataTable, useAnswer } from '../parts/index.js';
 import { startOfFile } from './content.js';
 import type { PreviewProps } from './props.js';
 
@@ -21,7 +21,7 @@ export function TablePreview({ path }: PreviewProps) {
   const whole = found.value.isWhole && rows.length <= SHOWN_ROWS;
   return (
     <>
-      <p class="preview-note">{whole ? `${shown.length} rows` : `The first ${shown.length} rows`}</p>
+      <p class="preview-note">{whole ? counted(shown.length, 'row') : `The first ${shown.length} rows`}</p>
       <DataTable label="Rows" columns={head} rows={shown} />
     </>
   );
